@@ -31,20 +31,20 @@ make_class_archives() {
 record_class_archives() {
   pids=()
   work=$(mktemp -d)
-  # Both fail where all have ended, which must not keep the directory.
-  trap 'kill -TERM "${pids[@]}" 2>/dev/null || true; wait "${pids[@]}" || true; rm -rf "$work"' EXIT
+  # kill fails if the servers have already exited; the directory must still be removed.
+  trap 'kill -TERM ${pids[@]+"${pids[@]}"} 2>/dev/null || true; wait || true; rm -rf "$work"' EXIT
   trap 'exit 130' INT
   trap 'exit 143' TERM HUP
   server_flags
   local ports=() port url='' i
   while ((${#ports[@]} < 2)); do
     port=$((20000 + RANDOM % 12000))
-    port_is_used $port || [[ $port == "${ports[*]}" ]] || ports+=("$port")
+    port_is_used $port || [[ $port == "${ports[0]:-}" ]] || ports+=("$port")
   done
   for i in 1 2; do
     local own=()
     ((i > 1)) || own=("-XX:ArchiveClassesAtExit=$work/server.jsa")
-    "$JAVA" "${FLAGS[@]}" "${own[@]}" -jar "$JAR" server --id n$i --data-dir "$work/n$i" --http 127.0.0.1:0 \
+    "$JAVA" "${FLAGS[@]}" ${own[@]+"${own[@]}"} -jar "$JAR" server --id n$i --data-dir "$work/n$i" --http 127.0.0.1:0 \
       --raft "127.0.0.1:${ports[i - 1]}" --peers "n1=127.0.0.1:${ports[0]},n2=127.0.0.1:${ports[1]}" --preset lan \
       </dev/null >"$work/n$i.log" 2>&1 &
     pids+=($!)
@@ -65,7 +65,8 @@ record_class_archives() {
     sleep 0.1
   done
   kill -TERM "${pids[@]}" 2>/dev/null || true
-  wait "${pids[@]}" || true
+  wait || true
+  pids=()
   [[ ! -f $work/server.jsa ]] || mv "$work/server.jsa" "$1"
   [[ ! -f $work/command.jsa ]] || mv "$work/command.jsa" "$2"
 }

@@ -29,5 +29,5 @@ build_jar() {
 # Whether any source is newer than the jar.
 jar_is_stale() {
   [[ -n $(find "$ROOT/pom.xml" "$ROOT"/kv-{client,server}/pom.xml "$ROOT"/kv-{client,server}/src/main "$ROOT/kv-server/src/build" \
-    -newer "$JAR" -type f -print -quit) ]]
+    -newer "$JAR" -type f -print) ]]
 }

@@ -30,17 +30,23 @@ find_java() {
   else
     JAVA=$(command -v java) || die $EXIT_NO_JAVA "no java found: install JDK $JAVA_MIN or later, or set JAVA_HOME"
   fi
-  local release version=
+  local binary=$JAVA target release version=
+  # Patterns are kept in variables because bash versions differ in how they quote inline ones.
+  local in_release=$'(^|\n)JAVA_VERSION="([^"]+)"' in_output=' version "([^"]+)"'
+  while [[ -L $binary ]]; do
+    target=$(readlink "$binary")
+    [[ $target == /* ]] || target=${binary%/*}/$target
+    binary=$target
+  done
   # Each JDK has this file, which is read much sooner than the JVM starts. It lies beside bin, wherever a link to java may lead.
-  release=$(readlink -f "$JAVA")
-  release=${release%/bin/java}/release
-  if [[ -r $release ]]; then
+  release=${binary%/*}/../release
+  if [[ $binary == */bin/java && -r $release ]]; then
     JAVA_BUILD=$(<"$release")
-    [[ ! $JAVA_BUILD =~ (^|$'\n')JAVA_VERSION=\"([^\"]+)\" ]] || version=${BASH_REMATCH[2]}
+    [[ ! $JAVA_BUILD =~ $in_release ]] || version=${BASH_REMATCH[2]}
   fi
   if [[ -z $version ]]; then
     JAVA_BUILD=$("$JAVA" -version 2>&1) || true
-    [[ ! $JAVA_BUILD =~ \ version\ \"([^\"]+)\" ]] || version=${BASH_REMATCH[1]}
+    [[ ! $JAVA_BUILD =~ $in_output ]] || version=${BASH_REMATCH[1]}
   fi
   JAVA_MAJOR=${version%%[.-]*}
   # Up to Java 8 the version began with "1.".
