@@ -36,6 +36,7 @@ record_class_archives() {
   trap 'exit 130' INT
   trap 'exit 143' TERM HUP
   server_flags
+  FLAGS+=(-XX:TieredStopAtLevel=1) # These servers exit before the optimizing compiler would pay off.
   local ports=() port url='' i
   while ((${#ports[@]} < 2)); do
     port=$((20000 + RANDOM % 12000))
@@ -59,12 +60,12 @@ record_class_archives() {
         </dev/null &>"$work/command.log" || true
       break
     fi
-    for i in "${pids[@]}"; do
+    for i in ${pids[@]+"${pids[@]}"}; do
       kill -0 "$i" 2>/dev/null || break 2
     done
     sleep 0.1
   done
-  kill -TERM "${pids[@]}" 2>/dev/null || true
+  kill -TERM ${pids[@]+"${pids[@]}"} 2>/dev/null || true
   wait || true
   pids=()
   [[ ! -f $work/server.jsa ]] || mv "$work/server.jsa" "$1"

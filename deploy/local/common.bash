@@ -17,11 +17,40 @@ EXIT_USAGE=2
 EXIT_BUILD=4
 EXIT_STATE=5
 
-# Builds the executable jar; Maven's own words only when it fails.
+# Copies Maven's output from stdin to stdout, and prints one line per build stage on stderr.
+report_build_progress() {
+  local line stage module='' downloads=0 start=$SECONDS
+  local goal='--- .* @ ([^ ]+) ---' compiling='Compiling ([0-9]+) source'
+  while IFS= read -r line || [[ -n $line ]]; do
+    printf '%s\n' "$line"
+    stage=
+    [[ ! $line =~ $goal ]] || module=${BASH_REMATCH[1]}
+    if [[ $line =~ $compiling ]]; then
+      stage="compiling $module (${BASH_REMATCH[1]} files)"
+    elif [[ $line == *'(default-jar) @ '* ]]; then
+      stage="packaging $module"
+    elif [[ $line == *'Downloading from '* ]]; then
+      downloads=$((downloads + 1))
+      if ((downloads == 1)); then
+        stage='downloading dependencies (Maven caches them for later builds)'
+      elif ((downloads % 100 == 0)); then
+        stage="still downloading ($downloads files so far)"
+      fi
+    fi
+    [[ -z $stage ]] || printf '%4d s  %s\n' $((SECONDS - start)) "$stage" >&2
+  done
+}
+
+# Builds the executable jar without tests or linters. Maven's output is shown only if the build fails.
 build_jar() {
+  local output escape=$'\033'
   command -v mvn >/dev/null || die $EXIT_BUILD "$JAR is missing and Maven (mvn) is not installed to build it"
-  printf 'building %s (once; a minute or two)\n' "${JAR#"$ROOT"/}" >&2
-  (cd "$ROOT" && mvn -B -q -DskipTests -pl kv-server -am package) >&2 || die $EXIT_BUILD "the build failed; see above"
+  printf 'building %s\n' "${JAR#"$ROOT"/}" >&2
+  if ! output=$(set -o pipefail && cd "$ROOT" && mvn -B -Dquick -pl kv-server -am package 2>&1 | report_build_progress); then
+    # Debian's Maven prints escape codes even in batch mode.
+    printf '%s\n' "$output" | LC_ALL=C sed "s/$escape\\[[0-9;]*m//g" >&2
+    die $EXIT_BUILD "the build failed; see above"
+  fi
   [[ -f $JAR ]] || die $EXIT_BUILD "the build did not make $JAR"
   touch "$JAR" # Maven leaves one that needs no change as it is: it would be stale each time.
 }

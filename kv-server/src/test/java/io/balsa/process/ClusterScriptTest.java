@@ -13,6 +13,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -21,6 +22,7 @@ import java.util.jar.Attributes;
 import java.util.jar.JarOutputStream;
 import java.util.jar.Manifest;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
@@ -41,7 +43,7 @@ final class ClusterScriptTest {
     private static final int STATE = 5;
     private static final long SECONDS_MAX = 240;
 
-    /** What is on the PATH, without java and Maven. */
+    /** What is on the PATH, without java, Maven and, as on a minimal Debian, ps where /proc exists. */
     @TempDir
     static Path tools;
 
@@ -60,6 +62,11 @@ final class ClusterScriptTest {
         for (String name : new String[] {"cluster", "common.bash", "jvm.bash", "archives.bash"}) {
             Files.copy(Path.of("..", "deploy", "local", name), deploy.resolve(name));
         }
+        // Recording starts three JVMs on every call here, because a JVM cannot archive classes from directories.
+        Files.writeString(
+                deploy.resolve("archives.bash"),
+                "[[ -n ${RECORD_ARCHIVES:-} ]] || record_class_archives() { :; }\n",
+                StandardOpenOption.APPEND);
         script = deploy.resolve("cluster");
         run = root.resolve("a run"); // Each command that is printed must bear the blank.
         writeJar(Files.createDirectories(root.resolve("kv-server/target")).resolve("kv-server.jar"));
@@ -73,10 +80,11 @@ final class ClusterScriptTest {
 
     @BeforeAll
     static void linkTools() throws IOException {
+        String hidden = "java.*|mvn.*" + (Files.exists(Path.of("/proc/self/stat")) ? "|ps" : "");
         for (String from : new String[] {"/usr/bin", "/bin"}) {
             List<Path> files;
             try (Stream<Path> list = Files.list(Path.of(from))) {
-                files = list.filter(file -> !file.getFileName().toString().matches("java.*|mvn.*"))
+                files = list.filter(file -> !file.getFileName().toString().matches(hidden))
                         .toList();
             }
             for (Path file : files) {
@@ -84,6 +92,16 @@ final class ClusterScriptTest {
                 if (!Files.exists(link, LinkOption.NOFOLLOW_LINKS)) {
                     Files.createSymbolicLink(link, file);
                 }
+            }
+        }
+    }
+
+    /** JUnit would log a warning for every link that it deletes. */
+    @AfterAll
+    static void unlinkTools() throws IOException {
+        try (Stream<Path> links = Files.list(tools)) {
+            for (Path link : links.toList()) {
+                Files.delete(link);
             }
         }
     }
@@ -124,7 +142,7 @@ final class ClusterScriptTest {
         try (ServerSocket taken = listen(basePort)) {
             says(STATE, "port " + taken.getLocalPort() + " is in use; free it", cluster("restart", "n1"));
         }
-        says(0, "n1 is back", cluster("restart", "n1"));
+        says(0, "n1 is back", cluster(Map.of("RECORD_ARCHIVES", "yes"), "restart", "n1"));
         says(0, "all servers are down", cluster("down"));
         says(STATE, "holds the data of a cluster of 1", cluster("up", "--nodes", "3"));
         says(0, "removed the cluster", cluster("wipe"));
@@ -245,13 +263,61 @@ final class ClusterScriptTest {
                 FAILED,
                 "n1 ended while starting: ",
                 cluster(
-                        Map.of("BALSA_JAVA_OPTS", "-XX:NoSuchFlag"),
+                        Map.of("BALSA_JAVA_OPTS", "-XX:NoSuchFlag", "RECORD_ARCHIVES", "yes"),
                         "up",
                         "--nodes",
                         "1",
                         "--base-port",
                         Integer.toString(basePort)));
         assertThat(err).contains(run.resolve("n1/server.log").toString());
+    }
+
+    @Test
+    void theScriptWorksThroughSymbolicLinks() throws Exception {
+        Path bin = Files.createDirectories(root.resolve("a/b in"));
+        Files.createSymbolicLink(bin.resolve("relative"), bin.relativize(script));
+        Path linkedDirectory = Files.createSymbolicLink(root.resolve("linked"), bin);
+        Path link = Files.createSymbolicLink(root.resolve("absolute"), linkedDirectory.resolve("relative"));
+        says(0, "Usage: ", run(Map.of(), "bash", link.toString(), "help"));
+    }
+
+    @Test
+    void aBuildShowsItsStagesAndDefersTheClassArchives() throws Exception {
+        Map<String, String> maven = fakeMaven("mv built.jar kv-server/target/kv-server.jar");
+        says(0, "n1 leads", cluster(maven, "up", "--nodes", "1", "--base-port", Integer.toString(basePort)));
+        assertThat(err)
+                .containsSubsequence(
+                        "downloading dependencies",
+                        "compiling kv-server (7 files)",
+                        "packaging kv-server",
+                        "starting 1")
+                .doesNotContain("[INFO]", "\033", "preparing a quick start");
+        says(0, "-Xmx", cluster("jvm-flags"));
+        assertThat(err).contains("preparing a quick start");
+    }
+
+    @Test
+    void aFailedBuildShowsMavensOutputWithoutEscapeCodes() throws Exception {
+        says(BUILD, "the build failed", cluster(fakeMaven("exit 1"), "up"));
+        assertThat(err).contains("[INFO] -B -Dquick -pl kv-server -am package").doesNotContain("\033");
+    }
+
+    /** Moves the jar away and returns an environment whose {@code mvn} prints typical output, then runs the command. */
+    private Map<String, String> fakeMaven(String command) throws IOException {
+        Files.move(root.resolve("kv-server/target/kv-server.jar"), root.resolve("built.jar"));
+        Path bin = Files.createDirectories(root.resolve("maven"));
+        Path mvn = Files.writeString(bin.resolve("mvn"), """
+                #!/bin/sh
+                echo "[INFO] $*"
+                echo '[INFO] Downloading from central: a.pom'
+                echo '[INFO] --- compiler:3.16.0:compile (default-compile) @ kv-server ---'
+                echo '[INFO] Compiling 7 source files with javac'
+                echo '[INFO] --- jar:3.4.2:jar (default-jar) @ kv-server ---'
+                printf '\\033[0m'
+                printf '\\033[0m' >&2
+                """ + command + "\n");
+        assertThat(mvn.toFile().setExecutable(true)).isTrue();
+        return Map.of("PATH", bin + File.pathSeparator + tools);
     }
 
     private static ServerSocket listen(int port) throws IOException {
