@@ -4,9 +4,11 @@ import io.balsa.process.KvHttp;
 import io.balsa.process.Ports;
 import io.balsa.process.ServerProcess;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
 /**
@@ -21,7 +23,8 @@ record Build(String name, List<String> java) {
     /** That of a {@code kv-server.jar}. */
     static Build of(String name, Path jar) {
         String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
-        return new Build(name, List.of(java, "-Xmx256m", "-XX:+UseSerialGC", "-jar", jar.toString()));
+        return new Build(
+                name, List.of(java, "-Xmx256m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-jar", jar.toString()));
     }
 
     /** A server of this build on free ports, not started yet. */
@@ -47,6 +50,39 @@ record Build(String name, List<String> java) {
         return new ServerProcess(id, httpPort, java, arguments, log);
     }
 
+    /** Runs a {@code balsa} command, which must succeed. */
+    void run(Path log, String... arguments) throws IOException, InterruptedException {
+        List<String> command = new ArrayList<>(java);
+        command.addAll(List.of(arguments));
+        Process process = new ProcessBuilder(command)
+                .redirectErrorStream(true)
+                .redirectOutput(log.toFile())
+                .start();
+        try {
+            if (!process.waitFor(READY_NANOS_MAX, TimeUnit.NANOSECONDS) || process.exitValue() != 0) {
+                throw new AssertionError("balsa " + arguments[0] + " failed: " + Files.readString(log));
+            }
+        } finally {
+            process.destroyForcibly();
+        }
+    }
+
+    /** Restores a backup into a new directory under {@code work} and returns its server, not started yet. */
+    ServerProcess restore(Path backup, Path work) throws IOException, InterruptedException {
+        Path data = Files.createTempDirectory(work, "restored");
+        Path log = work.resolve("restored.log");
+        int raftPort = Ports.free();
+        run(
+                log,
+                "restore",
+                backup.toString(),
+                "--data-dir=" + data,
+                "--id=n1",
+                "--raft=127.0.0.1:" + raftPort,
+                "--new-cluster-id=restored");
+        return server("n1", data, log, Ports.free(), raftPort, "--cluster-id=restored");
+    }
+
     /** Starts a server and waits until it serves. */
     static void start(ServerProcess server) throws IOException, InterruptedException {
         KvHttp http = new KvHttp();
@@ -57,6 +93,20 @@ record Build(String name, List<String> java) {
             }
             return http.isReady(server.http());
         });
+    }
+
+    /** Overwrites one key until every server has compacted its log, which can take a few MiB of writes. */
+    static void compactLogs(List<ServerProcess> servers) throws IOException, InterruptedException {
+        KvHttp http = new KvHttp();
+        String filler = "x".repeat(64 << 10);
+        await("the logs are compacted", () -> {
+            servers.forEach(server -> http.put(server.http(), "filler", filler));
+            return servers.stream()
+                    .noneMatch(server -> http.status(server.http())
+                            .getOrDefault("firstLogIndex", "1")
+                            .equals("1"));
+        });
+        servers.forEach(server -> http.delete(server.http(), "filler"));
     }
 
     /** What is awaited; may throw AssertionError when it will never be. */

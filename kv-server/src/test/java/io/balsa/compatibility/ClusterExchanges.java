@@ -23,9 +23,10 @@ final class ClusterExchanges {
     private final List<Exchange> toFollower;
     private final List<Exchange> toLeaderless;
 
-    ClusterExchanges(Path folder) throws IOException {
-        this.toFollower = Exchange.read(folder.resolve(FOLLOWER));
-        this.toLeaderless = Exchange.read(folder.resolve(LEADERLESS));
+    /** The requests must not change any data, because the recordings of all releases share one cluster. */
+    ClusterExchanges(List<Exchange> toFollower, List<Exchange> toLeaderless) {
+        this.toFollower = toFollower;
+        this.toLeaderless = toLeaderless;
     }
 
     /** @param leaderless of a server without a leader */

@@ -24,7 +24,7 @@ public final class Compatibility {
                 .addShutdownHook(new Thread(
                         () -> ProcessHandle.current().descendants().forEach(ProcessHandle::destroyForcibly)));
         if (arguments[0].equals("record")) {
-            record(released, work, Path.of("src/test/resources/released", commit));
+            record(released, work, Releases.folder(commit));
         } else {
             upgrade(released, today, work);
         }
@@ -36,6 +36,9 @@ public final class Compatibility {
         recorder.clusterExchanges(folder);
         recorder.stopped(folder);
         recorder.killed(folder);
+        if (!Releases.hasOnlyKeys(released.name())) {
+            recorder.backup(folder);
+        }
     }
 
     private static void upgrade(Build released, Build today, Path work) throws IOException, InterruptedException {

@@ -17,8 +17,8 @@ import java.util.zip.ZipOutputStream;
 
 /** Servers' data directories, packed into files and back. */
 final class Directories {
-    /** What each start makes anew. */
-    private static final Set<String> LEFT_OUT = Set.of("native", "lock", "reserve");
+    /** Files that are not part of the store; a server creates them if they are missing. */
+    private static final Set<String> LEFT_OUT = Set.of("native", "lock", "reserve", "audit.log");
 
     private Directories() {}
 

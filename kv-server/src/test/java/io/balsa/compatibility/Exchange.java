@@ -30,6 +30,9 @@ import java.util.stream.Collectors;
  * &lt; {"key":"greeting", …
  * </pre>
  *
+ * <p>The pseudo-header {@code Capture: name=field} saves a field of the response, such as a random token. Later requests refer to it
+ * as <code>{{name}}</code>.
+ *
  * @param requestLine method and target
  * @param headers of the request, as {@code Name: value}
  * @param status 0: not answered yet
@@ -53,7 +56,10 @@ record Exchange(
             "Raft-Consistency",
             "Raft-Leader",
             "Raft-Node",
-            "Retry-After");
+            "Retry-After",
+            "WWW-Authenticate");
+
+    private static final String CAPTURE = "Capture: ";
 
     private static final Duration ANSWER_MAX = Duration.ofSeconds(30);
 
@@ -125,24 +131,73 @@ record Exchange(
         HttpClient client =
                 HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
         List<Exchange> repeated = new ArrayList<>();
+        Map<String, String> captured = new TreeMap<>();
         for (Exchange exchange : exchanges) {
-            repeated.add(exchange.send(client, server.http()));
+            Exchange response = exchange.send(client, server.http(), captured);
+            for (String header : exchange.headers) {
+                if (header.startsWith(CAPTURE)) {
+                    String[] nameAndField = header.substring(CAPTURE.length()).split("=", 2);
+                    captured.put(nameAndField[0], response.field(nameAndField[1]));
+                }
+            }
+            repeated.add(response);
         }
         return repeated;
     }
 
-    private Exchange send(HttpClient client, URI server) throws IOException, InterruptedException {
-        String[] line = requestLine.split(" ", 2);
+    Exchange sendTo(ServerProcess server) throws IOException, InterruptedException {
+        return repeat(List.of(this), server).get(0);
+    }
+
+    /** Sends this request and requires a 2xx response. */
+    Exchange succeedAt(ServerProcess server) throws IOException, InterruptedException {
+        Exchange response = sendTo(server);
+        if (response.status / 100 != 2) {
+            throw new AssertionError("request failed: " + response);
+        }
+        return response;
+    }
+
+    /** Returns a top-level field of the JSON response. */
+    String field(String name) {
+        if (Json.read(answer) instanceof Map<?, ?> object && object.containsKey(name)) {
+            return String.valueOf(object.get(name));
+        }
+        throw new AssertionError("no field '" + name + "' in " + this);
+    }
+
+    /** Returns this request with a bearer token, unless it already has one. */
+    Exchange withToken(String token) {
+        List<String> all = new ArrayList<>(headers);
+        if (all.stream().noneMatch(header -> header.startsWith("Authorization: "))) {
+            all.add("Authorization: Bearer " + token);
+        }
+        return of(requestLine, body, all.toArray(String[]::new));
+    }
+
+    private static String expand(String text, Map<String, String> captured) {
+        String expanded = text;
+        for (Map.Entry<String, String> variable : captured.entrySet()) {
+            expanded = expanded.replace("{{" + variable.getKey() + "}}", variable.getValue());
+        }
+        return expanded;
+    }
+
+    private Exchange send(HttpClient client, URI server, Map<String, String> captured)
+            throws IOException, InterruptedException {
+        String[] line = expand(requestLine, captured).split(" ", 2);
         HttpRequest.Builder request = HttpRequest.newBuilder(URI.create(server + line[1]))
                 .timeout(ANSWER_MAX)
                 .method(
                         line[0],
                         body.isEmpty()
                                 ? HttpRequest.BodyPublishers.noBody()
-                                : HttpRequest.BodyPublishers.ofString(body));
+                                : HttpRequest.BodyPublishers.ofString(expand(body, captured)));
         for (String header : headers) {
             int colon = header.indexOf(": ");
-            request.header(header.substring(0, colon), header.substring(colon + 2));
+            if (!header.startsWith(CAPTURE)) {
+                request.header(header.substring(0, colon), expand(header.substring(colon + 2), captured));
+            }
         }
         HttpResponse<String> response = client.send(request.build(), HttpResponse.BodyHandlers.ofString());
         Map<String, String> found = new TreeMap<>();
@@ -162,7 +217,7 @@ record Exchange(
                         .distinct()
                         .sorted()
                         .collect(Collectors.joining("\n"));
-            case "GET /openapi.yaml" -> "";
+            case "GET /openapi.yaml", "GET /v1/snapshot", "GET /ui", "GET /ui/" -> "";
             default -> answered;
         };
     }
@@ -189,7 +244,7 @@ record Exchange(
     List<String> missingIn(Exchange now) {
         List<String> found = new ArrayList<>();
         if (status != now.status) {
-            found.add("the status was " + status + " and is " + now.status + " " + now.answer);
+            found.add(requestLine + ": the status was " + status + " and is " + now.status + " " + now.answer);
             return found;
         }
         answerHeaders.forEach((name, value) -> {

@@ -35,7 +35,20 @@ final class Json {
             "stateBytes",
             "sinceContactMillis",
             "durationMillis",
-            "leaderlessMillis");
+            "leaderlessMillis",
+            "remainingMillis",
+            "roomBytes",
+            "reads",
+            "writes",
+            // While leases exist, the leader appends an entry every second.
+            "snapshotIndex",
+            "lastLogIndex",
+            "commitIndex",
+            "lastApplied",
+            "matchIndex",
+            "lag",
+            "writesPending",
+            "unappliedBytes");
 
     private Json() {}
 

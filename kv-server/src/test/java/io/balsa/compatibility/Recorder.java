@@ -32,13 +32,7 @@ final class Recorder {
 
     private List<Exchange> answersOfANewServer(List<Exchange> asked, String name)
             throws IOException, InterruptedException {
-        ServerProcess server = released.server("n1", work.resolve(name), work.resolve(name + ".log"));
-        Build.start(server);
-        try {
-            return Exchange.repeat(asked, server);
-        } finally {
-            server.terminate();
-        }
+        return responses(released.server("n1", work.resolve(name), work.resolve(name + ".log")), asked);
     }
 
     private static List<Exchange> common(List<Exchange> one, List<Exchange> other) {
@@ -51,7 +45,9 @@ final class Recorder {
 
     /** Answers the requests to servers that do not lead anew. */
     void clusterExchanges(Path folder) throws IOException, InterruptedException {
-        ClusterExchanges asked = new ClusterExchanges(folder);
+        ClusterExchanges asked = new ClusterExchanges(
+                Exchange.read(folder.resolve(ClusterExchanges.FOLLOWER)),
+                Exchange.read(folder.resolve(ClusterExchanges.LEADERLESS)));
         ClusterExchanges.Answers one = asked.of(released, Files.createDirectories(work.resolve("cluster-a")));
         ClusterExchanges.Answers other = asked.of(released, Files.createDirectories(work.resolve("cluster-b")));
         Exchange.write(common(one.follower(), other.follower()), folder.resolve(ClusterExchanges.FOLLOWER));
@@ -63,36 +59,66 @@ final class Recorder {
         Path data = work.resolve("stopped");
         ServerProcess server = released.server("n1", data, work.resolve("stopped.log"), SHORT_LOG);
         Build.start(server);
+        CoordinationData coordination = new CoordinationData(released);
+        coordination.write(server, "early");
         write(server, 0, KEYS / 2);
         ServerProcess guest = takeIn(server, "guest");
         letGo(server, "n2");
         guest.kill();
+        Build.compactLogs(List.of(server));
         write(server, KEYS / 2, KEYS);
+        coordination.write(server, "late");
+        coordination.enableAuthentication(server);
         server.terminate();
-        keep(data, "n1", folder.resolve("stopped"));
+        keep(data, "n1", folder.resolve("stopped"), coordination);
     }
 
     /** A server that began with another one's snapshot, was left alone with it, and was killed. */
     void killed(Path folder) throws IOException, InterruptedException {
         ServerProcess first = released.server("n1", work.resolve("first"), work.resolve("first.log"), SHORT_LOG);
         Build.start(first);
+        CoordinationData coordination = new CoordinationData(released);
+        coordination.write(first, "early"); // Reaches n2 in a snapshot.
         write(first, 0, KEYS / 2);
         first.terminate(); // The log is cut only up to what the state has on disk.
         Build.start(first);
         write(first, KEYS / 2, KEYS - 20);
         KvHttp http = new KvHttp();
-        Build.await("the log was cut", () -> field(http, first, "firstLogIndex") > 1);
+        Build.compactLogs(List.of(first));
         ServerProcess second = takeIn(first, "killed");
         letGo(first, "n1");
         Build.await("n2 leads", () -> "leader".equals(http.status(second.http()).get("role")));
         first.kill();
         write(second, KEYS - 20, KEYS);
+        coordination.write(second, "late"); // Stays in the log.
+        coordination.enableAuthentication(second);
         second.kill();
-        keep(work.resolve("killed"), "n2", folder.resolve("killed"));
+        keep(work.resolve("killed"), "n2", folder.resolve("killed"), coordination);
     }
 
-    private static long field(KvHttp http, ServerProcess server, String name) {
-        return Long.parseLong(http.status(server.http()).getOrDefault(name, "0"));
+    /** Records a backup, and the responses of a server that the same release restored from it. */
+    void backup(Path folder) throws IOException, InterruptedException {
+        ServerProcess server = released.server("n1", work.resolve("source"), work.resolve("source.log"));
+        Build.start(server);
+        write(server, 0, 10);
+        CoordinationData coordination = new CoordinationData(released);
+        coordination.write(server, "app");
+        coordination.enableAuthentication(server);
+        Path token = Files.writeString(Files.createTempFile(work, "operator", ".token"), coordination.operatorToken());
+        Path backup = folder.resolve("all.backup");
+        Files.deleteIfExists(backup);
+        released.run(
+                work.resolve("backup.log"),
+                "backup",
+                backup.toString(),
+                "--endpoints=" + server.http(),
+                "--token-file=" + token);
+        server.terminate();
+        List<Exchange> requests = new ArrayList<>(coordination.readsAfter(List.of(Exchange.of("GET /v1/kv", ""))));
+        requests.addAll(coordination.writes());
+        List<Exchange> one = responses(released.restore(backup, work), requests);
+        List<Exchange> other = responses(released.restore(backup, work), requests);
+        Exchange.write(common(one, other), folder.resolve("restored.http"));
     }
 
     /** Starts n2 and waits until it votes. */
@@ -145,7 +171,7 @@ final class Recorder {
 
     private static Exchange ask(ServerProcess server, String requestLine, String body)
             throws IOException, InterruptedException {
-        return Exchange.repeat(List.of(Exchange.of(requestLine, body)), server).get(0);
+        return Exchange.of(requestLine, body).sendTo(server);
     }
 
     private static int status(ServerProcess server, String requestLine, String body)
@@ -160,37 +186,47 @@ final class Recorder {
 
     private static void expect(int status, ServerProcess server, Exchange request)
             throws IOException, InterruptedException {
-        Exchange answered = Exchange.repeat(List.of(request), server).get(0);
+        Exchange answered = request.sendTo(server);
         if (answered.status() != status) {
             throw new AssertionError(answered + ", not " + status);
         }
     }
 
     /** Packs the directory, and lets the released build say what is in it. */
-    private void keep(Path data, String id, Path file) throws IOException, InterruptedException {
+    private void keep(Path data, String id, Path file, CoordinationData coordination)
+            throws IOException, InterruptedException {
         Path packed = Path.of(file + ".zip");
         Directories.pack(data, packed);
-        List<Exchange> questions = new ArrayList<>(List.of(
+        List<Exchange> questions = List.of(
                 Exchange.of("GET /v1/kv?limit=1000", ""),
                 Exchange.of("GET /v1/kv/" + key(0), ""),
                 Exchange.of("GET /v1/cluster", ""),
-                Exchange.of("GET /v1/status", "")));
-        for (int i = 0; i < KEYS; i += 3) {
-            questions.add(named(i)); // Was written, so it is not again.
+                Exchange.of("GET /v1/status", ""));
+        for (int i = 0; i < KEYS; i += 21) {
+            coordination.retry(named(i));
         }
-        questions.add(Exchange.of("GET /v1/kv?limit=1000&keys", ""));
-        List<Exchange> one = answersFrom(packed, id, questions);
-        Exchange.write(common(one, answersFrom(packed, id, questions)), Path.of(file + ".http"));
+        List<Exchange> requests = new ArrayList<>(coordination.readsAfter(questions));
+        int reads = requests.size();
+        requests.addAll(coordination.writes());
+        List<Exchange> recorded = common(answersFrom(packed, id, requests), answersFrom(packed, id, requests));
+        Exchange.write(recorded.subList(0, reads), Path.of(file + ".http"));
+        if (recorded.size() > reads) {
+            Exchange.write(recorded.subList(reads, recorded.size()), Path.of(file + "-writes.http"));
+        }
     }
 
     private List<Exchange> answersFrom(Path packed, String id, List<Exchange> questions)
             throws IOException, InterruptedException {
         Path copy = Files.createTempDirectory(work, "copy");
         Directories.unpack(packed, copy);
-        ServerProcess server = released.server(id, copy, work.resolve("copy.log"));
+        return responses(released.server(id, copy, work.resolve("copy.log")), questions);
+    }
+
+    private static List<Exchange> responses(ServerProcess server, List<Exchange> requests)
+            throws IOException, InterruptedException {
         Build.start(server);
         try {
-            return Exchange.repeat(questions, server);
+            return Exchange.repeat(requests, server);
         } finally {
             server.terminate();
         }

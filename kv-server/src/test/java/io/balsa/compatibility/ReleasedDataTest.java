@@ -4,39 +4,45 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.process.ServerProcess;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * Data directories that released servers wrote, stopped and killed, open with everything in them: each has a file with what the
- * server that wrote it answers about them.
+ * server that wrote it answers about them. Released backups are checked in the same way.
  */
 final class ReleasedDataTest {
-    private static final Path RELEASED = Path.of("src/test/resources/released");
-
     @TempDir
     Path work;
 
-    static List<Path> directories() throws IOException {
-        try (Stream<Path> tree = Files.walk(RELEASED)) {
-            List<Path> packed = tree.filter(file -> file.toString().endsWith(".zip"))
-                    .sorted()
-                    .toList();
-            assertThat(packed).hasSizeGreaterThanOrEqualTo(2);
-            return packed;
-        }
+    static Stream<Arguments> directories() throws IOException {
+        return Releases.all().stream()
+                .flatMap(commit -> Stream.of(Arguments.of(commit, "stopped"), Arguments.of(commit, "killed")));
+    }
+
+    static Stream<String> releasesWithBackups() throws IOException {
+        return Releases.all().stream().filter(commit -> !Releases.hasOnlyKeys(commit));
+    }
+
+    @ParameterizedTest
+    @MethodSource("releasesWithBackups")
+    void aReleasedBackupIsRestored(String commit) throws Exception {
+        Path folder = Releases.folder(commit);
+        ServerProcess server = new Build("today", ServerProcess.java()).restore(folder.resolve("all.backup"), work);
+        assertThat(missing(Exchange.read(folder.resolve("restored.http")), server))
+                .isEmpty();
     }
 
     @ParameterizedTest
     @MethodSource("directories")
-    void aReleasedDirectoryOpensWithEverythingInIt(Path packed) throws Exception {
-        String name = packed.getFileName().toString().replace(".zip", "");
+    void aReleasedDirectoryOpensWithEverythingInIt(String commit, String name) throws Exception {
+        Path packed = Releases.folder(commit).resolve(name + ".zip");
         List<Exchange> questions = Exchange.read(packed.resolveSibling(name + ".http"));
         Path data = work.resolve("data");
         Directories.unpack(packed, data);
@@ -44,10 +50,12 @@ final class ReleasedDataTest {
         ServerProcess server = new Build("today", ServerProcess.java()).server(id, data, work.resolve("log"));
         assertThat(missing(questions, server)).as("at the first start").isEmpty();
         // Now it is today's own directory, and its log has gone on.
-        List<Exchange> aboutKeys = questions.stream()
-                .filter(question -> question.requestLine().contains("/v1/kv"))
-                .toList();
-        assertThat(missing(aboutKeys, server)).as("at the second start").isEmpty();
+        List<Exchange> aboutData = new ArrayList<>(questions);
+        aboutData.removeIf(question -> question.requestLine().matches("GET /v1/(cluster|status)"));
+        if (!Releases.hasOnlyKeys(commit)) {
+            aboutData.addAll(Exchange.read(packed.resolveSibling(name + "-writes.http")));
+        }
+        assertThat(missing(aboutData, server)).as("at the second start").isEmpty();
     }
 
     private static List<String> missing(List<Exchange> questions, ServerProcess server) throws Exception {

@@ -6,17 +6,21 @@ import io.balsa.process.ServerProcess;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** Requests that a released server answered get the same answers today: each old field with its old meaning, and maybe more. */
 final class ReleasedExchangesTest {
-    /** What was wrong, and is right today. */
-    private static final Set<String> CORRECTED = Set.of(
-            // One tag for the JSON and for the bytes at the same target: a cache could take one for the other.
-            "GET /v1/kv/greeting: the header ETag was \"5\" and is \"5-raw\"");
+    /** Wrong results that have since been corrected, by release. */
+    private static final Map<String, Set<String>> CORRECTED = Map.of(
+            Releases.FIRST,
+            Set.of(
+                    // One tag for the JSON and for the bytes at the same target: a cache could take one for the other.
+                    "GET /v1/kv/greeting: the header ETag was \"5\" and is \"5-raw\""));
 
     /** Limits that allow more today. */
     private static final Set<String> RAISED = Set.of("GET /v1/limits: $.connections was 10000 and is 12000");
@@ -28,9 +32,9 @@ final class ReleasedExchangesTest {
     Path work;
 
     @ParameterizedTest
-    @ValueSource(strings = "2a941bb")
+    @MethodSource("io.balsa.compatibility.Releases#all")
     void programsOfAReleaseGetTheirAnswers(String commit) throws Exception {
-        List<Exchange> recorded = Exchange.read(Path.of("src/test/resources/released", commit, "exchanges.http"));
+        List<Exchange> recorded = Exchange.read(Releases.folder(commit).resolve("exchanges.http"));
         recorded.removeIf(exchange -> ADDED.contains(exchange.requestLine()));
         ServerProcess server =
                 new Build("today", ServerProcess.java()).server("n1", work.resolve("data"), work.resolve("log"));
@@ -42,19 +46,21 @@ final class ReleasedExchangesTest {
             server.terminate();
         }
         missing.removeAll(RAISED);
-        assertThat(missing).containsExactlyInAnyOrderElementsOf(CORRECTED);
+        assertThat(missing).containsExactlyInAnyOrderElementsOf(CORRECTED.getOrDefault(commit, Set.of()));
     }
 
-    @ParameterizedTest
-    @ValueSource(strings = "2a941bb")
-    void soDoThoseThatAskAServerWhichDoesNotLead(String commit) throws Exception {
-        Path folder = Path.of("src/test/resources/released", commit);
+    @Test
+    void soDoThoseThatAskAServerWhichDoesNotLead() throws Exception {
+        List<Exchange> follower = new ArrayList<>();
+        List<Exchange> leaderless = new ArrayList<>();
+        for (String commit : Releases.all()) {
+            follower.addAll(Exchange.read(Releases.folder(commit).resolve(ClusterExchanges.FOLLOWER)));
+            leaderless.addAll(Exchange.read(Releases.folder(commit).resolve(ClusterExchanges.LEADERLESS)));
+        }
         ClusterExchanges.Answers answers =
-                new ClusterExchanges(folder).of(new Build("today", ServerProcess.java()), work);
-        assertThat(missing(Exchange.read(folder.resolve(ClusterExchanges.FOLLOWER)), answers.follower()))
-                .isEmpty();
-        assertThat(missing(Exchange.read(folder.resolve(ClusterExchanges.LEADERLESS)), answers.leaderless()))
-                .isEmpty();
+                new ClusterExchanges(follower, leaderless).of(new Build("today", ServerProcess.java()), work);
+        assertThat(missing(follower, answers.follower())).isEmpty();
+        assertThat(missing(leaderless, answers.leaderless())).isEmpty();
     }
 
     private static List<String> missing(List<Exchange> recorded, List<Exchange> answers) {

@@ -14,7 +14,8 @@ import java.util.stream.Collectors;
 /**
  * Three servers of a released build, restarted one after the other under load: first as they are, to see how long clients wait for
  * that, then with today's build. On the way one goes back, as an operator would who has doubts. One of each build comes back
- * without its data, and is filled by a leader of the other one, with a snapshot since the logs are short.
+ * without its data, and is filled by a leader of the other one, with a snapshot since the logs are short. If the
+ * release has leases and locks, one of each is held throughout.
  */
 final class RollingUpgrade implements AutoCloseable {
     private static final List<String> IDS = List.of("n1", "n2", "n3");
@@ -80,6 +81,8 @@ final class RollingUpgrade implements AutoCloseable {
             awaitCaughtUp(id);
         }
         List<String> violations = new ArrayList<>();
+        HeldLock held = Releases.hasOnlyKeys(released.name()) ? null : new HeldLock(List.copyOf(running.values()));
+        Build.compactLogs(List.copyOf(running.values()));
         try (Load load = Load.start(List.copyOf(running.values()))) {
             long usual = 0;
             for (String id : IDS) {
@@ -97,8 +100,15 @@ final class RollingUpgrade implements AutoCloseable {
                     violations.add("no write for " + gap + " ms as " + step.id() + " became "
                             + step.build().name() + "; a restart without a change took " + usual + " ms");
                 }
+                if (held != null) {
+                    held.verify();
+                }
             }
             load.stop();
+            if (held != null) {
+                held.release();
+                System.out.println("a lease and a lock were held throughout, and the lock then passed to its waiter");
+            }
             for (String id : IDS) {
                 awaitCaughtUp(id);
                 violations.addAll(load.violations(server(today, id)));

@@ -1,0 +1,132 @@
+package io.balsa.compatibility;
+
+import io.balsa.process.ServerProcess;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+
+/** Writes transactions, leases, locks, users, roles and tokens, and collects the requests that verify them later. */
+final class CoordinationData {
+    /** Lease time passes only while a server leads, so a recording does not age. */
+    private static final String TTL = "60m";
+
+    private final boolean isSupported;
+    private final List<Exchange> reads = new ArrayList<>();
+    private final List<Exchange> writes = new ArrayList<>();
+    private final List<Exchange> retries = new ArrayList<>();
+    private String operatorToken = "";
+
+    /** For a release that has only keys, this object writes nothing. */
+    CoordinationData(Build released) {
+        this.isSupported = !Releases.hasOnlyKeys(released.name());
+    }
+
+    /** Writes one object of each kind, named after {@code name}. */
+    void write(ServerProcess server, String name) throws IOException, InterruptedException {
+        if (isSupported) {
+            transaction(server, name);
+            lease(server, name);
+            lock(server, name);
+            user(server, name);
+        }
+    }
+
+    private void transaction(ServerProcess server, String name) throws IOException, InterruptedException {
+        String body = """
+                {"if":[{"key":"%1$s/txn","exists":false}],\
+                "then":[{"put":{"key":"%1$s/txn","value":"x"}},{"incr":{"key":"%1$s/counter","by":7}}]}""".formatted(name);
+        Exchange transaction = Exchange.of("POST /v1/txn", body, "Idempotency-Key: txn-" + name);
+        transaction.succeedAt(server);
+        Exchange.of("POST /v1/kv/" + name + "/queue/", "job").succeedAt(server);
+        retry(transaction);
+    }
+
+    private void lease(ServerProcess server, String name) throws IOException, InterruptedException {
+        String lease = Exchange.of("POST /v1/leases", "{\"ttl\":\"" + TTL + "\"}")
+                .succeedAt(server)
+                .field("lease");
+        Exchange.of("PUT /v1/kv/" + name + "/leased?lease=" + lease, "x").succeedAt(server);
+        Exchange.of("PUT /v1/kv/" + name + "/expiring?ttl=" + TTL, "x").succeedAt(server);
+        Exchange keepAlive = Exchange.of("POST /v1/leases/" + lease + "/keepalive", "");
+        keepAlive.succeedAt(server);
+        reads.add(Exchange.of("GET /v1/leases/" + lease, ""));
+        writes.add(keepAlive);
+        writes.add(Exchange.of("DELETE /v1/leases/" + lease, ""));
+        writes.add(Exchange.of("GET /v1/kv/" + name + "/leased", ""));
+    }
+
+    private void lock(ServerProcess server, String name) throws IOException, InterruptedException {
+        String lock = "/v1/locks/" + name;
+        for (String value : List.of("holder", "first waiter", "second waiter")) {
+            Exchange.of("POST " + lock + "?queue", "{\"ttl\":\"" + TTL + "\",\"value\":\"" + value + "\"}")
+                    .succeedAt(server);
+        }
+        Exchange queue = Exchange.of("GET " + lock + "?queue", "");
+        String fence = queue.succeedAt(server).field("fence");
+        Exchange fenced = Exchange.of("PUT /v1/kv/" + name + "/fenced", "x", "If-Fence: " + name + "=" + fence);
+        fenced.succeedAt(server);
+        reads.add(queue);
+        writes.addAll(List.of(fenced, Exchange.of("DELETE " + lock + "?fence=" + fence, ""), queue, fenced));
+    }
+
+    private void user(ServerProcess server, String name) throws IOException, InterruptedException {
+        String role = """
+                {"grants":[{"prefix":"%s/","rights":["read","write","watch","lock"]}],"cluster":"view"}""".formatted(name);
+        Exchange.of("PUT /v1/roles/" + name, role).succeedAt(server);
+        Exchange.of("PUT /v1/users/" + name, "{\"roles\":[\"" + name + "\"]}").succeedAt(server);
+        Exchange create = Exchange.of("POST /v1/users/" + name + "/tokens", "");
+        String token = create.succeedAt(server).field("token");
+        Exchange revoked = create.succeedAt(server);
+        Exchange.of("DELETE /v1/tokens/" + revoked.field("id"), "").succeedAt(server);
+        Exchange permitted = Exchange.of("GET /v1/kv/" + name + "/counter", "");
+        reads.add(Exchange.of("GET /v1/roles/" + name, ""));
+        reads.add(Exchange.of("GET /v1/users/" + name, ""));
+        reads.add(permitted.withToken(token));
+        reads.add(permitted.withToken(revoked.field("token")));
+        reads.add(Exchange.of("GET /v1/kv/forbidden", "").withToken(token));
+    }
+
+    /** Enables authentication; call it after the last {@link #write}. */
+    void enableAuthentication(ServerProcess server) throws IOException, InterruptedException {
+        if (isSupported) {
+            operatorToken = Exchange.of("PUT /v1/access", "{\"enabled\":true}")
+                    .succeedAt(server)
+                    .field("token");
+            Exchange authenticated = Exchange.of("PUT /v1/kv/authenticated", "x", "Idempotency-Key: authenticated")
+                    .withToken(operatorToken);
+            authenticated.succeedAt(server);
+            reads.add(authenticated);
+        }
+    }
+
+    /** Adds a check that retrying an unauthenticated write with its idempotency key returns the first result. */
+    void retry(Exchange write) {
+        (isSupported ? retries : reads).add(write);
+    }
+
+    String operatorToken() {
+        return operatorToken;
+    }
+
+    /** Returns the given requests, followed by the checks that change nothing. */
+    List<Exchange> readsAfter(List<Exchange> first) {
+        return asOperator(Stream.concat(first.stream(), reads.stream()));
+    }
+
+    /** Returns the checks that change the data, such as passing a lock to its first waiter. */
+    List<Exchange> writes() {
+        List<Exchange> all = new ArrayList<>(asOperator(writes.stream()));
+        if (isSupported) {
+            // A retry must come from the same user as the first attempt, and those had none.
+            all.add(Exchange.of("PUT /v1/access", "{\"enabled\":false}").withToken(operatorToken));
+            all.addAll(retries);
+        }
+        return all;
+    }
+
+    private List<Exchange> asOperator(Stream<Exchange> requests) {
+        return requests.map(request -> isSupported ? request.withToken(operatorToken) : request)
+                .toList();
+    }
+}

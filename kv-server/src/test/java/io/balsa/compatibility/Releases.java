@@ -1,0 +1,34 @@
+package io.balsa.compatibility;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.Stream;
+
+/** The releases that have recordings, one folder each. */
+final class Releases {
+    static final String FIRST = "2a941bb";
+
+    private static final Path RECORDINGS = Path.of("src/test/resources/released");
+
+    private Releases() {}
+
+    static List<String> all() throws IOException {
+        try (Stream<Path> folders = Files.list(RECORDINGS)) {
+            return folders.filter(Files::isDirectory)
+                    .map(folder -> folder.getFileName().toString())
+                    .sorted()
+                    .toList();
+        }
+    }
+
+    static Path folder(String commit) {
+        return RECORDINGS.resolve(commit);
+    }
+
+    /** Returns whether the release predates transactions, leases, locks, users and backups. */
+    static boolean hasOnlyKeys(String commit) {
+        return commit.equals(FIRST);
+    }
+}
