@@ -138,19 +138,29 @@ final class RollingUpgrade implements AutoCloseable {
         load.takeGapMillis();
         ServerProcess before = running.getOrDefault(id, server(build, id));
         boolean led = "leader".equals(http.status(before.http()).get("role"));
+        long membership = membershipRevision(before);
         int exit = before.terminate();
         if (isWiped) {
             Directories.delete(work.resolve(id));
         }
         ServerProcess after = server(build, id);
         running.put(id, after);
-        after.start();
+        Build.start(after);
+        if (isWiped) {
+            // A wiped server becomes a learner first. Until it knows that, it still lists itself as a voter.
+            Build.await(id + " sees its demotion", () -> membershipRevision(after) > membership);
+        }
         awaitCaughtUp(id);
         long gap = load.takeGapMillis();
         System.out.println(id + (led ? ", which led," : "") + " ended with " + exit + " and is " + build.name()
                 + " now" + (isWiped ? ", filled anew from entry " + firstIndex(after) : "") + "; no write for " + gap
                 + " ms at most");
         return gap;
+    }
+
+    private static long membershipRevision(ServerProcess server) throws IOException, InterruptedException {
+        Exchange cluster = Exchange.of("GET /v1/cluster", "").sendTo(server);
+        return Long.parseLong(cluster.field("membershipRevision"));
     }
 
     /** More than 1: it began with a snapshot. */
