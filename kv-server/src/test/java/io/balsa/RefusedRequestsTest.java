@@ -4,13 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.balsa.kv.StateHash;
+import io.balsa.process.Ports;
 import io.balsa.raft.NodeId;
 import io.balsa.storage.Store;
 import io.balsa.transport.Strangers;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.net.Socket;
 import java.net.SocketException;
 import java.nio.charset.StandardCharsets;
@@ -37,7 +37,7 @@ final class RefusedRequestsTest {
     private int raftPort;
 
     private Server start() throws IOException, InterruptedException {
-        raftPort = freePort();
+        raftPort = Ports.free();
         ServerCommand command = new ServerCommand();
         new CommandLine(command)
                 .parseArgs(
@@ -55,12 +55,6 @@ final class RefusedRequestsTest {
     private void awaitReady(Server server) {
         httpPort = server.httpPort();
         await().atMost(Duration.ofSeconds(30)).until(() -> get("/readyz").startsWith("HTTP/1.1 200 "));
-    }
-
-    private static int freePort() throws IOException {
-        try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            return free.getLocalPort();
-        }
     }
 
     @Test

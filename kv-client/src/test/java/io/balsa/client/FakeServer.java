@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
+import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -19,6 +20,8 @@ import org.jspecify.annotations.Nullable;
 
 /** An HTTP server whose answers a test writes, and which remembers what it was asked. */
 final class FakeServer implements AutoCloseable {
+    private static final List<Socket> REFUSING = new CopyOnWriteArrayList<>();
+
     static {
         // Else each answer waits 40 ms for an acknowledgement that the kernel delays.
         System.setProperty("sun.net.httpserver.nodelay", "true");
@@ -155,11 +158,12 @@ final class FakeServer implements AutoCloseable {
         exchange.close();
     }
 
-    /** A URL at which nobody listens. */
+    /** Returns a URL that refuses connections. Its port stays bound, so that no server of a concurrent test gets it. */
     static String refusedUrl() throws IOException {
-        try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            return "http://127.0.0.1:" + socket.getLocalPort();
-        }
+        Socket socket = new Socket();
+        REFUSING.add(socket);
+        socket.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
+        return "http://127.0.0.1:" + socket.getLocalPort();
     }
 
     /** Accepts connections, by the kernel, and never answers. */

@@ -3,9 +3,8 @@ package io.balsa.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.Main;
+import io.balsa.process.Ports;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -60,10 +59,7 @@ final class BalsaTest {
 
     @Test
     void unreachableClusterExitsWithFourAndNamesTheEndpoints() throws IOException {
-        String dead;
-        try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            dead = "http://127.0.0.1:" + socket.getLocalPort();
-        }
+        String dead = "http://127.0.0.1:" + Ports.free();
         int code = terminal.line().execute("get", "k", "--endpoints", dead, "--timeout", "300ms");
         assertThat(code).isEqualTo(4);
         assertThat(terminal.err()).hasLineCount(1).contains(dead);

@@ -2,9 +2,8 @@ package io.balsa.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.process.Ports;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -20,10 +19,7 @@ final class ClusterCommandsTest {
 
     @Test
     void statusShowsServersThatCannotBeReachedAndFindsTheLeaderAmongTheOthers() throws IOException {
-        String dead;
-        try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            dead = "http://127.0.0.1:" + socket.getLocalPort();
-        }
+        String dead = "http://127.0.0.1:" + Ports.free();
         String members =
                 "{\"role\":\"leader\",\"id\":\"n1\",\"leader\":\"n1\",\"term\":3,\"revision\":9,\"commitIndex\":12,"
                         + "\"lastApplied\":11,\"version\":\"0.1\",\"failureTolerance\":1,\"membershipRevision\":0,\"members\":["

@@ -2,59 +2,69 @@ package io.balsa.process;
 
 import java.io.IOException;
 import java.net.BindException;
+import java.net.DatagramSocket;
 import java.net.InetAddress;
 import java.net.ServerSocket;
-import java.util.Arrays;
-import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
+import java.util.BitSet;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.concurrent.ThreadLocalRandom;
 
-/** Free ports of 127.0.0.1, none of them twice. */
+/**
+ * Free TCP ports of 127.0.0.1. No port is returned twice, not even to two test JVMs that run at the same time: a port looks free
+ * while its server starts or restarts. A JVM reserves a block of ports by holding the UDP port at the start of that block.
+ */
 public final class Ports {
-    /** A port drawn twice made one server answer for another, and a cluster of two pass for one of three. */
-    private static final Set<Integer> HANDED_OUT = ConcurrentHashMap.newKeySet();
+    /** Below the kernel's ephemeral range: an outgoing connection must not take a server's port while the server is down. */
+    private static final int FIRST = 20_000;
+
+    private static final int COUNT = 12_000;
+    private static final int BLOCK = 50;
+
+    private static final Map<Integer, DatagramSocket> RESERVED_BLOCKS = new HashMap<>();
+    private static final BitSet RETURNED = new BitSet();
+    private static int cursor = ThreadLocalRandom.current().nextInt(COUNT);
 
     private Ports() {}
 
-    /**
-     * A port that nothing listens on. Below the range from which the kernel draws the ports of outgoing connections: one of
-     * those must not sit on a server's port while it is down.
-     */
+    /** Returns a port that nothing listens on. */
     public static int free() throws IOException {
-        for (int attempt = 0; attempt < 100; attempt++) {
-            int port = ThreadLocalRandom.current().nextInt(20_000, 32_000);
-            if (!HANDED_OUT.add(port)) {
-                continue; // Free as it may be at the moment: the server that it was drawn for does not run yet.
-            }
-            try (ServerSocket probe = new ServerSocket(port, 1, InetAddress.getLoopbackAddress())) {
-                return probe.getLocalPort();
-            } catch (BindException taken) {
-                // Draw another one.
-            }
-        }
-        throw new IOException("no free port between 20000 and 32000");
+        return freeWithAbove();
     }
 
-    /** A port that is free, as are those at these {@code distances} above it. */
-    static int freeWithAbove(int... distances) throws IOException {
-        while (true) {
-            int port = free();
-            if (Arrays.stream(distances).allMatch(distance -> isFree(port + distance))) {
+    /** Returns a port that is free, as are those at these {@code distances} above it. */
+    static synchronized int freeWithAbove(int... distances) throws IOException {
+        for (int attempt = 0; attempt < COUNT; attempt++) {
+            cursor = (cursor + 1) % COUNT;
+            int port = FIRST + cursor;
+            boolean available = isAvailable(port);
+            for (int distance : distances) {
+                available = available && isAvailable(port + distance);
+            }
+            if (available) {
+                RETURNED.set(port);
                 for (int distance : distances) {
-                    HANDED_OUT.add(port + distance);
+                    RETURNED.set(port + distance);
                 }
                 return port;
             }
         }
+        throw new IOException("no free port between " + FIRST + " and " + (FIRST + COUNT));
     }
 
-    private static boolean isFree(int port) {
-        if (HANDED_OUT.contains(port)) {
+    private static boolean isAvailable(int port) throws IOException {
+        if (port >= FIRST + COUNT || RETURNED.get(port)) {
             return false;
         }
-        try (ServerSocket probe = new ServerSocket(port, 1, InetAddress.getLoopbackAddress())) {
-            return probe.isBound();
-        } catch (IOException taken) {
+        InetAddress loopback = InetAddress.getLoopbackAddress();
+        int block = port - port % BLOCK;
+        try {
+            if (!RESERVED_BLOCKS.containsKey(block)) {
+                RESERVED_BLOCKS.put(block, new DatagramSocket(block, loopback));
+            }
+            new ServerSocket(port, 1, loopback).close();
+            return true;
+        } catch (BindException taken) {
             return false;
         }
     }

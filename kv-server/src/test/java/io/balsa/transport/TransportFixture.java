@@ -6,6 +6,7 @@ import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.AppenderBase;
 import io.balsa.node.Shortage;
+import io.balsa.process.Ports;
 import io.balsa.raft.Envelope;
 import io.balsa.raft.Message;
 import io.balsa.raft.NodeId;
@@ -13,8 +14,6 @@ import io.balsa.tls.TlsPort;
 import io.vertx.core.Vertx;
 import io.vertx.core.net.HostAndPort;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -153,9 +152,7 @@ abstract class TransportFixture {
     }
 
     static HostAndPort freeAddress() throws IOException {
-        try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            return HostAndPort.create(LOOPBACK, socket.getLocalPort());
-        }
+        return HostAndPort.create(LOOPBACK, Ports.free());
     }
 
     @BeforeEach
