@@ -13,8 +13,10 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -52,9 +54,10 @@ final class BackupTest {
         int acknowledged;
         try (ProcessCluster cluster = ProcessCluster.start("backup", 3, "standard");
                 BalsaClient client = client(urls(cluster))) {
-            for (int i = 0; i < KEYS; i++) {
-                client.put("key/" + i, "value " + i, CallOption.exactlyOnce());
-            }
+            IntStream.range(0, KEYS)
+                    .mapToObj(i -> client.putAsync("key/" + i, "value " + i, CallOption.exactlyOnce()))
+                    .toList()
+                    .forEach(CompletableFuture::join);
             Lease lease = client.lease(Duration.ofMinutes(10));
             client.put("leased", "x", CallOption.lease(lease));
             AtomicInteger written = new AtomicInteger();

@@ -48,6 +48,9 @@ public final class KvHttp {
     KvHttp(@Nullable SSLContext tls) {
         HttpClient.Builder builder =
                 HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).connectTimeout(Duration.ofSeconds(2));
+        if (tls == null) {
+            builder.executor(Runnable::run); // Nothing blocks, and switching threads costs more than a request.
+        }
         client = (tls == null ? builder : builder.sslContext(tls)).build();
     }
 

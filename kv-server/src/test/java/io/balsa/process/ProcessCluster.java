@@ -305,7 +305,7 @@ final class ProcessCluster implements AutoCloseable {
         delete(data);
     }
 
-    private static void delete(Path directory) throws IOException {
+    static void delete(Path directory) throws IOException {
         List<Path> files;
         try (Stream<Path> walk = Files.walk(directory)) {
             files = walk.sorted(Comparator.reverseOrder()).collect(Collectors.toList());

@@ -10,7 +10,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** One server of a {@link ProcessCluster}: its place on disk and on the network, and the process while there is one. */
@@ -72,19 +71,7 @@ public final class ServerProcess {
 
     /** What runs the {@code balsa} of the classes under test, without its arguments. */
     public static List<String> java() {
-        String classPath = Stream.of(System.getProperty("java.class.path").split(File.pathSeparator, -1))
-                .filter(element -> !element.endsWith("test-classes"))
-                .collect(java.util.stream.Collectors.joining(File.pathSeparator));
-        return List.of(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-Xmx256m",
-                "-XX:+UseSerialGC",
-                "-XX:TieredStopAtLevel=1",
-                "--add-opens=java.base/java.nio=ALL-UNNAMED",
-                "--add-opens=java.base/sun.nio.ch=ALL-UNNAMED",
-                "-cp",
-                classPath,
-                "io.balsa.Main");
+        return ServerJvm.command();
     }
 
     /** What it has logged so far. */
@@ -164,12 +151,8 @@ public final class ServerProcess {
 
     private void signal(String name) {
         try {
-            int exit = new ProcessBuilder(
-                            "kill", "-" + name, String.valueOf(running().pid()))
-                    .start()
-                    .waitFor();
-            if (exit != 0) {
-                throw new AssertionError("kill -" + name + " " + id + " failed: " + exit);
+            if (!Signals.send(name, pid())) {
+                throw new AssertionError("kill -" + name + " " + id + " failed");
             }
         } catch (IOException failed) {
             throw new AssertionError(failed);

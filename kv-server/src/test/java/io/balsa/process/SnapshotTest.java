@@ -25,6 +25,7 @@ final class SnapshotTest {
             for (int round = 0; round < 2; round++) {
                 long lastLogIndex = number(cluster, follower, "lastLogIndex");
                 follower.kill();
+                writers.awaitApplied(1_100);
                 await("the leader's log begins behind entry " + lastLogIndex)
                         .atMost(CAUGHT_UP_MAX)
                         .until(() -> number(cluster, leader, "firstLogIndex") > lastLogIndex + 1_000);

@@ -29,6 +29,9 @@ final class Writers implements AutoCloseable {
     /** After an answer that the write was not taken: short beside an election, and no spin beside a server that starts. */
     private static final long REFUSED_PAUSE_NANOS = 5_000_000;
 
+    /** The pause doubles up to this while one server keeps refusing: it is starting, and needs the processor. */
+    private static final long REFUSED_PAUSE_NANOS_MAX = 160_000_000;
+
     private final KvHttp kv;
     private final List<URI> servers;
     private final Map<String, String> applied = new ConcurrentHashMap<>();
@@ -39,6 +42,7 @@ final class Writers implements AutoCloseable {
     private final AtomicLong firstAppliedNanos = new AtomicLong();
     private final AtomicReference<@Nullable Throwable> failure = new AtomicReference<>();
     private final List<Thread> threads = new ArrayList<>();
+    private volatile boolean awaited;
     private volatile boolean stopped;
 
     private Writers(ProcessCluster cluster, int count) {
@@ -58,15 +62,28 @@ final class Writers implements AutoCloseable {
 
     private void run(int first) {
         try {
+            long[] pauses = new long[servers.size()];
             for (int i = first; !stopped; i++) {
-                write(servers.get(i % servers.size()));
+                int server = i % servers.size();
+                boolean refused = write(servers.get(server)) == KvHttp.Outcome.NOT_APPLIED;
+                pauses[server] = refused
+                        ? Math.min(Math.max(REFUSED_PAUSE_NANOS, 2 * pauses[server]), REFUSED_PAUSE_NANOS_MAX)
+                        : 0;
+                pause(pauses[server]);
             }
         } catch (RuntimeException | Error broken) {
             failure.compareAndSet(null, broken);
         }
     }
 
-    private void write(URI server) {
+    /** Ends early once the test waits for writes, so that the fault that follows meets the full load. */
+    private void pause(long nanos) {
+        for (long paused = 0; paused < nanos && (paused == 0 || !awaited); paused += REFUSED_PAUSE_NANOS) {
+            LockSupport.parkNanos(REFUSED_PAUSE_NANOS);
+        }
+    }
+
+    private KvHttp.Outcome write(URI server) {
         int number = next.getAndIncrement();
         String key = PREFIX + number;
         String value = "value-" + number + "-" + "x".repeat(number % 200);
@@ -79,17 +96,16 @@ final class Writers implements AutoCloseable {
                     firstAppliedNanos.compareAndSet(0, System.nanoTime());
                 }
             }
-            case NOT_APPLIED -> {
-                notApplied.put(key, value);
-                LockSupport.parkNanos(REFUSED_PAUSE_NANOS);
-            }
+            case NOT_APPLIED -> notApplied.put(key, value);
             case UNKNOWN -> unknown.put(key, value);
         }
+        return outcome;
     }
 
     /** Waits until that many more writes were acknowledged. */
     void awaitApplied(int more) {
         int target = applied.size() + more;
+        awaited = true;
         await(more + " more acknowledged writes")
                 .atMost(Duration.ofSeconds(60))
                 .pollInterval(Duration.ofMillis(5))
@@ -97,6 +113,7 @@ final class Writers implements AutoCloseable {
                     rethrow();
                     return applied.size() >= target;
                 });
+        awaited = false;
     }
 
     /** From now on {@link #awaitFirstAppliedSinceMark} looks for a write that begins later than this. */

@@ -1,0 +1,39 @@
+package io.balsa.process;
+
+import java.io.File;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+
+/** The command line of a JVM that runs {@code balsa} from the classes under test. */
+final class ServerJvm {
+    static final String JAVA =
+            Path.of(System.getProperty("java.home"), "bin", "java").toString();
+
+    private ServerJvm() {}
+
+    static List<String> command() {
+        List<String> classPath = Stream.of(System.getProperty("java.class.path").split(File.pathSeparator, -1))
+                .filter(element -> !element.endsWith("test-classes"))
+                .toList();
+        return command(ClassArchive.options(classPath));
+    }
+
+    /** @param options including the class path */
+    static List<String> command(List<String> options) {
+        List<String> command = new ArrayList<>(List.of(
+                JAVA,
+                "-Xmx256m",
+                "-Xmn16m",
+                "-XX:+UseSerialGC",
+                // These JVMs live for seconds, so most compilation would not pay off.
+                "-XX:TieredStopAtLevel=1",
+                "-XX:CompileThresholdScaling=4",
+                "--add-opens=java.base/java.nio=ALL-UNNAMED",
+                "--add-opens=java.base/sun.nio.ch=ALL-UNNAMED"));
+        command.addAll(options);
+        command.add("io.balsa.Main");
+        return command;
+    }
+}
