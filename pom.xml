@@ -81,9 +81,17 @@
 
     <!-- lmdbjava reaches into java.nio; the server's manifest opens the same packages for `java -jar`. -->
     <balsa.opens>--add-opens=java.base/java.nio=ALL-UNNAMED --add-opens=java.base/sun.nio.ch=ALL-UNNAMED</balsa.opens>
-    <!-- The tests' own JVM, by the first compiler alone: the zoo loads the server anew for each planted bug, and the second one
-         would spend ten times as long on that as the tests do. -->
-    <balsa.jvmArgs>-XX:TieredStopAtLevel=1</balsa.jvmArgs>
+    <!-- Most test code runs too briefly for the optimizing compiler to pay off. The long simulation has a JVM of its own. -->
+    <balsa.jvmArgs>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC</balsa.jvmArgs>
+    <!-- Set by the profile "coverage". -->
+    <balsa.coverageAgent/>
+    <!-- Test classes run in this many JVMs at a time: much of their time is spent waiting. -->
+    <forkCount>3</forkCount>
+    <!-- The JUnit tags of the tier; see the profiles "full" and "slow". -->
+    <balsa.tags>none()</balsa.tags>
+    <balsa.skipSlowTests>true</balsa.skipSlowTests>
+    <balsa.skipFastTests>${skipTests}</balsa.skipFastTests>
+    <skipTests>false</skipTests>
   </properties>
 
   <dependencyManagement>
@@ -264,7 +272,6 @@
           <artifactId>maven-compiler-plugin</artifactId>
           <version>3.16.0</version>
           <configuration>
-            <fork>true</fork>
             <showWarnings>true</showWarnings>
             <parameters>true</parameters>
             <compilerArgs>
@@ -275,19 +282,6 @@
               <arg>-XDstringConcat=inline</arg>
               <arg>--should-stop=ifError=FLOW</arg>
               <arg>-Xplugin:ErrorProne -XepExcludedPaths:.*/target/generated.* -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true</arg>
-              <!-- The compiler runs for seconds: what C2 and parallel collectors gain later, they cost here. -->
-              <arg>-J-XX:TieredStopAtLevel=1</arg>
-              <arg>-J-XX:+UseSerialGC</arg>
-              <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.api=ALL-UNNAMED</arg>
-              <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.file=ALL-UNNAMED</arg>
-              <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.main=ALL-UNNAMED</arg>
-              <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.model=ALL-UNNAMED</arg>
-              <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.parser=ALL-UNNAMED</arg>
-              <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.processing=ALL-UNNAMED</arg>
-              <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.tree=ALL-UNNAMED</arg>
-              <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.util=ALL-UNNAMED</arg>
-              <arg>-J--add-opens=jdk.compiler/com.sun.tools.javac.code=ALL-UNNAMED</arg>
-              <arg>-J--add-opens=jdk.compiler/com.sun.tools.javac.comp=ALL-UNNAMED</arg>
             </compilerArgs>
             <annotationProcessorPaths>
               <path>
@@ -323,7 +317,9 @@
           <artifactId>maven-surefire-plugin</artifactId>
           <version>3.6.1</version>
           <configuration>
-            <argLine>${balsa.opens} ${balsa.jvmArgs} -Xmx1g -XX:ReservedCodeCacheSize=240m</argLine>
+            <groups>${balsa.tags}</groups>
+            <runOrder>alphabetical</runOrder>
+            <argLine>@{balsa.coverageAgent} ${balsa.opens} ${balsa.jvmArgs} -Xmx1g -XX:ReservedCodeCacheSize=240m</argLine>
             <trimStackTrace>false</trimStackTrace>
           </configuration>
         </plugin>
@@ -473,7 +469,6 @@
             <groupId>org.apache.maven.plugins</groupId>
             <artifactId>maven-compiler-plugin</artifactId>
             <configuration>
-              <fork>false</fork>
               <proc>none</proc>
               <compilerArgs combine.self="override">
                 <arg>-XDstringConcat=inline</arg>
@@ -549,6 +544,70 @@
           <scope>test</scope>
         </dependency>
       </dependencies>
+    </profile>
+    <!-- All tests. -->
+    <profile>
+      <id>full</id>
+      <properties>
+        <balsa.tags>!simulation</balsa.tags>
+        <balsa.skipSlowTests>${skipTests}</balsa.skipSlowTests>
+      </properties>
+    </profile>
+    <!-- Only the tests that "full" adds to the default. -->
+    <profile>
+      <id>slow</id>
+      <properties>
+        <balsa.tags>slow</balsa.tags>
+        <balsa.skipSlowTests>${skipTests}</balsa.skipSlowTests>
+        <balsa.skipFastTests>true</balsa.skipFastTests>
+      </properties>
+    </profile>
+    <!-- A test that is named with -Dtest runs whatever its tier. -->
+    <profile>
+      <id>named-tests</id>
+      <activation>
+        <property>
+          <name>test</name>
+        </property>
+      </activation>
+      <properties>
+        <balsa.tags>any() | none()</balsa.tags>
+        <balsa.skipSlowTests>true</balsa.skipSlowTests>
+        <surefire.failIfNoSpecifiedTests>false</surefire.failIfNoSpecifiedTests>
+      </properties>
+    </profile>
+    <!-- Writes target/site/jacoco/index.html in each module. -->
+    <profile>
+      <id>coverage</id>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.jacoco</groupId>
+            <artifactId>jacoco-maven-plugin</artifactId>
+            <version>0.8.14</version>
+            <executions>
+              <execution>
+                <id>agent</id>
+                <goals>
+                  <goal>prepare-agent</goal>
+                </goals>
+                <configuration>
+                  <propertyName>balsa.coverageAgent</propertyName>
+                  <includes>
+                    <include>io.balsa.*</include>
+                  </includes>
+                </configuration>
+              </execution>
+              <execution>
+                <id>report</id>
+                <goals>
+                  <goal>report</goal>
+                </goals>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
     </profile>
     <!-- What is published of the client, and what stands beside it. Signing and uploading is left to whoever releases. -->
     <profile>

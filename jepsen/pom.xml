@@ -10,9 +10,6 @@
   </parent>
   <artifactId>jepsen</artifactId>
   <name>Balsa Jepsen suite</name>
-  <properties>
-    <skipTests>false</skipTests>
-  </properties>
   <dependencies>
     <dependency>
       <groupId>org.clojure</groupId>
@@ -64,11 +61,13 @@
               <goal>exec</goal>
             </goals>
             <configuration>
-              <skip>${skipTests}</skip>
+              <skip>${balsa.skipFastTests}</skip>
               <classpathScope>test</classpathScope>
               <executable>${java.home}/bin/java</executable>
               <arguments>
                 <argument>-Xmx1g</argument>
+                <argument>-XX:TieredStopAtLevel=1</argument>
+                <argument>-XX:+UseSerialGC</argument>
                 <argument>-cp</argument>
                 <classpath/>
                 <argument>clojure.main</argument>

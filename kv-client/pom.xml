@@ -15,7 +15,6 @@
     <maven.javadoc.skip>false</maven.javadoc.skip>
     <maven.deploy.skip>false</maven.deploy.skip>
     <shaded>io.balsa.client.shaded</shaded>
-    <skipTests>false</skipTests>
     <module.directory>${project.build.directory}/module</module.directory>
   </properties>
   <dependencies>
@@ -224,12 +223,13 @@
                 <include>**/NettyTransportTest.java</include>
                 <include>**/TlsTest.java</include>
               </includes>
-              <skipITs>${skipTests}</skipITs>
+              <skipITs>${balsa.skipSlowTests}</skipITs>
               <classpathDependencyExcludes>
                 <exclude>io.netty:*</exclude>
                 <exclude>com.fasterxml.jackson.core:*</exclude>
                 <exclude>org.jspecify:*</exclude>
               </classpathDependencyExcludes>
+              <argLine>${balsa.jvmArgs}</argLine>
               <useModulePath>false</useModulePath>
             </configuration>
           </execution>
@@ -240,34 +240,48 @@
         <groupId>com.github.siom79.japicmp</groupId>
         <artifactId>japicmp-maven-plugin</artifactId>
         <version>0.27.0</version>
+        <configuration>
+          <newVersion>
+            <file>
+              <path>${project.build.directory}/${project.build.finalName}-classes.jar</path>
+            </file>
+          </newVersion>
+          <parameter>
+            <accessModifier>public</accessModifier>
+            <onlyModified>true</onlyModified>
+            <ignoreMissingClasses>true</ignoreMissingClasses>
+            <breakBuildOnBinaryIncompatibleModifications>true</breakBuildOnBinaryIncompatibleModifications>
+            <breakBuildOnSourceIncompatibleModifications>true</breakBuildOnSourceIncompatibleModifications>
+            <skipHtmlReport>true</skipHtmlReport>
+            <skipXmlReport>true</skipXmlReport>
+          </parameter>
+        </configuration>
+        <!-- One for each release: its public classes, as kv-server/compatibility records them. -->
         <executions>
           <execution>
-            <id>released-api</id>
-            <phase>verify</phase>
+            <id>api-of-2a941bb</id>
             <goals>
               <goal>cmp</goal>
             </goals>
             <configuration>
-              <!-- The public classes alone; kv-server/compatibility records them. -->
               <oldVersion>
                 <file>
                   <path>${project.basedir}/src/released/2a941bb.jar</path>
                 </file>
               </oldVersion>
-              <newVersion>
+            </configuration>
+          </execution>
+          <execution>
+            <id>api-of-3fc103a</id>
+            <goals>
+              <goal>cmp</goal>
+            </goals>
+            <configuration>
+              <oldVersion>
                 <file>
-                  <path>${project.build.directory}/${project.build.finalName}-classes.jar</path>
+                  <path>${project.basedir}/src/released/3fc103a.jar</path>
                 </file>
-              </newVersion>
-              <parameter>
-                <accessModifier>public</accessModifier>
-                <onlyModified>true</onlyModified>
-                <ignoreMissingClasses>true</ignoreMissingClasses>
-                <breakBuildOnBinaryIncompatibleModifications>true</breakBuildOnBinaryIncompatibleModifications>
-                <breakBuildOnSourceIncompatibleModifications>true</breakBuildOnSourceIncompatibleModifications>
-                <skipHtmlReport>true</skipHtmlReport>
-                <skipXmlReport>true</skipXmlReport>
-              </parameter>
+              </oldVersion>
             </configuration>
           </execution>
         </executions>

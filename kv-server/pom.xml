@@ -66,6 +66,28 @@
     <finalName>kv-server-classes</finalName>
     <plugins>
       <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-surefire-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>long-simulation</id>
+            <goals>
+              <goal>test</goal>
+            </goals>
+            <configuration>
+              <skipTests>${balsa.skipSlowTests}</skipTests>
+              <includes>
+                <include>**/sim/*Test.java</include>
+              </includes>
+              <groups>simulation</groups>
+              <forkCount>1</forkCount>
+              <reportNameSuffix>long</reportNameSuffix>
+              <argLine>@{balsa.coverageAgent} -Xmx1g -XX:+UseParallelGC</argLine>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
         <!-- What the Jepsen suite shares with the tests here: the checker of histories, servers as processes, proxies. -->
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-jar-plugin</artifactId>
@@ -177,6 +199,16 @@
             <executions>
               <execution>
                 <id>test-classes</id>
+                <phase>none</phase>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-surefire-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>long-simulation</id>
                 <phase>none</phase>
               </execution>
             </executions>

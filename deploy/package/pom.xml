@@ -91,7 +91,8 @@
               <attach>false</attach>
               <controlDir>${project.basedir}/debian</controlDir>
               <deb>${project.build.directory}/balsa.deb</deb>
-              <compression>xz</compression>
+              <!-- Nearly all of it is a jar, which xz takes long to shrink a little. -->
+              <compression>gzip</compression>
               <propertyPrefix/>
               <dataSet>
                 <data>

@@ -15,7 +15,6 @@
   <properties>
     <maven.javadoc.skip>false</maven.javadoc.skip>
     <maven.deploy.skip>false</maven.deploy.skip>
-    <skipTests>false</skipTests>
   </properties>
   <dependencyManagement>
     <dependencies>
@@ -134,8 +133,8 @@
               <goal>verify</goal>
             </goals>
             <configuration>
-              <argLine>-Xmx1g</argLine>
-              <skipITs>${skipTests}</skipITs>
+              <argLine>${balsa.jvmArgs} -Xmx1g</argLine>
+              <skipITs>${balsa.skipFastTests}</skipITs>
             </configuration>
           </execution>
         </executions>

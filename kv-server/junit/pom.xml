@@ -15,7 +15,6 @@
   <properties>
     <maven.javadoc.skip>false</maven.javadoc.skip>
     <maven.deploy.skip>false</maven.deploy.skip>
-    <skipTests>false</skipTests>
   </properties>
   <dependencies>
     <dependency>
@@ -127,9 +126,9 @@
               <goal>verify</goal>
             </goals>
             <configuration>
-              <!-- As in anybody's project: without a flag. -->
-              <argLine>-Xmx1g</argLine>
-              <skipITs>${skipTests}</skipITs>
+              <!-- As in anybody's project: without a flag that opens the JDK. -->
+              <argLine>${balsa.jvmArgs} -Xmx1g</argLine>
+              <skipITs>${balsa.skipFastTests}</skipITs>
               <classpathDependencyExcludes>
                 <exclude>io.balsa:kv-server</exclude>
               </classpathDependencyExcludes>

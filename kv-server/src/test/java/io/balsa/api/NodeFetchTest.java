@@ -19,7 +19,7 @@ final class NodeFetchTest {
     @Test
     @Timeout(60)
     void eachChangeArrivesAsItHappens() throws IOException {
-        assumeTrue(isInstalled("node"));
+        assumeTrue(isInstalled("node"), "Node.js is not installed");
         TestServer server = new TestServer(HttpConfig.localhost(0), 1);
         Process node = new ProcessBuilder(
                         "node",

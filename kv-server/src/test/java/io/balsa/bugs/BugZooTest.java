@@ -4,12 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 
 /** Tests that never saw a bug prove little: every planted one is caught, by what is meant to catch it. */
 class BugZooTest {
     @TestFactory
+    @Tag("slow")
     Stream<DynamicTest> everyPlantedBugIsCaught() {
         return BugZoo.all().stream().map(bug -> DynamicTest.dynamicTest(bug.name(), () -> hunt(bug)));
     }
@@ -24,6 +26,13 @@ class BugZooTest {
                 .as("'%s' was caught, but by %s: %s", bug, caught.by(), caught.message())
                 .contains(caught.by());
         System.out.println("'" + bug + "' was caught by " + caught.by() + ", seed " + caught.seed());
+    }
+
+    /** Finds within a second the patches that a refactoring has left behind. */
+    @Test
+    void everyPlantedBugStillApplies() {
+        assertThat(BugZoo.all())
+                .allSatisfy(bug -> assertThat(Mutant.patchedSources(bug)).isNotEmpty());
     }
 
     @Test

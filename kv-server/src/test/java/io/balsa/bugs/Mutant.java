@@ -41,12 +41,29 @@ final class Mutant {
             "io.balsa.history.",
             "io.balsa.sim.");
 
+    private static final JavaCompiler COMPILER = ToolProvider.getSystemJavaCompiler();
+
+    /** Shared by all mutants: indexing the class path takes longer than compiling a file. */
+    private static final StandardJavaFileManager FILES = COMPILER.getStandardFileManager(null, null, null);
+
+    private static final List<String> OPTIONS = List.of(
+            "-proc:none",
+            "-nowarn",
+            "-classpath",
+            System.getProperty("surefire.test.class.path", System.getProperty("java.class.path", "")));
+
     private final Map<String, byte[]> patched;
     private final Loader loader;
     private @Nullable Path directory;
 
     /** Compiles; throws AssertionError when a snippet is not there, or the patched source is no Java. */
     Mutant(Bug bug) throws IOException {
+        patched = compile(bug, patchedSources(bug));
+        loader = new Loader(patched, bug.detector() == Bug.Detector.TESTS ? List.of("io.balsa.") : OWN_PACKAGES);
+    }
+
+    /** Returns the patched sources by file; throws AssertionError when a snippet is not there exactly once. */
+    static Map<String, String> patchedSources(Bug bug) throws IOException {
         Map<String, String> sources = new TreeMap<>();
         for (Bug.Patch patch : bug.patches()) {
             String source = sources.get(patch.file());
@@ -60,8 +77,7 @@ final class Mutant {
             }
             sources.put(patch.file(), source.replace(patch.snippet(), patch.replacement()));
         }
-        patched = compile(bug, sources);
-        loader = new Loader(patched, bug.detector() == Bug.Detector.TESTS ? List.of("io.balsa.") : OWN_PACKAGES);
+        return sources;
     }
 
     private static String source(String file) throws IOException {
@@ -73,22 +89,17 @@ final class Mutant {
         throw new NoSuchFileException(file + ", in none of " + SOURCES);
     }
 
-    private static Map<String, byte[]> compile(Bug bug, Map<String, String> sources) throws IOException {
-        JavaCompiler compiler = ToolProvider.getSystemJavaCompiler();
+    private static synchronized Map<String, byte[]> compile(Bug bug, Map<String, String> sources) {
         List<JavaFileObject> units = new ArrayList<>();
         sources.forEach((file, source) -> units.add(new Source(file, source)));
         StringWriter complaints = new StringWriter();
-        String classPath = System.getProperty("surefire.test.class.path", System.getProperty("java.class.path", ""));
-        List<String> options = List.of("--release", "17", "-proc:none", "-nowarn", "-classpath", classPath);
-        try (StandardJavaFileManager files = compiler.getStandardFileManager(null, null, null);
-                Output output = new Output(files)) {
-            boolean compiled = compiler.getTask(complaints, output, null, options, null, units)
-                    .call();
-            if (!compiled) {
-                throw new AssertionError("the bug '" + bug + "' does not compile:\n" + complaints);
-            }
-            return output.classes();
+        Output output = new Output(FILES);
+        boolean compiled =
+                COMPILER.getTask(complaints, output, null, OPTIONS, null, units).call();
+        if (!compiled) {
+            throw new AssertionError("the bug '" + bug + "' does not compile:\n" + complaints);
         }
+        return output.classes();
     }
 
     /** Calls a public static method of one of the patched server's classes; its AssertionError comes out as it is. */

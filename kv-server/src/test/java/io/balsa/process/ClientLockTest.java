@@ -16,6 +16,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import org.assertj.core.api.Assertions;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -28,6 +29,7 @@ final class ClientLockTest {
 
     @Test
     @Timeout(300)
+    @Tag("slow")
     void holderAndWhoeverWaitsOutliveTheServersLeader() throws Exception {
         try (ProcessCluster cluster = ProcessCluster.start("client-lock", 3, "standard");
                 BalsaClient one = client(cluster);

@@ -30,6 +30,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -87,6 +88,7 @@ final class ClientTxnTest {
     /** The answer to an add is lost, and by the time that the client asks again the servers remember others in its place. */
     @Test
     @Timeout(300)
+    @Tag("slow")
     void addThatIsForgottenIsUnknownAndNotDoneAgain() throws Exception {
         try (ProcessCluster cluster = ProcessCluster.start("client-forgotten", 1, "standard");
                 TcpProxy proxy = new TcpProxy(
@@ -133,6 +135,7 @@ final class ClientTxnTest {
     /** Some adds are cut off with their leader and have to be repeated; the sum shows whether one counted twice. */
     @Test
     @Timeout(300)
+    @Tag("slow")
     void eachAddCountsOnceWhileLeadersAreKilled() throws Exception {
         try (ProcessCluster cluster = ProcessCluster.start("client-counter", 3, "standard");
                 BalsaClient client = client(cluster)) {

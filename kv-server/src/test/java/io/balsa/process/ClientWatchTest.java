@@ -24,6 +24,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -78,6 +79,7 @@ final class ClientWatchTest {
 
     @Test
     @Timeout(300)
+    @Tag("slow")
     void everyChangeComesOnceAndACopyIsAlwaysAStateThatWas() throws Exception {
         try (ProcessCluster cluster = ProcessCluster.start("client-watch", 3, "standard");
                 BalsaClient client = client(cluster)) {

@@ -26,6 +26,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -125,6 +126,7 @@ final class ClusterScriptTest {
     }
 
     @Test
+    @Tag("slow")
     void aClusterIsStartedBrokenMendedAndRemoved() throws Exception {
         says(0, "1 server(s) up, n1 leads", up());
         says(STATE, "the cluster runs already; see: " + script + " --dir " + shown(run) + " status", up());
@@ -155,6 +157,7 @@ final class ClusterScriptTest {
     }
 
     @Test
+    @Tag("slow")
     void aServerThatNobodyElseIsThereForSaysWhomItWaitsFor() throws Exception {
         says(
                 0,
@@ -212,6 +215,7 @@ final class ClusterScriptTest {
     }
 
     @Test
+    @Tag("slow")
     void aPortThatIsBoundButNotListenedOnIsNamedByTheServer() throws Exception {
         try (Socket bound = new Socket()) {
             bound.setReuseAddress(false);

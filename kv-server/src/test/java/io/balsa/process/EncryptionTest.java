@@ -18,16 +18,22 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A cluster goes from plain text to TLS and back, one server after the other, while clients write. Its servers are in this process. */
+@Tag("slow")
 final class EncryptionTest {
     private static final int SERVERS = 3;
     private static final int WRITERS = 3;
+
+    /** Leaves the processor to the server that is restarting. */
+    private static final long REFUSED_PAUSE_NANOS = 50_000_000;
 
     private final int[] httpPorts = new int[SERVERS];
     private final int[] raftPorts = new int[SERVERS];
@@ -133,6 +139,8 @@ final class EncryptionTest {
             String value = "value-" + number;
             if (kv.create(url(number % SERVERS), "load/" + number, value) == KvHttp.Outcome.APPLIED) {
                 acknowledged.put("load/" + number, value);
+            } else {
+                LockSupport.parkNanos(REFUSED_PAUSE_NANOS);
             }
         }
     }

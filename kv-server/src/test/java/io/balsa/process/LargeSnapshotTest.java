@@ -18,6 +18,7 @@ import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
@@ -27,6 +28,7 @@ import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
  * writes and nobody else takes over. Prints what was measured. Needs about six times as much on the disk.
  */
 @EnabledIfSystemProperty(named = "balsa.large", matches = "[0-9]+")
+@Tag("slow")
 final class LargeSnapshotTest {
     private static final int VALUE_BYTES = 16 << 10;
     private static final int LOADERS = 8;

@@ -6,10 +6,12 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** The leader is killed again and again under load: nothing acknowledged is lost, and the next write comes soon. */
+@Tag("slow")
 final class LeaderKillTest {
     private static final int KILLS = 10;
 

@@ -7,6 +7,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -18,6 +19,7 @@ final class LeaseTest {
 
     @Test
     @Timeout(180)
+    @Tag("slow")
     void aLeaderThatWakesWhenItsLeaseHasRunOutServesNoOldValueByIt() throws Exception {
         int oldValues = 0;
         try (ProcessCluster cluster = ProcessCluster.start("lease", 3, "lan", "--read-leases")) {
@@ -72,6 +74,7 @@ final class LeaseTest {
 
     @Test
     @Timeout(120)
+    @Tag("slow")
     void withoutTheOptionOfAMajorityThereIsNoLease() throws Exception {
         try (ProcessCluster cluster = ProcessCluster.start("no-lease", 3, "lan")) {
             KvHttp kv = cluster.kv();

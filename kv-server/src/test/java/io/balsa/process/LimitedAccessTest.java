@@ -26,6 +26,7 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -78,6 +79,7 @@ final class LimitedAccessTest {
     }
 
     @Test
+    @Tag("slow")
     void whoMayDoWhatOutlivesEveryServer() throws Exception {
         try (BalsaClient app = client(operator.access().newToken("app").secret());
                 BalsaClient stranger = client(null)) {

@@ -7,6 +7,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -14,6 +15,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Commands without a locale, as cron, systemd and containers run them. */
 @EnabledOnOs(OS.LINUX)
+@Tag("slow")
 final class LocaleTest {
     /** "имя" and "год" for a shell, whatever locale this test runs in, and an "é" that is no UTF-8. */
     private static final String VARIABLES = "name=$(printf '\\320\\270\\320\\274\\321\\217');"

@@ -17,6 +17,7 @@ import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -101,20 +102,13 @@ final class LockCommandTest {
     }
 
     private static void signal(String name, long pid) throws Exception {
-        assertThat(new ProcessBuilder("kill", "-" + name, Long.toString(pid))
-                        .start()
-                        .waitFor())
-                .isZero();
+        assertThat(Signals.send(name, pid)).isTrue();
     }
 
     /** But for those that have ended, as a shell's {@code sleep} does. */
     private static void signalAll(String name, List<ProcessHandle> processes) throws Exception {
         for (ProcessHandle process : processes) {
-            int exit = new ProcessBuilder("kill", "-" + name, Long.toString(process.pid()))
-                    .redirectErrorStream(true)
-                    .start()
-                    .waitFor();
-            assertThat(exit == 0 || !process.isAlive())
+            assertThat(Signals.send(name, process.pid()) || !process.isAlive())
                     .as("%s to %s", name, process.info())
                     .isTrue();
         }
@@ -132,6 +126,7 @@ final class LockCommandTest {
     }
 
     @Test
+    @Tag("slow")
     void whoIsToldToEndWhileItWaitsLeavesTheQueue() throws Exception {
         try (var held = client.lock("queue").acquire(LATE_MAX)) {
             assertThat(exit(balsa("lock", "queue", "--wait", "200ms", "--", "true")))
@@ -150,6 +145,7 @@ final class LockCommandTest {
     }
 
     @Test
+    @Tag("slow")
     void signalsArePassedOnAndTheLockIsHeldUntilTheCommandHasEnded() throws Exception {
         String script =
                 "trap 'balsa put trapped $BALSA_FENCE; exit 9' HUP; balsa put runs x; while :; do sleep 0.1; done";
@@ -162,6 +158,7 @@ final class LockCommandTest {
 
     /** It ignores what it is asked, and so does what it has started. */
     @Test
+    @Tag("slow")
     void commandIsGoneWithTheLock() throws Exception {
         String stubborn = "trap '' TERM; (trap '' TERM; while :; do sleep 0.1; done) & balsa put stubborn x; wait";
         Process balsa = balsa("lock", "lost", "--ttl", "3s", "--", "sh", "-c", stubborn);
@@ -194,6 +191,7 @@ final class LockCommandTest {
     /** All of the old leader's machine stands still; when it wakes up, it does not know that another one leads. */
     @ParameterizedTest
     @EnumSource
+    @Tag("slow")
     void pausedLeaderWritesNothingOnceAnotherLeads(Paused servers) throws Exception {
         String service = "balsa put %1$s-%2$s x; while [ ! -e go ]; do sleep 0.1; done; balsa put written-%1$s %2$s;"
                 + " echo wrote-$BALSA_FENCE $?";

@@ -16,6 +16,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -61,6 +62,7 @@ final class MembershipTest {
 
     @Test
     @Timeout(300)
+    @Tag("slow")
     void aClusterGrowsReplacesAServerAndLetsItsLeaderGoUnderLoad() throws Exception {
         try (ProcessCluster cluster = ProcessCluster.start("grow", 1, "standard")) {
             join(cluster, "n2");
@@ -139,6 +141,7 @@ final class MembershipTest {
 
     @Test
     @Timeout(300)
+    @Tag("slow")
     void whatWouldDoHarmIsRefusedWithTheReason() throws Exception {
         try (ProcessCluster cluster = ProcessCluster.start("refusals", 3, "standard");
                 BalsaClient client = client(cluster)) {
@@ -193,6 +196,7 @@ final class MembershipTest {
 
     @Test
     @Timeout(300)
+    @Tag("slow")
     void oneSurvivingDirectoryBecomesANewClusterThatGrowsAgain() throws Exception {
         try (ProcessCluster cluster = ProcessCluster.start("recover", 3, "standard")) {
             try (BalsaClient client = client(cluster)) {

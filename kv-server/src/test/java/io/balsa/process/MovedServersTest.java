@@ -9,10 +9,12 @@ import io.balsa.client.ClusterStatus;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Servers that come back at other addresses, one by one and all at once. */
+@Tag("slow")
 final class MovedServersTest {
     private static final String CLUSTER = "moved";
 

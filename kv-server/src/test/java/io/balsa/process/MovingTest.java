@@ -12,12 +12,14 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import javax.tools.ToolProvider;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What {@code docs/MOVING.md} says to call instead is Java that compiles, or a command that works. */
 @Timeout(300)
+@Tag("slow")
 final class MovingTest {
     private static final Path PAGE = Path.of("..", "docs", "MOVING.md");
     /** A row of a table, with code in its second column. */

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -59,6 +60,7 @@ final class PartitionTest {
 
     @Test
     @Timeout(120)
+    @Tag("slow")
     void aLeaderThatOnlyHearsOrOnlySpeaksIsReplacedAndAllAgreeAfterHealing() throws Exception {
         try (ProcessCluster cluster = ProcessCluster.startWithProxies("one-way", 3, "lan")) {
             KvHttp kv = cluster.kv();

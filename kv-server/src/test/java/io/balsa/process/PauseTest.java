@@ -6,10 +6,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** A leader is stopped and woken, as by a long collection or a hypervisor: what it believed when it fell asleep is no longer so. */
+@Tag("slow")
 final class PauseTest {
     private static final int ROUNDS = 4;
     private static final int READS = 8;

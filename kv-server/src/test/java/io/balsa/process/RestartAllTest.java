@@ -1,9 +1,11 @@
 package io.balsa.process;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Every server is killed at the same moment, as when the power of a rack fails (but for what the kernel still holds). */
+@Tag("slow")
 final class RestartAllTest {
     private static final int ROUNDS = 4;
 

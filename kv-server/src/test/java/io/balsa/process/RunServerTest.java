@@ -19,6 +19,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -84,6 +85,7 @@ final class RunServerTest {
     @ParameterizedTest
     @ValueSource(strings = {"127.0.0.1:0", "0.0.0.0:0"})
     @Timeout(300)
+    @Tag("slow")
     void followersSendWritesToWhereTheLeaderListens(String http) throws Exception {
         String[] ids = {"n1", "n2"};
         int[] ports = {Ports.free(), Ports.free()};
@@ -112,6 +114,7 @@ final class RunServerTest {
     /** LMDB gets entries, and lets go of others, about a MiB at a time. */
     @Test
     @Timeout(300)
+    @Tag("slow")
     void aLogIsCutToWhatHelpPromises() throws Exception {
         ServerProcess server = start(
                 "n1",

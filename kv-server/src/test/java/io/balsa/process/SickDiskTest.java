@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -108,6 +109,7 @@ final class SickDiskTest {
 
     @Test
     @Timeout(300)
+    @Tag("slow")
     void aFollowerThatStartsOnDamageHealsByItselfWhileTheClusterServes() throws Exception {
         try (ProcessCluster cluster = ProcessCluster.start("damaged-start", 3, "standard");
                 Writers writers = Writers.start(cluster, 3)) {
@@ -151,6 +153,7 @@ final class SickDiskTest {
 
     @Test
     @Timeout(300)
+    @Tag("slow")
     void damageThatAReadMeetsHealsInTheRunningProcess() throws Exception {
         try (ProcessCluster cluster = ProcessCluster.start("damaged-read", 3, "standard");
                 Writers writers = Writers.start(cluster, 2)) {

@@ -20,6 +20,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.Timeout;
@@ -88,6 +89,7 @@ final class ToolsTest {
     /** Each flush of this process takes 100 ms, and it may open few files. */
     @Test
     @Order(2)
+    @Tag("slow")
     void aSlowDiskAndAMeanShell() throws Exception {
         List<String> command = new ArrayList<>(List.of(
                 "sh",
@@ -119,6 +121,7 @@ final class ToolsTest {
 
     @Test
     @Order(3)
+    @Tag("slow")
     void benchTellsHowFastItIsAndLeavesOnlyWhatWasThere() throws Exception {
         client.put("mine", "precious");
         ServerProcess.Run refused = balsa("verify");
@@ -139,6 +142,7 @@ final class ToolsTest {
 
     @Test
     @Order(4)
+    @Tag("slow")
     void benchThatIsInterruptedLeavesNothing() throws Exception {
         List<String> command = new ArrayList<>(List.of("env", "--default-signal=INT"));
         command.addAll(ServerProcess.java());
@@ -149,16 +153,14 @@ final class ToolsTest {
                 .redirectOutput(output.toFile())
                 .start();
         await().until(() -> client.count(ListQuery.prefix("balsa-bench/")).keys() > 100);
-        assertThat(new ProcessBuilder("kill", "-INT", Long.toString(bench.pid()))
-                        .start()
-                        .waitFor())
-                .isZero();
+        assertThat(Signals.send("INT", bench.pid())).isTrue();
         assertThat(bench.waitFor()).as(Files.readString(output)).isEqualTo(SIGINT);
         assertNothingIsLeft();
     }
 
     @Test
     @Order(5)
+    @Tag("slow")
     void verifyPassesWhileServersRestartAndLeadershipMoves() throws Exception {
         Path hook = directory.resolve("hook");
         Path asked = directory.resolve("asked");
@@ -221,6 +223,7 @@ final class ToolsTest {
 
     @Test
     @Order(7)
+    @Tag("slow")
     void verifyFindsServersWhoseReadsAskNobody() throws Exception {
         Path own = Files.createDirectories(directory.resolve("planted"));
         Path report = own.resolve("report");

@@ -22,10 +22,12 @@ import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Watches through kills, ends, partitions and restarts of real servers: each client gets every change once, in order. */
+@Tag("slow")
 final class WatchTest {
     private static final ObjectMapper JSON = new ObjectMapper();
     private static final int KEYS = 10;

@@ -2,6 +2,7 @@ package io.balsa.raft;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -16,6 +17,7 @@ class PartialPartitionTest {
     }
 
     @Test
+    @Tag("slow")
     void sampledGraphsOfFiveServersThatCanHaveALeaderHaveOne() {
         long seed = Long.getLong("balsa.seed", 5);
         System.out.println("PartialPartitionTest: -Dbalsa.seed=" + seed);

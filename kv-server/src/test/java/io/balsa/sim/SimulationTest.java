@@ -5,24 +5,39 @@ import static org.junit.jupiter.api.Assertions.fail;
 
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Whole servers under faults, one seed after the other; {@code -Dbalsa.seeds=N} runs more of them. */
+/** Whole servers under faults, one seed after the other; {@code -Pfull -Dbalsa.seeds=N} runs more of them. */
 class SimulationTest {
+    private static final long FAST_SEEDS = 100;
     private static final long SEEDS = Long.getLong("balsa.seeds", 1_000);
     private static final int TRACED_LINES = 60;
 
     @Test
     void everySeedKeepsTheInvariantsHealsAndIsLinearizable() throws InterruptedException {
-        System.out.println("SimulationTest: seeds 1 to " + SEEDS);
-        Seeds seeds = new Seeds(1, SEEDS, Runtime.getRuntime().availableProcessors(), false);
+        assertThat(run(1, FAST_SEEDS)).containsKeys("write", "read", "LEADER_CHANGED");
+    }
+
+    /** Its tag gives it a JVM with the optimizing compiler. */
+    @Test
+    @Tag("simulation")
+    void soDoTheRemainingSeedsWhichCoverEveryFault() throws InterruptedException {
+        Map<String, Long> counts = run(FAST_SEEDS + 1, SEEDS);
+        if (SEEDS - FAST_SEEDS >= 500) {
+            everythingHappened(counts);
+        }
+    }
+
+    /** Returns how often each kind of event occurred. */
+    private static Map<String, Long> run(long first, long last) throws InterruptedException {
+        System.out.println("SimulationTest: seeds " + first + " to " + last);
+        Seeds seeds = new Seeds(first, last - first + 1, Runtime.getRuntime().availableProcessors(), false);
         for (Seeds.Failure failure : seeds.run()) {
             fail(story(failure.seed(), failure.cause()), failure.cause());
         }
         System.out.println(seeds.speed());
-        if (SEEDS >= 500) {
-            everythingHappened(seeds.counts());
-        }
+        return seeds.counts();
     }
 
     private static String story(long seed, SimulationFailure failure) {

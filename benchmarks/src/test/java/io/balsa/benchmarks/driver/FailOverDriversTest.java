@@ -20,6 +20,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -27,6 +28,7 @@ import redis.clients.jedis.Jedis;
 
 /** With the real servers, where they are installed. */
 @Timeout(300)
+@Tag("slow")
 final class FailOverDriversTest {
     private static final Duration SERVING_MAX = Duration.ofSeconds(60);
 

@@ -14,9 +14,11 @@ import io.balsa.benchmarks.load.Values;
 import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Tag("slow")
 class LettuceDriverTest {
     @TempDir
     private Path work;
