@@ -1,4 +1,4 @@
-# What `try` cannot cause cheaply, and what must stay silent: promtool test rules alerts-test.yml
+# Conditions that .ci/e2e/alerts cannot cause cheaply, and those that must not fire an alert: promtool test rules alerts-test.yml
 rule_files: [alerts.yml]
 evaluation_interval: 15s
 tests:

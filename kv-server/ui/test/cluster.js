@@ -1,4 +1,4 @@
-/** The cluster of three that `try` has started, as its operator and its clients use it. */
+/** The cluster of three that .ci/e2e/dashboard started, as its operator and its clients use it. */
 
 import assert from 'node:assert/strict';
 import { execFile } from 'node:child_process';
@@ -15,7 +15,7 @@ const TRIES = 300;
 /** @param {string} name */
 function need(name) {
   const value = process.env[name];
-  assert(value, `${name} is not set: run kv-server/ui/try`);
+  assert(value, `${name} is not set: run .ci/run browser`);
   return value;
 }
 

@@ -1,5 +1,5 @@
 # shellcheck shell=bash
-# What the trials share. Sourced, not run.
+# Functions shared by the container tests. Sourced, not run.
 
 fail() {
   printf 'FAILED: %s\n' "$*" >&2

@@ -1,5 +1,5 @@
 # shellcheck shell=bash
-# What the scripts in this folder share. Sourced, not run.
+# Functions shared by client-frameworks and client-release. Sourced, not run.
 # shellcheck disable=SC2154 # They set `work`, a folder for logs.
 
 # maven NAME REPOSITORY FOLDER ARGUMENT …: with nothing on the console unless it fails; all of it is in the log NAME.log, also
