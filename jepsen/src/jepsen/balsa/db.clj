@@ -19,11 +19,17 @@
   ["-Xmx256m" "-XX:+UseSerialGC" "-XX:TieredStopAtLevel=1"
    "--add-opens=java.base/java.nio=ALL-UNNAMED" "--add-opens=java.base/sun.nio.ch=ALL-UNNAMED"])
 
+(def ^:private class-archive
+  "JVM flags for the server's class archive, if jepsen/run found one. It is valid only if the class path starts with the jar."
+  (when-let [file (System/getProperty "balsa.classArchive")]
+    [(str "-XX:SharedArchiveFile=" file) "-Xlog:cds=off" "-Xlog:cds+dynamic=off"]))
+
 (defn- java-command
   "Java with the server's classes; those in :classes, when there are any, come before the jar's."
   [{:keys [jar classes]}]
   (concat [(str (io/file (System/getProperty "java.home") "bin" "java"))]
           jvm
+          (when-not classes class-archive)
           ["-cp" (str/join File/pathSeparator (remove nil? [classes jar])) "io.balsa.Main"]))
 
 (defn data-dir

@@ -217,6 +217,10 @@ public final class Faults {
                 "-XX:+UseSerialGC",
                 "-XX:TieredStopAtLevel=1"));
         if (plant == null) {
+            String archive = System.getProperty("balsa.classArchive");
+            if (archive != null) {
+                java.addAll(List.of("-XX:SharedArchiveFile=" + archive, "-Xlog:cds=off", "-Xlog:cds+dynamic=off"));
+            }
             java.addAll(List.of("-jar", JAR.toString()));
         } else {
             Path classes = Files.createDirectories(work.resolve(plant.name()));
