@@ -113,10 +113,17 @@ need_packages() {
   need_build deploy/package deploy/package/target/balsa.deb "${sources[@]}"
 }
 
+# The test launchers rebuild the jar if a source is newer than these files, which Maven does not always rewrite. That must not
+# happen while the other lane uses the jar.
+mark_harness_built() {
+  touch -c jepsen/target/lib kv-server/target/test-classes/io/balsa/{faults/Faults,compatibility/Compatibility}.class
+}
+
 # Builds the Jepsen suite and the fault tests in advance: Maven cannot download anything in a network namespace.
 need_harness() {
   need_fault_tools
   need_build jepsen jepsen/target/lib jepsen/pom.xml kv-server/src
+  mark_harness_built
 }
 
 # Reports a skip and returns 1 if JDK 25 is missing.
