@@ -80,7 +80,7 @@ summarize() {
   for name in "${failed[@]}"; do
     printf '\n== End of %s\n' "${CI_RESULTS#"$PWD"/}/$name.log"
     plain_log "$name" | tail -n 40
-    cause=$(plain_log "$name" | grep -aE '^(FAILED|INVALID|Unknown:|GOT AWAY)' | tail -n 10 | cut -c 1-400 | sed 's/^/    /')
+    cause=$(plain_log "$name" | grep -aE '^(FAILED|INVALID|Unknown:|GOT AWAY|✖)' | tail -n 10 | cut -c 1-400 | sed 's/^/    /')
     causes+=("step $name did not pass${cause:+$'\n'$cause}")
   done
   echo
