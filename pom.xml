@@ -90,6 +90,7 @@
     <!-- The JUnit tags of the tier; see the profiles "full" and "slow". -->
     <balsa.tags>none()</balsa.tags>
     <balsa.skipSlowTests>true</balsa.skipSlowTests>
+    <balsa.skipLongSimulation>${balsa.skipSlowTests}</balsa.skipLongSimulation>
     <balsa.skipFastTests>${skipTests}</balsa.skipFastTests>
     <skipTests>false</skipTests>
   </properties>
@@ -572,7 +573,7 @@
       </activation>
       <properties>
         <balsa.tags>any() | none()</balsa.tags>
-        <balsa.skipSlowTests>true</balsa.skipSlowTests>
+        <balsa.skipLongSimulation>true</balsa.skipLongSimulation>
         <surefire.failIfNoSpecifiedTests>false</surefire.failIfNoSpecifiedTests>
       </properties>
     </profile>

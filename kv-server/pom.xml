@@ -75,7 +75,7 @@
               <goal>test</goal>
             </goals>
             <configuration>
-              <skipTests>${balsa.skipSlowTests}</skipTests>
+              <skipTests>${balsa.skipLongSimulation}</skipTests>
               <includes>
                 <include>**/sim/*Test.java</include>
               </includes>

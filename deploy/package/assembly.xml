@@ -63,9 +63,6 @@
       <includes>
         <include>redis-failover/*</include>
       </includes>
-      <excludes>
-        <exclude>**/try</exclude>
-      </excludes>
     </fileSet>
     <fileSet>
       <directory>${root}/deploy/monitoring</directory>
