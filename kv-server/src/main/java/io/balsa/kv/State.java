@@ -1,5 +1,6 @@
 package io.balsa.kv;
 
+import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,6 +23,18 @@ public interface State {
      * backwards, until the visitor returns false. The state must not be changed meanwhile.
      */
     void scan(byte[] start, byte @Nullable [] end, boolean reverse, Visitor visitor);
+
+    /**
+     * Like {@link #scan}, but passes only the first {@code headBytes} of each value, at a cost that does not depend on the value's
+     * size. The head of a large value is not verified by a checksum, so no change to the state may depend on it.
+     */
+    default void scanHeads(byte[] start, byte @Nullable [] end, boolean reverse, int headBytes, Visitor visitor) {
+        scan(
+                start,
+                end,
+                reverse,
+                (key, value) -> visitor.visit(key, Arrays.copyOf(value, Math.min(value.length, headBytes))));
+    }
 
     /** All changes since the last call belong to the log up to {@code index}: they become durable together or not at all. */
     void applied(long index);

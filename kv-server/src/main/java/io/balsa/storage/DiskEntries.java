@@ -2,16 +2,20 @@ package io.balsa.storage;
 
 import java.nio.ByteBuffer;
 import java.util.Arrays;
-import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import org.lmdbjava.Cursor;
 import org.lmdbjava.GetOp;
 
 /** Those of a range in LMDB, in the order of the keys, each value found when it is asked for. Valid within the cursor's transaction. */
 final class DiskEntries implements Entries {
+    /** Reads the value of a listed key. */
+    interface Values {
+        byte[] read(byte[] key, int bytesMax);
+    }
+
     private final Tables tables;
     private final Cursor<ByteBuffer> cursor;
-    private final UnaryOperator<byte[]> values;
+    private final Values values;
     private final byte[] start;
     private final byte @Nullable [] end;
     private final boolean reverse;
@@ -21,7 +25,7 @@ final class DiskEntries implements Entries {
     DiskEntries(
             Tables tables,
             Cursor<ByteBuffer> cursor,
-            UnaryOperator<byte[]> values,
+            Values values,
             byte[] start,
             byte @Nullable [] end,
             boolean reverse) {
@@ -64,7 +68,12 @@ final class DiskEntries implements Entries {
     }
 
     @Override
-    public byte[] value() {
-        return values.apply(key);
+    public boolean isRemoval() {
+        return false;
+    }
+
+    @Override
+    public byte[] value(int bytesMax) {
+        return bytesMax == 0 ? new byte[0] : values.read(key, bytesMax);
     }
 }

@@ -157,6 +157,11 @@ public final class LmdbState implements State, AutoCloseable {
 
     @Override
     public void scan(byte[] start, byte @Nullable [] end, boolean reverse, Visitor visitor) {
+        scanHeads(start, end, reverse, Integer.MAX_VALUE, visitor);
+    }
+
+    @Override
+    public void scanHeads(byte[] start, byte @Nullable [] end, boolean reverse, int headBytes, Visitor visitor) {
         checkOpen();
         if (end != null && Arrays.compareUnsigned(start, end) >= 0) {
             return;
@@ -168,7 +173,7 @@ public final class LmdbState implements State, AutoCloseable {
             }
             entries = new MergedEntries(active.range(start, end, reverse), entries, reverse);
             while (entries.next()) {
-                if (entries.value() != MemTable.REMOVED && !visitor.visit(entries.key(), entries.value())) {
+                if (!entries.isRemoval() && !visitor.visit(entries.key(), entries.value(headBytes))) {
                     return;
                 }
             }

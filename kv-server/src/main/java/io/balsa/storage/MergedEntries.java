@@ -57,7 +57,12 @@ final class MergedEntries implements Entries {
     }
 
     @Override
-    public byte[] value() {
-        return current.value();
+    public boolean isRemoval() {
+        return current.isRemoval();
+    }
+
+    @Override
+    public byte[] value(int bytesMax) {
+        return current.value(bytesMax);
     }
 }

@@ -8,6 +8,9 @@ import org.jspecify.annotations.Nullable;
 
 /** Finds the records of keys: a {@link KeyIndex} names the places where one may be, the record there says whose it is. Owned by one thread. */
 final class RecordFinder {
+    /** A checksum covers the whole record: a partial read verifies it if that takes no more than this beyond the part. */
+    private static final int CHECKED_EXCESS_BYTES = 32 << 10;
+
     private final KeyIndex index;
     private final LongFunction<ByteBuffer> segments;
     private final Segment found;
@@ -21,11 +24,18 @@ final class RecordFinder {
 
     /** A copy of the key's value; null: the key is not there. */
     byte @Nullable [] get(byte[] key) {
+        return get(key, Integer.MAX_VALUE);
+    }
+
+    /** The same, cut off after {@code bytesMax}. */
+    byte @Nullable [] get(byte[] key, int bytesMax) {
         if (slotOf(key, key.length, index.hash(key, key.length)) == KeyIndex.NONE) {
             return null;
         }
-        found.check();
-        return found.value();
+        if (found.recordBytes() - bytesMax <= CHECKED_EXCESS_BYTES) {
+            found.check();
+        }
+        return found.value(bytesMax);
     }
 
     /** The slot of the key that the first {@code keyBytes} are, or {@link KeyIndex#NONE}. */

@@ -219,7 +219,12 @@ final class Segment {
 
     /** A copy. */
     byte[] value() {
-        byte[] value = new byte[valueBytes];
+        return value(valueBytes);
+    }
+
+    /** A copy, cut off after {@code bytesMax}. */
+    byte[] value(int bytesMax) {
+        byte[] value = new byte[Math.min(valueBytes, bytesMax)];
         bytes.get(at + RECORD_HEADER_BYTES + keyBytes, value);
         return value;
     }

@@ -74,6 +74,11 @@ public final class Space implements Room {
         return roomBytes;
     }
 
+    /** Returns the size of the state as it counts against the quota. */
+    public long quotaUsedBytes() {
+        return state.liveBytes();
+    }
+
     /** Looks at the disk. On one thread. */
     public void measure() {
         long free;

@@ -123,8 +123,8 @@ final class StoredState {
     }
 
     /** The value of a key that stands in the order of keys. */
-    private byte[] listed(byte[] key) {
-        byte[] value = get(key);
+    private byte[] listed(byte[] key, int bytesMax) {
+        byte[] value = records.get(key, bytesMax);
         if (value == null) {
             throw Damage.found(tables.file(), Tables.named(key), "it has no record");
         }

@@ -1,5 +1,6 @@
 package io.balsa.storage;
 
+import java.util.Arrays;
 import java.util.Iterator;
 
 /** The changes of a table, or of a part of it. */
@@ -19,7 +20,7 @@ final class TableEntries implements Entries {
         }
         MemTable.Change current = iterator.next();
         key = current.key();
-        value = current.copy();
+        value = current.value();
         return true;
     }
 
@@ -29,7 +30,12 @@ final class TableEntries implements Entries {
     }
 
     @Override
-    public byte[] value() {
-        return value;
+    public boolean isRemoval() {
+        return value == MemTable.REMOVED;
+    }
+
+    @Override
+    public byte[] value(int bytesMax) {
+        return Arrays.copyOf(value, Math.min(value.length, bytesMax));
     }
 }

@@ -23,7 +23,7 @@ final class MemTableTest {
         byte[] read = table.get(key("a"));
         Entries range = table.range(START, null, false);
         assertThat(range.next()).isTrue();
-        byte[] scanned = range.value();
+        byte[] scanned = range.value(Integer.MAX_VALUE);
         table.put(key("a"), new byte[] {2, 2});
         assertThat(given).containsExactly(1, 1);
         assertThat(read).containsExactly(1, 1);
