@@ -3016,6 +3016,7 @@ components:
       properties:
         status: {$ref: '#/components/schemas/Status'}
         roomBytes: {description: What can still be written to its disk., type: integer, minimum: 0}
+        quotaFreeBytes: {description: The unused part of its quota. Absent for servers of older versions., type: integer, minimum: 0}
         followers:
           description: The other servers, as the leader knows them; empty of any other server.
           type: array
@@ -3087,6 +3088,8 @@ components:
         watchSilenceMillis: {description: 'A watch that has nothing to tell for this long, or up to a fifth less or more, tells of its `progress`.', type: integer, minimum: 0}
         inFlightRequests: {type: integer, minimum: 0}
         inFlightBytes: {type: integer, minimum: 0}
+        responseBytes: {description: Memory for large responses and watch events that clients have not read yet., type: integer, minimum: 0}
+        reservedLocks: {description: Locks with a value that are still granted when the store is full., type: integer, minimum: 0}
         headMillis: {type: integer, minimum: 0}
         bodyMillis: {type: integer, minimum: 0}
         idleMillis: {type: integer, minimum: 0}
@@ -3178,6 +3181,7 @@ components:
             - version_not_supported
             - not_known_to_all
             - batch_full
+            - response_dropped
             - stopping
             - read_timeout
             - commit_timeout

@@ -58,6 +58,11 @@ final class WatchStream implements ResponseStream.Source, Watcher {
     }
 
     @Override
+    public boolean isResumable() {
+        return true;
+    }
+
+    @Override
     public void closed() {
         if (watch != null) {
             watch.close();

@@ -5,6 +5,8 @@ import java.util.concurrent.atomic.AtomicLong;
 
 /** Counts what is in flight, over all event loops, and says when it is enough. Thread-safe. */
 final class Admission {
+    private static final int SMALL_BODY_BYTES = 4 << 10;
+
     private final int requestsMax;
     private final long bytesMax;
     private final AtomicInteger requests = new AtomicInteger();
@@ -23,7 +25,8 @@ final class Admission {
             throw new Refused(Problem.busy("too many requests are in flight", requestsMax, now));
         }
         try {
-            grow(size);
+            // Small requests have a reserve, so that large uploads cannot keep a lock from being taken or renewed.
+            grow(size, size <= SMALL_BODY_BYTES ? bytesMax + bytesMax / 16 : bytesMax);
         } catch (Refused tooMuch) {
             requests.decrementAndGet();
             throw tooMuch;
@@ -41,8 +44,12 @@ final class Admission {
 
     /** More bytes of a body whose length was not announced. Throws {@link Refused}, having counted nothing. */
     void grow(long size) {
+        grow(size, bytesMax);
+    }
+
+    private void grow(long size, long max) {
         long now = bytes.addAndGet(size);
-        if (now > bytesMax && size > 0) {
+        if (now > max && size > 0) {
             bytes.addAndGet(-size);
             throw new Refused(Problem.busy("too many bytes are in flight", bytesMax, now));
         }

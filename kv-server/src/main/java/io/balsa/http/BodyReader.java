@@ -30,7 +30,7 @@ final class BodyReader {
         if (head.contentLength() > bytesMax) {
             throw new Refused(Problem.tooLarge(what, bytesMax, head.contentLength()));
         }
-        exchange.admit(Math.max(0, head.contentLength()));
+        exchange.admitted.enter(Math.max(0, head.contentLength()));
         if (!head.hasBody()) {
             exchange.bodyComplete = true;
             sink.accept(ByteBuffer.wrap(NOTHING));
@@ -54,7 +54,7 @@ final class BodyReader {
         }
         if (exchange.head().isChunked()) {
             try {
-                exchange.admitMore(size);
+                exchange.admitted.addBytes(size);
             } catch (Refused tooMuch) {
                 refuse(tooMuch.problem());
                 return;
@@ -91,8 +91,10 @@ final class BodyReader {
             exchange.send(Problem.badRequest("the body has " + length + " bytes, not " + announced));
             return;
         }
+        ByteBuffer whole = ByteBuffer.wrap(body, 0, length);
+        body = NOTHING; // The request may wait long for its commit, and its command is a copy.
         try {
-            sink.accept(ByteBuffer.wrap(body, 0, length));
+            sink.accept(whole);
         } catch (Refused refused) {
             exchange.dispatcher.refuse(exchange, refused);
         } catch (RuntimeException unexpected) {

@@ -1,6 +1,7 @@
 package io.balsa.http;
 
 import io.balsa.tls.PeerCertificate;
+import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
@@ -39,6 +40,9 @@ final class Connection extends ChannelInboundHandlerAdapter {
     /** How long a refused client may go on sending, so that it reads the refusal before the connection is reset. */
     private static final long LINGER_MILLIS = 2_000;
 
+    /** How long a client may read nothing of a large response while memory for responses is scarce. */
+    private static final long SCARCE_STALL_MILLIS = 5_000;
+
     final ConnectionTimes times;
     final Client client;
     private final Channel channel;
@@ -67,6 +71,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
     /** Further requests are dropped: the connection ends behind an answer. */
     private boolean ending;
 
+    private @Nullable PacedWrites paced;
     private boolean shuttingDown;
     private boolean resuming;
     private boolean flushIsDue;
@@ -111,7 +116,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
 
     private boolean hasSentAll() {
         ChannelOutboundBuffer unsent = channel.unsafe().outboundBuffer();
-        return unsent != null && unsent.isEmpty();
+        return unsent != null && unsent.isEmpty() && (paced == null || paced.isEmpty());
     }
 
     private boolean moves(HttpRequest request) {
@@ -281,6 +286,24 @@ final class Connection extends ChannelInboundHandlerAdapter {
         }
     }
 
+    /** Returns what to send for {@code content}, which must then be sent; null if it is large and does not fit into the budget. */
+    @Nullable
+    ByteBuf hold(ByteBuf content, boolean mayRetry) {
+        if (content.readableBytes() < ResponseMemory.LARGE_BYTES || closed) {
+            return content;
+        }
+        if (paced == null) {
+            paced = new PacedWrites();
+            channel.pipeline().addBefore(Dispatcher.ENCODER, null, paced);
+        }
+        return dispatcher.bodies.hold(content, mayRetry);
+    }
+
+    /** Whether its client has stopped reading a large response. */
+    boolean pinsMemory() {
+        return paced != null && !channel.isWritable() && paced.stalledMillis() > SCARCE_STALL_MILLIS;
+    }
+
     /** Sends a part of an answer, together with what else is written now. */
     void write(HttpObject part) {
         if (closed) {
@@ -359,7 +382,8 @@ final class Connection extends ChannelInboundHandlerAdapter {
 
     /** The client has asked for far more than it reads. */
     boolean isFlooded() {
-        return !channel.isWritable() && channel.bytesBeforeWritable() > Limits.UNREAD_ANSWER_BYTES_MAX;
+        long pacedBytes = paced == null ? 0 : paced.queuedBytes();
+        return !channel.isWritable() && channel.bytesBeforeWritable() > Limits.UNREAD_ANSWER_BYTES_MAX - pacedBytes;
     }
 
     /** The client reads about as fast as answers are written. */
@@ -374,6 +398,12 @@ final class Connection extends ChannelInboundHandlerAdapter {
     /** Drops the connection. */
     void close() {
         var unused = out.close();
+    }
+
+    /** Closes it even if the client has not read everything, which Vert.x' handler would wait for. */
+    void abort() {
+        ChannelHandlerContext own = channel.pipeline().context(this);
+        var unused = own == null ? channel.close() : own.close();
     }
 
     private void closeWhenSent() {
@@ -393,6 +423,9 @@ final class Connection extends ChannelInboundHandlerAdapter {
             half.abandon();
         }
         for (Exchange exchange : underWay) {
+            if (exchange.answer() != null) {
+                ReferenceCountUtil.release(exchange.takeAnswer());
+            }
             ResponseStream stream = exchange.stream();
             if (stream != null) {
                 stream.abandon();

@@ -26,6 +26,8 @@ import org.slf4j.LoggerFactory;
 
 /** Takes the requests of one event loop's connections and gives each to its {@link Route}. Owned by that loop. */
 final class Dispatcher {
+    static final String ENCODER = "responseEncoder";
+
     private static final long LATE_MILLIS = 1_000;
     private static final Logger log = LoggerFactory.getLogger(Dispatcher.class);
 
@@ -34,6 +36,7 @@ final class Dispatcher {
     final Context context;
     final Routes routes;
     final ReplyQueue replies;
+    final SharedBodies bodies;
     /** Used again for every answer of this loop. */
     final JsonBuffer json = new JsonBuffer();
 
@@ -58,6 +61,7 @@ final class Dispatcher {
         this.atRaft = atRaft;
         this.routes = server.routes(context);
         this.replies = new ReplyQueue(context);
+        this.bodies = new SharedBodies(server.memory());
         this.otherTimer = server.metrics.httpTimer("other", "other");
     }
 
@@ -73,7 +77,7 @@ final class Dispatcher {
                 .setMaxChunkSize(64 << 10);
         last.pipeline()
                 .addBefore(last.name(), "requestDecoder", new StrictDecoder(decoding, times, this::nowMillis))
-                .addBefore(last.name(), "responseEncoder", VertxInternals.responseEncoder())
+                .addBefore(last.name(), ENCODER, VertxInternals.responseEncoder())
                 .addBefore(last.name(), "connection", connection);
         TlsPort tls = server.tls();
         if (tls != null) {
@@ -126,12 +130,12 @@ final class Dispatcher {
         long now = nowMillis();
         List<Connection> overdue = new ArrayList<>();
         for (Connection connection : connections) {
-            if (connection.times.isOverdue(now)) {
+            if (connection.times.isOverdue(now) || (server.memory().isScarce() && connection.pinsMemory())) {
                 overdue.add(connection);
             }
         }
         for (Connection connection : overdue) {
-            connection.close();
+            connection.abort();
         }
     }
 
@@ -162,7 +166,7 @@ final class Dispatcher {
     /** A request's header was read. */
     void handle(Exchange exchange) {
         if (exchange.connection.isFlooded()) {
-            exchange.connection.close();
+            exchange.connection.abort();
             return;
         }
         try {

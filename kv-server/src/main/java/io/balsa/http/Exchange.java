@@ -11,7 +11,6 @@ import io.vertx.core.MultiMap;
 import io.vertx.core.http.HttpHeaders;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
-import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.Callable;
 import java.util.function.Consumer;
@@ -27,6 +26,7 @@ import org.jspecify.annotations.Nullable;
 public final class Exchange {
     final Connection connection;
     final Dispatcher dispatcher;
+    final AdmittedRequest admitted;
     private final HttpRequest request;
     private final long startNanos;
     private final MultiMap headers = VertxInternals.headers();
@@ -60,8 +60,7 @@ public final class Exchange {
     private @Nullable String subject;
     private @Nullable String user;
     private @Nullable String failure;
-    private int admittedRequests;
-    private long admittedBytes;
+    private boolean readOnly;
     private boolean delegated;
     private boolean arrived;
     private boolean answered;
@@ -81,6 +80,7 @@ public final class Exchange {
             long startNanos) {
         this.dispatcher = dispatcher;
         this.connection = connection;
+        this.admitted = new AdmittedRequest(dispatcher.server.admission, connection.client);
         this.request = request;
         this.resource = resource;
         this.startNanos = startNanos;
@@ -214,30 +214,12 @@ public final class Exchange {
 
     /** Counts the request as in flight until it is answered. Throws {@link Refused} when there are too many. */
     public void admit() {
-        admit(0);
-    }
-
-    /** The same, with {@code bytes} of its body. */
-    void admit(long bytes) {
-        connection.client.begins();
-        connection.client.transfers(bytes);
-        dispatcher.server.admission.enter(bytes);
-        admittedRequests = 1;
-        admittedBytes = bytes;
-    }
-
-    /** Counts more of the body. Throws {@link Refused}. */
-    void admitMore(long bytes) {
-        dispatcher.server.admission.grow(bytes);
-        connection.client.transfers(bytes);
-        admittedBytes += bytes;
+        admitted.enter(0);
     }
 
     /** Counts {@code more} requests that were found in this one. Throws {@link Refused}. */
     public void admitMoreRequests(int more) {
-        dispatcher.server.admission.enterMore(more);
-        connection.client.hasMore(more);
-        admittedRequests += more;
+        admitted.addRequests(more);
     }
 
     /** For who reads later what was done: the user whose token came with it. */
@@ -269,7 +251,7 @@ public final class Exchange {
      */
     public void mayWaitLong(Runnable ending) {
         delegate();
-        leaveAdmission();
+        admitted.leave();
         this.ending = ending;
         if (connection.isClosed() || connection.isShuttingDown()) {
             endWait();
@@ -293,6 +275,21 @@ public final class Exchange {
     public void resume(Runnable next) {
         continuation = next;
         dispatcher.replies.offer(this);
+    }
+
+    /** Like {@link #resume(Runnable)}, for a result that keeps {@code resultBytes} on the heap until {@code next} has run. */
+    public void resume(Runnable next, long resultBytes) {
+        resume(memory().queued(next, resultBytes));
+    }
+
+    /** The server's budget for responses. Any thread. */
+    public ResponseMemory memory() {
+        return dispatcher.server.memory();
+    }
+
+    /** Declares that this request changed nothing, although it is not a GET. */
+    public void markReadOnly() {
+        readOnly = true;
     }
 
     /** A callback for whoever has the reply, which any thread may call once: {@code next} gets it on the event loop. */
@@ -353,10 +350,18 @@ public final class Exchange {
     }
 
     private void send(int status, CharSequence contentType, ByteBuf content) {
-        if (begin(status)) {
+        boolean mayRetry = readOnly || request.method().equals(HttpMethod.GET);
+        ByteBuf held = answered || request.method().equals(HttpMethod.HEAD)
+                ? Unpooled.EMPTY_BUFFER
+                : connection.hold(content, mayRetry);
+        // Documents of a fixed size, such as the metrics, are sent even past the budget.
+        if (held == null && delegated) {
+            headers.clear();
+            send(mayRetry ? memory().busy() : memory().dropped());
+        } else if (begin(status)) {
             header(HttpHeaders.CONTENT_TYPE, contentType);
             header(HttpHeaders.CONTENT_LENGTH, dispatcher.texts.length(content.readableBytes()));
-            answer(status, request.method().equals(HttpMethod.HEAD) ? Unpooled.EMPTY_BUFFER : content);
+            answer(status, held == null ? content : held);
         }
     }
 
@@ -402,24 +407,13 @@ public final class Exchange {
         } else {
             header(HttpHeaders.TRANSFER_ENCODING, HttpHeaders.CHUNKED);
         }
-        commonHeaders();
         answer(status, Unpooled.EMPTY_BUFFER);
     }
 
     private void answer(int status, ByteBuf content) {
         connection.client.transfers(content.readableBytes());
-        header(Headers.DATE, dispatcher.texts.date());
         CharSequence freshness = streams ? Freshness.NO_STORE : Freshness.of(request.method(), status);
-        if (freshness != null) {
-            header(Headers.CACHE_CONTROL, freshness);
-        }
-        boolean old = request.protocolVersion().equals(HttpVersion.HTTP_1_0);
-        if (ends) {
-            header(HttpHeaders.CONNECTION, HttpHeaders.CLOSE);
-        } else if (old) {
-            header(HttpHeaders.CONNECTION, HttpHeaders.KEEP_ALIVE);
-        }
-        HttpVersion version = old ? HttpVersion.HTTP_1_0 : HttpVersion.HTTP_1_1;
+        HttpVersion version = ResponseHead.complete(headers, dispatcher, request, freshness, ends);
         answer = stream == null
                 ? VertxInternals.response(version, status, headers, content)
                 : VertxInternals.responseHead(version, status, headers);
@@ -455,18 +449,7 @@ public final class Exchange {
     }
 
     private boolean begin(int status) {
-        if (!finish(status) || connection.isClosed()) {
-            return false;
-        }
-        commonHeaders();
-        return true;
-    }
-
-    private void commonHeaders() {
-        List<CharSequence> common = dispatcher.routes.commonHeaders();
-        for (int i = 0; i < common.size(); i += 2) {
-            header(common.get(i), common.get(i + 1));
-        }
+        return finish(status) && !connection.isClosed();
     }
 
     /** Returns false when it was finished before. */
@@ -479,20 +462,12 @@ public final class Exchange {
         return true;
     }
 
-    private void leaveAdmission() {
-        if (admittedRequests > 0) {
-            dispatcher.server.admission.leave(admittedRequests, admittedBytes);
-            admittedRequests = 0;
-            admittedBytes = 0;
-        }
-    }
-
     /** Nothing of it is under way any more. */
     void settle(int status) {
         if (delegated) {
             connection.times.answered(dispatcher.nowMillis());
         }
-        leaveAdmission();
+        admitted.leave();
         (route == null ? dispatcher.otherTimer : route.timer).record(status, System.nanoTime() - startNanos);
         Trail.leave(dispatcher.server.audit(), connection, route, user, subject, status, failure);
     }

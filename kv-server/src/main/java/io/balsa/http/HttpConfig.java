@@ -8,6 +8,7 @@ package io.balsa.http;
  * @param connectionsMax further ones are closed at once
  * @param inFlightRequestsMax accepted and not yet answered; further ones are answered 429
  * @param inFlightBytesMax of the bodies of those requests
+ * @param responseBytesMax of large responses that clients have not read yet; see {@link ResponseMemory}
  * @param headMillisMax from the first byte of a request to the end of its header
  * @param bodyMillisMax from the end of the header to the end of the body
  * @param idleMillisMax without any request
@@ -19,6 +20,7 @@ public record HttpConfig(
         int connectionsMax,
         int inFlightRequestsMax,
         long inFlightBytesMax,
+        long responseBytesMax,
         long headMillisMax,
         long bodyMillisMax,
         long idleMillisMax,
@@ -30,7 +32,19 @@ public record HttpConfig(
 
     /** The defaults, at {@code host}. */
     public static HttpConfig at(String host, int port) {
-        return new HttpConfig(host, port, 12_000, 20_000, 64L << 20, 10_000, 30_000, 60_000, ClientLimits.DEFAULT);
+        // Without flags, the JVM derives the heap's limit from the container's, and allows as much off the heap.
+        long heap = Runtime.getRuntime().maxMemory();
+        return new HttpConfig(
+                host,
+                port,
+                12_000,
+                20_000,
+                Math.min(64L << 20, heap / 3),
+                Math.min(1L << 30, heap / 2),
+                10_000,
+                30_000,
+                60_000,
+                ClientLimits.DEFAULT);
     }
 
     public HttpConfig withPerClient(ClientLimits limits) {
@@ -40,6 +54,7 @@ public record HttpConfig(
                 connectionsMax,
                 inFlightRequestsMax,
                 inFlightBytesMax,
+                responseBytesMax,
                 headMillisMax,
                 bodyMillisMax,
                 idleMillisMax,

@@ -42,6 +42,7 @@ public final class HttpServer {
 
     final Clients clients;
 
+    private final ResponseMemory memory;
     private final Service service;
     private final List<Listener> listeners = new CopyOnWriteArrayList<>();
 
@@ -57,7 +58,13 @@ public final class HttpServer {
         this.port = config.port();
         this.clients = new Clients(config.perClient());
         this.admission = new Admission(config.inFlightRequestsMax(), config.inFlightBytesMax());
+        this.memory = new ResponseMemory(config.responseBytesMax());
         metrics.http(connections::get, admission::requests, admission::bytes);
+        metrics.unsentResponses(memory::unsentBytes);
+    }
+
+    public ResponseMemory memory() {
+        return memory;
     }
 
     /** For one more event loop. */

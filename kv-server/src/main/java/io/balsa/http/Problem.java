@@ -25,6 +25,9 @@ public record Problem(Code code, String detail, boolean retryable, List<Member> 
     static final Code VERSION_NOT_SUPPORTED =
             new Code(505, "version_not_supported", "This version of HTTP is not spoken here");
 
+    static final Code RESPONSE_DROPPED = new Code(503, "response_dropped", "There was no memory for the response")
+            .withOutcome(Outcome.UNKNOWN)
+            .afterAWhile();
     private static final Code INTERNAL = new Code(500, "internal", "The server failed");
     private static final Code INTERNAL_UNKNOWN = INTERNAL.withOutcome(Outcome.UNKNOWN);
 

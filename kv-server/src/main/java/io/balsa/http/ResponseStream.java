@@ -1,5 +1,6 @@
 package io.balsa.http;
 
+import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.handler.codec.http.DefaultHttpContent;
 import io.netty.handler.codec.http.LastHttpContent;
@@ -23,6 +24,14 @@ public final class ResponseStream {
 
         /** The server stops. A stream that has no end of its own should {@link #end} here; others have some seconds to finish. */
         default void stopping(ResponseStream stream) {}
+
+        /**
+         * Whether a client can reconnect and continue. Such a stream counts against the {@link ResponseMemory}, and is disconnected
+         * when a piece does not fit. Other sources must limit their own number.
+         */
+        default boolean isResumable() {
+            return false;
+        }
 
         /** It is over, because it was ended or the client is gone. Called once; lets go of what the source holds. */
         void closed();
@@ -57,7 +66,14 @@ public final class ResponseStream {
             throw new IllegalStateException("a stream waits for Source.proceed");
         }
         if (!over && piece.hasRemaining()) { // An empty chunk would be the last one.
-            connection.write(new DefaultHttpContent(Unpooled.wrappedBuffer(piece)));
+            ByteBuf content = Unpooled.wrappedBuffer(piece);
+            ByteBuf held = source.isResumable() ? connection.hold(content, false) : content;
+            if (held == null) {
+                abandon();
+                connection.abort();
+            } else {
+                connection.write(new DefaultHttpContent(held));
+            }
         }
     }
 

@@ -65,6 +65,16 @@ public final class Metrics implements AutoCloseable {
         http.held(connections, inFlight, bytes);
     }
 
+    /** Registers the size of the large responses that clients have not read yet. Once. */
+    public void unsentResponses(LongSupplier bytes) {
+        meters.gauge(
+                "balsa.http.unsent",
+                "Large responses and watch events that clients have not read yet",
+                "bytes",
+                bytes::getAsLong,
+                Long::doubleValue);
+    }
+
     /**
      * Who watches. Once.
      *

@@ -350,7 +350,9 @@ class BatchContractTest {
     @Test
     void everyOperationCountsAsARequestInFlight() throws Exception {
         try (TestServer small = new TestServer(
-                new HttpConfig("127.0.0.1", 0, 100, 5, 1 << 20, 10_000, 10_000, 60_000, ClientLimits.DEFAULT), 1)) {
+                new HttpConfig(
+                        "127.0.0.1", 0, 100, 5, 1 << 20, 128 << 20, 10_000, 10_000, 60_000, ClientLimits.DEFAULT),
+                1)) {
             String put = "{'op':'put','key':'a','value':'x'}";
             small.node.hold();
             CompletableFuture<Answer> held =

@@ -26,8 +26,8 @@ class HttpTrapsTest {
     private static final String HOST = "Host: h\r\n";
 
     @RegisterExtension
-    private static final TestServer server =
-            new TestServer(new HttpConfig("127.0.0.1", 0, 50, 8, 2 << 20, 400, 400, 1_500, ClientLimits.DEFAULT), 1);
+    private static final TestServer server = new TestServer(
+            new HttpConfig("127.0.0.1", 0, 50, 8, 2 << 20, 128 << 20, 400, 400, 1_500, ClientLimits.DEFAULT), 1);
 
     private static Wire wire() throws IOException {
         return new Wire(server.port);
@@ -346,7 +346,11 @@ class HttpTrapsTest {
             first.send(half);
             second.send(half);
             await().until(() -> server.metrics.scrape(null).text().contains("balsa_http_in_flight_bytes 2097152.0"));
-            isRefused("PUT /v1/kv/busy HTTP/1.1\r\n" + HOST + "Content-Length: 1\r\n\r\nx", 429, "busy");
+            String put = "PUT /v1/kv/busy HTTP/1.1\r\n" + HOST + "Content-Length: ";
+            isRefused(put + "4097\r\n\r\n" + "x".repeat(4_097), 429, "busy");
+            assertThat(status(ask(put + "1\r\n\r\nx")))
+                    .as("small requests have a reserve")
+                    .isEqualTo(201);
         }
         await().untilAsserted(() -> assertThat(server.metrics.scrape(null).text())
                 .contains("balsa_http_in_flight_requests 0.0")

@@ -1,0 +1,42 @@
+package io.balsa.http;
+
+/** One request's share of the server's {@link Admission} and of its client's limits. Methods that add to it throw {@link Refused}. */
+final class AdmittedRequest {
+    private final Admission admission;
+    private final Client client;
+    private int requests;
+    private long bytes;
+
+    AdmittedRequest(Admission admission, Client client) {
+        this.admission = admission;
+        this.client = client;
+    }
+
+    void enter(long bodyBytes) {
+        client.begins();
+        client.transfers(bodyBytes);
+        admission.enter(bodyBytes);
+        requests = 1;
+        bytes = bodyBytes;
+    }
+
+    void addBytes(long more) {
+        admission.grow(more);
+        client.transfers(more);
+        bytes += more;
+    }
+
+    void addRequests(int more) {
+        admission.enterMore(more);
+        client.hasMore(more);
+        requests += more;
+    }
+
+    void leave() {
+        if (requests > 0) {
+            admission.leave(requests, bytes);
+            requests = 0;
+            bytes = 0;
+        }
+    }
+}

@@ -1,0 +1,84 @@
+package io.balsa.http;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.channel.ChannelDuplexHandler;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelPromise;
+import java.nio.channels.ClosedChannelException;
+import java.util.ArrayDeque;
+
+/**
+ * Passes encoded responses on in slices, as fast as the socket takes them. TLS would otherwise encrypt a shared body at once, into a
+ * private copy for each slow client. Added to a connection with its first large response; owned by its event loop.
+ */
+final class PacedWrites extends ChannelDuplexHandler {
+    private static final int SLICE_BYTES = 64 << 10;
+
+    private record Pending(ByteBuf bytes, ChannelPromise promise) {}
+
+    private final ArrayDeque<Pending> queue = new ArrayDeque<>();
+    private long queuedBytes;
+    private long progressNanos = System.nanoTime();
+    private boolean draining;
+
+    boolean isEmpty() {
+        return queue.isEmpty();
+    }
+
+    long queuedBytes() {
+        return queuedBytes;
+    }
+
+    /** Returns how long the client has read nothing of what waits for it. */
+    long stalledMillis() {
+        return (System.nanoTime() - progressNanos) / 1_000_000;
+    }
+
+    @Override
+    public void write(ChannelHandlerContext context, Object message, ChannelPromise promise) {
+        ByteBuf bytes = (ByteBuf) message;
+        queue.add(new Pending(bytes, promise));
+        queuedBytes += bytes.readableBytes();
+        drain(context);
+    }
+
+    @Override
+    public void channelWritabilityChanged(ChannelHandlerContext context) {
+        if (context.channel().isWritable() && !queue.isEmpty()) {
+            drain(context);
+            // This event may come from within a flush, which is not reentrant.
+            context.executor().execute(context::flush);
+        }
+        context.fireChannelWritabilityChanged();
+    }
+
+    private void drain(ChannelHandlerContext context) {
+        if (draining) {
+            return;
+        }
+        draining = true;
+        while (!queue.isEmpty() && context.channel().isWritable()) {
+            progressNanos = System.nanoTime();
+            ByteBuf first = queue.getFirst().bytes();
+            queuedBytes -= Math.min(first.readableBytes(), SLICE_BYTES);
+            if (first.readableBytes() > SLICE_BYTES) {
+                var unused = context.write(first.readRetainedSlice(SLICE_BYTES), context.voidPromise());
+            } else {
+                var unused = context.write(first, queue.removeFirst().promise());
+            }
+        }
+        draining = false;
+    }
+
+    /** Netty removes all handlers when the connection has closed. */
+    @Override
+    public void handlerRemoved(ChannelHandlerContext context) {
+        for (Pending pending = queue.poll(); pending != null; pending = queue.poll()) {
+            pending.bytes().release();
+            if (!pending.promise().isVoid()) {
+                pending.promise().tryFailure(new ClosedChannelException());
+            }
+        }
+        queuedBytes = 0;
+    }
+}

@@ -1,0 +1,97 @@
+package io.balsa.http;
+
+import java.util.concurrent.atomic.AtomicLong;
+
+/**
+ * Accounts for the memory of one server's responses, in three stages. Thread-safe.
+ *
+ * <ol>
+ *   <li>Collected: results that wait for the other operations of their batch, on the heap.
+ *   <li>Queued: results that wait for an event loop to encode them, on the heap. The node pauses while there are too many.
+ *   <li>Unsent: large bodies that wait for their clients to read them, off the heap.
+ * </ol>
+ */
+public final class ResponseMemory {
+    /** Smaller bodies are not counted as unsent, and so are served whatever other clients do. */
+    static final int LARGE_BYTES = 32 << 10;
+
+    /** Smaller results are bounded well enough by the number of requests in flight. */
+    private static final int UNCOUNTED_RESULT_BYTES = 512;
+
+    private final long unsentBytesMax;
+    private final AtomicLong collected = new AtomicLong();
+    private final AtomicLong queued = new AtomicLong();
+    private final AtomicLong unsent = new AtomicLong();
+
+    ResponseMemory(long unsentBytesMax) {
+        this.unsentBytesMax = unsentBytesMax;
+    }
+
+    /** Counts a batch's result; returns false, and counts nothing, if it does not fit. */
+    public boolean tryCollect(int bytes) {
+        // Large results leave room for small ones.
+        return tryAdd(collected, bytes, bytes < LARGE_BYTES ? unsentBytesMax / 3 : unsentBytesMax / 4);
+    }
+
+    public void releaseCollected(long bytes) {
+        collected.addAndGet(-bytes);
+    }
+
+    /** Counts a result until the returned task starts {@code encode}. */
+    Runnable queued(Runnable encode, long bytes) {
+        if (bytes < UNCOUNTED_RESULT_BYTES) {
+            return encode;
+        }
+        queued.addAndGet(bytes);
+        return () -> {
+            queued.addAndGet(-bytes);
+            encode.run();
+        };
+    }
+
+    public long queuedBytes() {
+        return queued.get();
+    }
+
+    /** @param mayRetry whether the client can simply ask again; such responses leave a quarter of the budget to the others */
+    boolean tryAddUnsent(int bytes, boolean mayRetry) {
+        return tryAdd(unsent, bytes, mayRetry ? unsentBytesMax / 4 * 3 : unsentBytesMax);
+    }
+
+    void releaseUnsent(int bytes) {
+        unsent.addAndGet(-bytes);
+    }
+
+    long unsentBytes() {
+        return unsent.get();
+    }
+
+    /** Whether clients that have stopped reading should be disconnected early. */
+    boolean isScarce() {
+        return unsent.get() > unsentBytesMax / 2;
+    }
+
+    /** Returns the error for a read whose response does not fit. */
+    public Problem busy() {
+        return Problem.of(Problem.BUSY, "the memory for responses is in use (limit responseBytes); retry shortly")
+                .thatMayPass()
+                .with("limit", unsentBytesMax);
+    }
+
+    /** Returns the error for a write whose response does not fit. */
+    Problem dropped() {
+        return Problem.of(
+                        Problem.RESPONSE_DROPPED,
+                        "the request was executed, but the memory for responses is in use (limit responseBytes);"
+                                + " a retry with the same Idempotency-Key returns its result")
+                .with("limit", unsentBytesMax);
+    }
+
+    private static boolean tryAdd(AtomicLong used, int bytes, long max) {
+        if (used.addAndGet(bytes) <= max) {
+            return true;
+        }
+        used.addAndGet(-bytes);
+        return false;
+    }
+}

@@ -1,0 +1,63 @@
+package io.balsa.http;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.UnpooledByteBufAllocator;
+import io.netty.buffer.UnpooledDirectByteBuf;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.zip.CRC32C;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The large response bodies and watch events that one event loop is sending. Equal ones are held once, off the heap, and count against
+ * the {@link ResponseMemory} until the last socket has released them. Owned by that event loop.
+ */
+final class SharedBodies {
+    private final ResponseMemory memory;
+    private final Map<Long, Body> byChecksum = new HashMap<>();
+    private final CRC32C crc = new CRC32C();
+
+    SharedBodies(ResponseMemory memory) {
+        this.memory = memory;
+    }
+
+    /**
+     * Returns a buffer with the bytes of {@code content}, which the caller sends or releases; null if the budget has no room.
+     *
+     * @param mayRetry see {@link ResponseMemory#tryAddUnsent}
+     */
+    @Nullable
+    ByteBuf hold(ByteBuf content, boolean mayRetry) {
+        crc.reset();
+        crc.update(content.nioBuffer());
+        long checksum = crc.getValue();
+        Body known = byChecksum.get(checksum);
+        if (known != null && known.nioBuffer().equals(content.nioBuffer())) {
+            return known.retainedDuplicate();
+        }
+        if (!memory.tryAddUnsent(content.readableBytes(), mayRetry)) {
+            return null;
+        }
+        Body body = new Body(checksum, content.readableBytes());
+        body.writeBytes(content.nioBuffer());
+        byChecksum.put(checksum, body);
+        return body.duplicate();
+    }
+
+    private final class Body extends UnpooledDirectByteBuf {
+        private final long checksum;
+
+        Body(long checksum, int size) {
+            super(UnpooledByteBufAllocator.DEFAULT, size, size);
+            this.checksum = checksum;
+        }
+
+        @Override
+        protected void deallocate() {
+            // After a collision this forgets the other body, which is then merely not shared.
+            byChecksum.remove(checksum);
+            memory.releaseUnsent(maxCapacity());
+            super.deallocate();
+        }
+    }
+}
