@@ -148,4 +148,12 @@ public final class Access {
         }
         return changed;
     }
+
+    /** Estimates the work of listing or copying all of it, in bytes. */
+    public long estimatedBytes() {
+        long grants = roles().values().stream()
+                .mapToLong(role -> role.grants().size())
+                .sum();
+        return Key.BYTES_MAX * grants + 2L * Role.NAME_BYTES_MAX * (roles().size() + users().size() + tokens().size());
+    }
 }

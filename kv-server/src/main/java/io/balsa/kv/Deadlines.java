@@ -11,6 +11,7 @@ final class Deadlines {
     private long[] deadlines = new long[16];
     private long[] leases = new long[16];
     private int size;
+    private int sweepAt;
 
     void clear() {
         size = 0;
@@ -20,19 +21,24 @@ final class Deadlines {
         return size;
     }
 
-    /** Drops the pairs of all other leases. */
-    void keep(LongPredicate wanted) {
-        long[] oldDeadlines = deadlines;
-        long[] oldLeases = leases;
-        int oldSize = size;
-        deadlines = new long[16];
-        leases = new long[16];
-        size = 0;
-        for (int i = 0; i < oldSize; i++) {
-            if (wanted.test(oldLeases[i])) {
-                add(oldDeadlines[i], oldLeases[i]);
+    /** Examines the next {@code count} pairs, round-robin, and drops those of leases that are not wanted. */
+    void sweep(int count, LongPredicate wanted) {
+        for (int i = 0; i < count && size > 0; i++) {
+            sweepAt = sweepAt < size ? sweepAt : 0;
+            if (wanted.test(leases[sweepAt])) {
+                sweepAt++;
+            } else {
+                remove(sweepAt);
             }
         }
+    }
+
+    /** Moving its ancestors down by one level keeps the order, and vacates the first place. */
+    private void remove(int index) {
+        for (int at = index; at > 0; at = (at - 1) / 2) {
+            move((at - 1) / 2, at);
+        }
+        removeFirst();
     }
 
     boolean isEmpty() {

@@ -1,6 +1,7 @@
 package io.balsa.kv;
 
 import java.nio.ByteBuffer;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -14,6 +15,15 @@ final class KeyTable {
     private final Queries queries;
     private final LeaseTable leases;
     private final ChangeListener changes;
+
+    /**
+     * Keys that the current entry has deleted, and whose records are still there. Each value must be read to take it out of the
+     * state's hash, which can be gigabytes for one entry.
+     */
+    private final ArrayDeque<Removal> removals = new ArrayDeque<>();
+
+    @SuppressWarnings("ArrayRecordComponent") // Never compared.
+    private record Removal(byte[] record, boolean detachesFromLease) {}
 
     KeyTable(Records records, Revision revision, Queries queries, LeaseTable leases, ChangeListener changes) {
         this.records = records;
@@ -72,7 +82,7 @@ final class KeyTable {
 
     Outcome deleteRange(Command.DeleteRange delete) {
         List<byte[]> found = new ArrayList<>();
-        queries.scanKeys(delete.range(), (record, value) -> {
+        queries.scanKeys(delete.range(), record -> {
             found.add(record);
             return found.size() <= delete.keysMax();
         });
@@ -84,12 +94,8 @@ final class KeyTable {
         }
         long deletedAt = revision.ofChange();
         for (byte[] record : found) {
-            byte[] before = records.get(record);
-            records.remove(record, before);
+            removals.add(new Removal(record, true));
             changes.changed(deletedAt, record, null);
-            if (lease(before) != 0) {
-                leases.detach(lease(before), Tables.key(record));
-            }
         }
         return new Outcome.Deleted(deletedAt, found.size(), null);
     }
@@ -161,16 +167,26 @@ final class KeyTable {
     /** The key's lease has ended, and does not have it any more. */
     void end(Key key, boolean ranOut) {
         byte[] record = Tables.keyRecord(key);
-        byte[] before = records.get(record);
-        if (before == null) {
-            return; // This state has lost a write: see LeaseTable.detach.
-        }
         long endedAt = revision.ofChange();
-        records.remove(record, before);
+        removals.add(new Removal(record, false));
         if (ranOut) {
             changes.expired(endedAt, record);
         } else {
             changes.changed(endedAt, record, null);
+        }
+    }
+
+    boolean hasPendingRemovals() {
+        return !removals.isEmpty();
+    }
+
+    /** Carries out one pending removal. */
+    void removeNext() {
+        Removal next = removals.remove();
+        byte[] before = records.get(next.record());
+        records.remove(next.record(), before);
+        if (next.detachesFromLease() && lease(before) != 0) {
+            leases.detach(lease(before), Tables.key(next.record()));
         }
     }
 

@@ -24,7 +24,7 @@ public final class KvStateMachine {
     /** More than a life has: half a year of 65,000 a second. */
     private static final long LIFE_REVISIONS = 1_000_000_000_000L;
 
-    private final State state;
+    private final MeteredState state;
     private final Records records;
     private final Revision revision;
     private final Queries queries;
@@ -51,15 +51,16 @@ public final class KvStateMachine {
         this(state, ChangeListener.NONE, idempotencyRecordsMax, idempotencyBytesMax);
     }
 
-    KvStateMachine(State state, ChangeListener changes, int idempotencyRecordsMax, long idempotencyBytesMax) {
-        this.state = state;
+    KvStateMachine(State stored, ChangeListener changes, int idempotencyRecordsMax, long idempotencyBytesMax) {
+        this.state = new MeteredState(stored);
         this.changes = changes;
         this.records = new Records(state);
         this.revision = new Revision(records);
         this.leaseTable = new LeaseTable(records, state);
         this.locks = new LockTable(records, leaseTable, changes);
         this.access = new AccessTable(records, state, revision);
-        this.queries = new Queries(state, revision, leaseTable, locks, access);
+        this.queries = new Queries(
+                state, revision, leaseTable, locks, access, query -> precedent(query.command(), query.since()));
         this.keys = new KeyTable(records, revision, queries, leaseTable, changes);
         this.leases = new Leases(leaseTable, locks, keys, revision);
         this.transactions = new Transactions(keys, revision);
@@ -89,6 +90,18 @@ public final class KvStateMachine {
      * @param command read from position to limit, which do not move; not changed by anyone afterwards
      */
     public Outcome apply(long index, ByteBuffer command) {
+        Outcome outcome = beginApply(index, command);
+        if (isApplying()) {
+            continueApply(Long.MAX_VALUE);
+        }
+        return outcome;
+    }
+
+    /**
+     * Like {@link #apply}, but leaves the removal of deleted ranges and of the keys of ended leases to {@link #continueApply}. The
+     * outcome, the revision, the locks and the reported changes are final on return.
+     */
+    public Outcome beginApply(long index, ByteBuffer command) {
         checkNext(index);
         revision.nextEntry();
         Outcome outcome;
@@ -100,8 +113,31 @@ public final class KvStateMachine {
         } catch (MalformedCommandException malformed) {
             outcome = new Outcome.Invalid(revision.last(), malformed.reason());
         }
-        records.applied(index);
+        if (!isApplying()) {
+            records.applied(index);
+        }
         return outcome;
+    }
+
+    /** Whether an entry is applied in part. Until it is complete, no key may be queried and no other entry applied. */
+    public boolean isApplying() {
+        return keys.hasPendingRemovals();
+    }
+
+    /** Continues the entry that {@link #isApplying}: by at least one key, and until about {@code workMax} is done. */
+    public void continueApply(long workMax) {
+        long before = work();
+        do {
+            keys.removeNext();
+        } while (isApplying() && work() - before < workMax);
+        if (!isApplying()) {
+            records.applied(state.lastApplied() + 1);
+        }
+    }
+
+    /** Returns a running total of the work of commands and queries, in bytes copied or their equivalent. It affects no result. */
+    public long work() {
+        return state.work();
     }
 
     /** What leaders write on their own account: that time passes, and that somebody waits for a lock. */
@@ -261,7 +297,7 @@ public final class KvStateMachine {
     }
 
     private void checkNext(long index) {
-        if (index != state.lastApplied() + 1) {
+        if (index != state.lastApplied() + 1 || isApplying()) {
             throw new AssertionError("entry " + index + " applied behind entry " + state.lastApplied());
         }
     }
@@ -341,6 +377,7 @@ public final class KvStateMachine {
 
         @Override
         public Outcome onAccess(AccessCommand command) {
+            state.addWork(access.current().estimatedBytes());
             return command.giveTo(access);
         }
     }

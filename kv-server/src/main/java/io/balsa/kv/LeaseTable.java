@@ -15,6 +15,7 @@ final class LeaseTable {
 
     private static final int SPARE_DEADLINES = 10_000;
 
+    private static final int SWEPT_PER_ADD = 8;
     private static final byte[] NOTHING = {};
 
     private final Records records;
@@ -113,7 +114,7 @@ final class LeaseTable {
         // A lease has two entries at most: the second one when it is promoted in a lock's queue. The rest is of leases
         // that ended.
         if (deadlines.size() > 2 * count + SPARE_DEADLINES) {
-            deadlines.keep(id -> records.get(Tables.leaseRecord(id)) != null);
+            deadlines.sweep(SWEPT_PER_ADD, id -> records.get(Tables.leaseRecord(id)) != null);
         }
     }
 

@@ -3,6 +3,7 @@ package io.balsa.kv;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -45,16 +46,19 @@ final class PageReader {
     }
 
     QueryResult.Page read(long revision) {
+        // The value of the key that reveals a folder is not needed, so with folders values are read one by one.
+        int headBytes = query.keysOnly() ? Tables.KEY_METADATA_BYTES : delimiter == null ? Integer.MAX_VALUE : 0;
         do {
             scanAgain = false;
-            Queries.scan(state, start, end, query.reverse(), this::visit);
+            Queries.scan(state, start, end, query.reverse(), headBytes, this::visit);
         } while (scanAgain);
         return new QueryResult.Page(revision, items, folders, more ? lastAnswered : null);
     }
 
-    private boolean visit(byte[] record, byte[] value) {
+    private boolean visit(byte[] record, byte[] head) {
         int folderBytes = delimiter == null ? 0 : folderBytes(record, 1, delimiter);
         if (folderBytes == 0) {
+            byte[] value = head.length > 0 ? head : Objects.requireNonNull(state.get(record));
             int valueBytes = query.keysOnly() ? 0 : Tables.valueBytes(value);
             if (!fits(record.length - 1L + valueBytes)) {
                 return false;

@@ -3,22 +3,32 @@ package io.balsa.kv;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.function.Function;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** Answers queries from a {@link State} without changing it. Owned by the state machine's thread. */
 final class Queries implements Query.Handler<QueryResult> {
-    private final State state;
+    private final MeteredState state;
     private final Revision revision;
     private final LeaseTable leases;
     private final LockTable locks;
     private final AccessTable access;
+    private final Function<Query.EarlierAttempt, Precedent> precedents;
 
-    Queries(State state, Revision revision, LeaseTable leases, LockTable locks, AccessTable access) {
+    Queries(
+            MeteredState state,
+            Revision revision,
+            LeaseTable leases,
+            LockTable locks,
+            AccessTable access,
+            Function<Query.EarlierAttempt, Precedent> precedents) {
         this.state = state;
         this.revision = revision;
         this.leases = leases;
         this.locks = locks;
         this.access = access;
+        this.precedents = precedents;
     }
 
     @Override
@@ -35,7 +45,7 @@ final class Queries implements Query.Handler<QueryResult> {
     @Override
     public QueryResult onCount(Query.Count query) {
         long[] seen = {0};
-        scanKeys(query.range(), (record, value) -> {
+        scanKeys(query.range(), record -> {
             seen[0]++;
             return seen[0] <= query.countMax();
         });
@@ -69,7 +79,8 @@ final class Queries implements Query.Handler<QueryResult> {
                 Tables.locksFrom(after == null ? query.range().start() : after.toBytes()),
                 Tables.locksTo(query.range().end()),
                 false,
-                (record, queue) -> {
+                0,
+                (record, none) -> {
                     Key name = Tables.key(record);
                     if (after == null || !name.equals(after)) {
                         names.add(name);
@@ -120,18 +131,31 @@ final class Queries implements Query.Handler<QueryResult> {
 
     @Override
     public QueryResult onAccess(Query.AccessNow query) {
+        state.addWork(access.current().estimatedBytes());
         return new QueryResult.AccessNow(revision.last(), access.current());
     }
 
-    /** Visits the records of the keys table that belong to the range, in order. */
-    void scanKeys(KeyRange range, State.Visitor visitor) {
-        scan(state, Tables.keysFrom(range.start()), Tables.keysTo(range.end()), false, visitor);
+    @Override
+    public QueryResult onEarlierAttempt(Query.EarlierAttempt query) {
+        return new QueryResult.EarlierAttempt(revision.last(), precedents.apply(query));
     }
 
-    /** As {@link State#scan}, for bounds in any order: a range that ends before it begins is empty. */
-    static void scan(State state, byte[] start, byte @Nullable [] end, boolean reverse, State.Visitor visitor) {
+    /** Visits the records of the keys table that belong to the range, in order, without reading their values. */
+    void scanKeys(KeyRange range, Predicate<byte[]> visitor) {
+        scan(
+                state,
+                Tables.keysFrom(range.start()),
+                Tables.keysTo(range.end()),
+                false,
+                0,
+                (record, none) -> visitor.test(record));
+    }
+
+    /** As {@link State#scanHeads}, for bounds in any order: a range that ends before it begins is empty. */
+    static void scan(
+            State state, byte[] start, byte @Nullable [] end, boolean reverse, int headBytes, State.Visitor visitor) {
         if (end == null || Arrays.compareUnsigned(start, end) < 0) {
-            state.scan(start, end, reverse, visitor);
+            state.scanHeads(start, end, reverse, headBytes, visitor);
         }
     }
 }

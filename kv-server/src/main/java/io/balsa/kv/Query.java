@@ -1,11 +1,17 @@
 package io.balsa.kv;
 
+import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
 /** A read of the state machine; it changes nothing and is not in the log. A new kind does not compile until it is answered. */
 public sealed interface Query {
     /** Calls the handler's method for this kind of query. */
     <R> R giveTo(Handler<R> handler);
+
+    /** Whether it may visit many records. */
+    default boolean isScan() {
+        return false;
+    }
 
     /** One key. */
     record Get(Key key) implements Query {
@@ -41,6 +47,11 @@ public sealed interface Query {
         public <R> R giveTo(Handler<R> handler) {
             return handler.onPage(this);
         }
+
+        @Override
+        public boolean isScan() {
+            return true;
+        }
     }
 
     /** How many keys a range holds, counted up to {@code countMax}. */
@@ -48,6 +59,11 @@ public sealed interface Query {
         @Override
         public <R> R giveTo(Handler<R> handler) {
             return handler.onCount(this);
+        }
+
+        @Override
+        public boolean isScan() {
+            return countMax > 0;
         }
     }
 
@@ -74,6 +90,11 @@ public sealed interface Query {
         public <R> R giveTo(Handler<R> handler) {
             return handler.onLock(this);
         }
+
+        @Override
+        public boolean isScan() {
+            return queueMax > 0;
+        }
     }
 
     /**
@@ -86,6 +107,11 @@ public sealed interface Query {
         @Override
         public <R> R giveTo(Handler<R> handler) {
             return handler.onLocks(this);
+        }
+
+        @Override
+        public boolean isScan() {
+            return true;
         }
     }
 
@@ -103,6 +129,11 @@ public sealed interface Query {
         public <R> R giveTo(Handler<R> handler) {
             return handler.onBy(this);
         }
+
+        @Override
+        public boolean isScan() {
+            return query.isScan();
+        }
     }
 
     /** Whether who asks may do that with the cluster: answered with its revision alone, or with {@link QueryResult.Denied}. */
@@ -118,6 +149,19 @@ public sealed interface Query {
         @Override
         public <R> R giveTo(Handler<R> handler) {
             return handler.onAccess(this);
+        }
+
+        @Override
+        public boolean isScan() {
+            return true;
+        }
+    }
+
+    /** What is remembered of earlier attempts at a command; see {@link KvStateMachine#precedent}. */
+    record EarlierAttempt(ByteBuffer command, long since) implements Query {
+        @Override
+        public <R> R giveTo(Handler<R> handler) {
+            return handler.onEarlierAttempt(this);
         }
     }
 
@@ -142,5 +186,7 @@ public sealed interface Query {
         R onMay(May may);
 
         R onAccess(AccessNow query);
+
+        R onEarlierAttempt(EarlierAttempt query);
     }
 }

@@ -83,4 +83,7 @@ public sealed interface QueryResult {
 
     /** Of {@link Query.Count}; {@code capped} when there are more than were counted. */
     record Count(long revision, long count, boolean capped) implements QueryResult {}
+
+    /** Of {@link Query.EarlierAttempt}. */
+    record EarlierAttempt(long revision, Precedent precedent) implements QueryResult {}
 }

@@ -186,4 +186,9 @@ final class Rights implements Command.Handler<Boolean>, LeaseCommand.LeaseHandle
     public Boolean onAccess(Query.AccessNow query) {
         return access.mayUser(user, Role.OfCluster.OPERATE);
     }
+
+    @Override
+    public Boolean onEarlierAttempt(Query.EarlierAttempt query) {
+        return false; // Only the server asks this. The command carries its own caller, who is checked in the lookup.
+    }
 }

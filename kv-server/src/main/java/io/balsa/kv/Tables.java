@@ -36,6 +36,9 @@ final class Tables {
      */
     static final int BOUND_BYTES_MAX = Key.BYTES_MAX + 1;
 
+    /** What precedes the value in a key's record, at most. */
+    static final int KEY_METADATA_BYTES = 32;
+
     static final byte[] REVISION = {4, 1};
     static final byte[] IDEMPOTENCY_COUNTERS = {4, 2};
     static final byte[] MEMBERSHIP = {4, 3};

@@ -32,7 +32,8 @@ class DeadlinesTest {
                 deadlines.removeFirst();
                 expected.remove();
             } else {
-                deadlines.keep(lease -> lease % 7 != 0);
+                // Removals move pairs past the sweep, so it takes several rounds to see all.
+                deadlines.sweep(20 * deadlines.size(), lease -> lease % 7 != 0);
                 expected.removeIf(pair -> pair.lease % 7 == 0);
             }
             assertThat(deadlines.size()).isEqualTo(expected.size());
