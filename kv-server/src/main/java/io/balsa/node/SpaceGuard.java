@@ -1,17 +1,32 @@
 package io.balsa.node;
 
+import io.balsa.kv.Command;
 import io.balsa.kv.CommandCodec;
+import io.balsa.kv.LeaseCommand;
 import io.balsa.kv.MalformedCommandException;
+import io.balsa.kv.Outcome;
+import io.balsa.kv.Precedent;
+import io.balsa.kv.Query;
+import io.balsa.kv.QueryResult;
 import java.nio.ByteBuffer;
 import java.util.function.Consumer;
 
 /**
  * Refuses writes that would grow the state while a disk is short of space. All else passes: reads, deletes, which make room,
- * changes of the membership, and what another leader must refuse.
+ * changes of the membership, and what another leader must refuse. Locks with a value, and so elections, pass within a reserve. The
+ * retry of a write that was already applied gets its original result.
  */
 public final class SpaceGuard extends Relay {
+    /** Locks with a value are granted until there are this many more leases than when space ran out: about 15 MB. */
+    public static final int RESERVED_LOCKS = 10_000;
+
+    private static final long UNSET = -1;
+
     private final Room room;
     private final Observer observer;
+
+    /** The number of leases at the first lock request of this shortage. */
+    private volatile long leasesAtShortage = UNSET;
 
     public SpaceGuard(Node node, Room room, Observer observer) {
         super(node);
@@ -21,36 +36,90 @@ public final class SpaceGuard extends Relay {
 
     @Override
     public void write(ByteBuffer command, long timeoutMillis, Consumer<WriteResult> reply) {
-        if (!refuses(command, reply)) {
+        if (admits(command)) {
             node.write(command, timeoutMillis, reply);
+        } else {
+            refuseUnlessRetry(command, Long.MAX_VALUE, timeoutMillis, reply);
         }
     }
 
     @Override
     public void writeOnce(ByteBuffer command, long since, long timeoutMillis, Consumer<WriteResult> reply) {
-        if (!refuses(command, reply)) {
+        if (admits(command)) {
             node.writeOnce(command, since, timeoutMillis, reply);
+        } else {
+            refuseUnlessRetry(command, since, timeoutMillis, reply);
         }
     }
 
-    private boolean refuses(ByteBuffer command, Consumer<WriteResult> reply) {
-        if (room.shortage() != null && grows(command)) {
-            NodeStatus now = node.status();
-            // Without a leader it would wait here, and be proposed if this server is elected.
-            if (now.isLeader() || now.leader() == null) {
-                observer.writeRefused(Refusal.SPACE_QUOTA);
-                reply.accept(new WriteResult.NotApplied(Refusal.SPACE_QUOTA, now.leader(), now.term()));
-                return true;
+    private boolean admits(ByteBuffer command) {
+        if (room.shortage() == null) {
+            if (leasesAtShortage != UNSET) {
+                leasesAtShortage = UNSET;
             }
+            return true;
         }
-        return false;
+        NodeStatus now = node.status();
+        // Without a leader it would wait here, and be proposed if this server is elected.
+        if (!now.isLeader() && now.leader() != null) {
+            return true;
+        }
+        try {
+            Command decoded = CommandCodec.decode(command);
+            return !decoded.grows()
+                    || (acquiresLock(decoded) && hasReserve(now.state().leases()));
+        } catch (MalformedCommandException malformed) {
+            return true; // It changes nothing.
+        }
     }
 
-    private static boolean grows(ByteBuffer command) {
-        try {
-            return CommandCodec.decode(command).grows();
-        } catch (MalformedCommandException malformed) {
-            return false; // It changes nothing.
+    private static boolean acquiresLock(Command command) {
+        if (command instanceof Command.By by) {
+            return acquiresLock(by.command());
         }
+        if (command instanceof Command.Once once) {
+            return acquiresLock(once.command());
+        }
+        return command instanceof LeaseCommand.Acquire;
+    }
+
+    private boolean hasReserve(long leases) {
+        if (leasesAtShortage == UNSET) {
+            leasesAtShortage = leases;
+        }
+        return leases < leasesAtShortage + RESERVED_LOCKS;
+    }
+
+    private void refuseUnlessRetry(ByteBuffer command, long since, long timeoutMillis, Consumer<WriteResult> reply) {
+        if (CommandCodec.idempotencyKey(command) == null) {
+            reply.accept(refusal());
+        } else {
+            node.read(
+                    new Query.EarlierAttempt(command, since),
+                    Consistency.LINEARIZABLE,
+                    timeoutMillis,
+                    lookup -> reply.accept(resultOfRetry(lookup)));
+        }
+    }
+
+    private WriteResult resultOfRetry(ReadResult lookup) {
+        if (lookup instanceof ReadResult.Refused refused) {
+            return new WriteResult.Unknown(Uncertainty.COMMIT_TIMEOUT, refused.leader(), refused.term());
+        }
+        ReadResult.Served served = (ReadResult.Served) lookup;
+        Precedent precedent = ((QueryResult.EarlierAttempt) served.result()).precedent();
+        Outcome outcome = precedent.outcome();
+        if (outcome != null) {
+            return new WriteResult.Applied(outcome, 0, served.term());
+        }
+        return precedent.forgotten()
+                ? new WriteResult.Unknown(Uncertainty.KEY_FORGOTTEN, served.leader(), served.term())
+                : refusal();
+    }
+
+    private WriteResult refusal() {
+        NodeStatus now = node.status();
+        observer.writeRefused(Refusal.SPACE_QUOTA);
+        return new WriteResult.NotApplied(Refusal.SPACE_QUOTA, now.leader(), now.term());
     }
 }

@@ -68,6 +68,7 @@ final class InProcessNode implements Node, AutoCloseable {
     private volatile boolean broken;
     private volatile boolean holdsLease;
     private volatile long revision;
+    private volatile long leases;
     private volatile Membership membership = new Membership(
             57,
             "contract",
@@ -197,6 +198,7 @@ final class InProcessNode implements Node, AutoCloseable {
         }
         index++;
         var outcome = machine.apply(index, command);
+        leases = machine.leases();
         revision = machine.revision();
         watches.stateAdvanced(revision);
         List.copyOf(lockWaits.keySet()).forEach(lease -> answerWait(lease, false));
@@ -307,7 +309,7 @@ final class InProcessNode implements Node, AutoCloseable {
                 OWN,
                 new NodeStatus.Leadership(own ? "leader" : "follower", 7, leads, 1),
                 new NodeStatus.Log(1, 12, 12, 0),
-                new NodeStatus.State(12, 12, revision, 0, 0, 0),
+                new NodeStatus.State(12, 12, revision, leases, 0, 0),
                 NodeStatus.Pending.NONE,
                 new NodeStatus.ReadLease(holdsLease, own && holdsLease),
                 NodeStatus.Comparisons.NONE,

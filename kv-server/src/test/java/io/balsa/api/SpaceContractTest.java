@@ -4,8 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.balsa.api.TestServer.Answer;
+import io.balsa.kv.CommandCodec;
+import io.balsa.kv.LeaseCommand;
 import io.balsa.node.Refusal;
 import io.balsa.node.Shortage;
+import io.balsa.node.SpaceGuard;
 import java.nio.charset.StandardCharsets;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -76,5 +79,33 @@ final class SpaceContractTest {
         assertThat(server.put("/v1/kv/more", "x").status()).isEqualTo(507);
         server.node.refuse(Refusal.NOT_LEADER, InProcessNode.OTHER);
         assertThat(server.put("/v1/kv/more", "x").status()).isEqualTo(307);
+    }
+
+    @Test
+    void aRetriedWriteGetsItsOriginalResult() {
+        Answer first = server.put("/v1/kv/space/retried", "1", "Idempotency-Key", "retried");
+        server.shortage = new Shortage(Shortage.Kind.QUOTA, 1_000, 1_024);
+
+        Answer retry = server.put("/v1/kv/space/retried", "1", "Idempotency-Key", "retried");
+        assertThat(retry.status()).isEqualTo(201);
+        assertThat(retry.text()).isEqualTo(first.text());
+        assertThat(server.put("/v1/kv/space/retried", "2", "Idempotency-Key", "retried")
+                        .status())
+                .isEqualTo(422);
+    }
+
+    @Test
+    void locksWithAValueAreGrantedUntilTheReserveIsUsed() {
+        byte[] lock = TestServer.utf8("{\"ttl\":\"1h\",\"value\":\"10.0.0.7:80\"}");
+        server.shortage = new Shortage(Shortage.Kind.QUOTA, 1_000, 1_024);
+        assertThat(server.send("POST", "/v1/locks/first", lock, "Idempotency-Key", "elect")
+                        .status())
+                .isEqualTo(201);
+
+        for (int i = 0; i < SpaceGuard.RESERVED_LOCKS; i++) {
+            server.node.write(CommandCodec.encode(new LeaseCommand.Grant(3_600_000)), 60_000, result -> {});
+        }
+        server.get("/v1/locks/first"); // Waits for the writes before it.
+        assertThat(server.send("POST", "/v1/locks/second", lock).status()).isEqualTo(507);
     }
 }
