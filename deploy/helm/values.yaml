@@ -14,8 +14,8 @@ storage:
   # Empty: the default class. Use local or network disks with quick flushes; each write waits for one.
   className: ""
 
-# The heap takes up to 256 MiB, watches 64, Java itself 150; each million keys takes 20 to 40 more. No limit for the processor: a
-# server that is held up is taken for dead.
+# The heap takes up to 256 MiB, unread responses 128, watches 64, Java itself 150; each million keys takes 20 to 40 more.
+# No limit for the processor: a server that is held up is taken for dead.
 resources:
   requests: {cpu: 500m, memory: 768Mi}
   limits: {memory: 2Gi}

@@ -62,7 +62,7 @@ find_java() {
 # long as by default where loops are what makes code hot: those of a start, of which several servers on few cores otherwise
 # spend their first seconds in it. What is called for each request does not wait. Outside the heap lies the index of the
 # state's keys, 20 to 40 bytes each: as many as the default quota can hold must find room.
-SERVER_JVM_OPTS=${BALSA_JAVA_OPTS:--Xms44m -Xmx256m -XX:MaxDirectMemorySize=4g -XX:NewSize=28m -XX:MaxNewSize=28m -XX:SurvivorRatio=3 \
+SERVER_JVM_OPTS=${BALSA_JAVA_OPTS:--Xms44m -Xmx${BALSA_HEAP:-256m} -XX:MaxDirectMemorySize=4g -XX:NewSize=28m -XX:MaxNewSize=28m -XX:SurvivorRatio=3 \
 -XX:TargetSurvivorRatio=85 -XX:+UseSerialGC -XX:Tier4MinInvocationThreshold=2400 -XX:Tier4CompileThreshold=60000 \
 -XX:Tier4BackEdgeThreshold=160000}
 
@@ -74,6 +74,11 @@ COMMAND_JVM_OPTS=(-XX:TieredStopAtLevel=1 -XX:+UseSerialGC)
 
 # Sets FLAGS to all JVM flags of a server.
 server_flags() {
+  local size='^([1-9][0-9]{2,}[mM]|[1-9][0-9]*[gG])$'
+  if [[ -n ${BALSA_HEAP:-} ]]; then
+    [[ $BALSA_HEAP =~ $size ]] || die 2 "BALSA_HEAP must be a size of at least 100m, such as 512m or 2g, not '$BALSA_HEAP'"
+    [[ -z ${BALSA_JAVA_OPTS:-} ]] || die 2 "BALSA_JAVA_OPTS replaces all JVM flags: put -Xmx there, and unset BALSA_HEAP"
+  fi
   read -ra FLAGS <<<"${SERVER_JVM_OPTS//$'\n'/ }"
   [[ -n ${BALSA_JAVA_OPTS:-} ]] || FLAGS+=("${TRIM_NATIVE_HEAP[@]}")
   common_flags server

@@ -244,6 +244,14 @@ final class ClusterScriptTest {
     }
 
     @Test
+    void theHeapIsRaisedWithoutLosingTheOtherFlags() throws Exception {
+        says(0, "-Xmx256m", cluster("jvm-flags"));
+        says(0, out.replace("-Xmx256m", "-Xmx2g"), cluster(Map.of("BALSA_HEAP", "2g"), "jvm-flags"));
+        says(USAGE, "such as 512m or 2g, not '2 GB'", cluster(Map.of("BALSA_HEAP", "2 GB"), "jvm-flags"));
+        says(USAGE, "unset BALSA_HEAP", cluster(Map.of("BALSA_HEAP", "2g", "BALSA_JAVA_OPTS", "-Xmx1g"), "jvm-flags"));
+    }
+
+    @Test
     void aMissingOrUnusableJavaIsNamed() throws Exception {
         says(
                 NO_JAVA,
