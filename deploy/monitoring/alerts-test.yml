@@ -21,6 +21,18 @@ tests:
         exp_alerts:
           - exp_labels: {severity: critical, job: a}
             exp_annotations: {summary: "a: no leader, so no writes"}
+  - name: a state that approaches its quota
+    interval: 15s
+    input_series:
+      - {series: 'balsa_store_quota_bytes{job="a", instance="n1"}', values: "1000x40"}
+      - {series: 'balsa_store_quota_used_bytes{job="a", instance="n1"}', values: "790x20 850x20"}
+    alert_rule_test:
+      - {eval_time: 4m, alertname: BalsaQuotaNearlyFull}
+      - eval_time: 8m
+        alertname: BalsaQuotaNearlyFull
+        exp_alerts:
+          - exp_labels: {severity: warning, job: a, instance: n1}
+            exp_annotations: {summary: "n1: the state uses 85% of its quota"}
   - name: states that differ, a disk that fills up, an open port
     interval: 15s
     input_series:

@@ -42,6 +42,11 @@ groups:
         for: 1m
         labels: {severity: warning}
         annotations: {summary: "{{ $labels.instance }}: the disk has room for {{ $value | humanize1024 }}B more"}
+      - alert: BalsaQuotaNearlyFull
+        expr: balsa_store_quota_used_bytes / balsa_store_quota_bytes > 0.8
+        for: 1m
+        labels: {severity: warning}
+        annotations: {summary: "{{ $labels.instance }}: the state uses {{ $value | humanizePercentage }} of its quota"}
       - alert: BalsaStoreSetAside
         expr: balsa_store_set_aside_stores > 0
         labels: {severity: warning}

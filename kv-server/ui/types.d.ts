@@ -42,6 +42,7 @@ interface Operations {
 interface ServerReport {
   status: Status;
   roomBytes: number;
+  quotaFreeBytes?: number;
   followers: { id: ServerId; lag: number; sinceContactMillis: number }[];
   operations: Operations;
 }

@@ -77,11 +77,11 @@ function roleOf(member, { status }) {
  * @param {ServerReport} report
  * @param {number | null} lag
  */
-function figures({ status, roomBytes }, lag) {
+function figures({ status, roomBytes, quotaFreeBytes }, lag) {
   return [
     status.role === 'leader' ? '' : lag === null ? 'not known' : lag === 0 ? 'up to date' : `${number(lag)} entries`,
     bytes(status.logBytes + status.stateBytes),
-    bytes(roomBytes),
+    bytes(Math.min(roomBytes, quotaFreeBytes ?? roomBytes)),
     duration(status.uptimeSeconds * 1000),
     status.version,
   ];

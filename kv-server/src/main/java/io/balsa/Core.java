@@ -8,6 +8,7 @@ import io.balsa.node.RaftLoop;
 import io.balsa.node.Snapshots;
 import io.balsa.node.Timeouts;
 import io.balsa.node.Transport;
+import io.balsa.node.TurnBudget;
 import io.balsa.raft.Membership;
 import io.balsa.raft.MembershipCodec;
 import io.balsa.raft.Raft;
@@ -42,7 +43,7 @@ final class Core {
     }
 
     /** The loop that runs both. Once. */
-    RaftLoop loop(Snapshots snapshots, Transport transport, Observer observer) {
+    RaftLoop loop(Snapshots snapshots, Transport transport, Observer observer, TurnBudget budget) {
         // Drawn anew at each start: the election timeouts, and the ids of reads, which must never come twice.
         SplittableRandom random = new SplittableRandom(new SecureRandom().nextLong());
         Raft raft = new Raft(
@@ -65,6 +66,7 @@ final class Core {
                 observer,
                 System::nanoTime,
                 config.timeouts(),
+                budget,
                 random.nextLong());
     }
 

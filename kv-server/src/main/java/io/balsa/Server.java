@@ -12,6 +12,7 @@ import io.balsa.node.RaftThread;
 import io.balsa.node.Snapshots;
 import io.balsa.node.SpaceGuard;
 import io.balsa.node.StorageException;
+import io.balsa.node.TurnBudget;
 import io.balsa.storage.Store;
 import io.balsa.tls.TlsPort;
 import io.balsa.transport.TcpTransport;
@@ -53,6 +54,9 @@ public final class Server implements AutoCloseable {
 
     private static final int EVENT_LOOPS = 2;
     private static final int REQUESTS_MAX = 16_384;
+    /** More would only make small responses wait longer behind large ones. */
+    private static final long QUEUED_RESULT_BYTES_MAX = 24 << 20;
+
     private static final int MESSAGE_BATCHES_MAX = 16_384;
     private static final long LEADER_TRANSFER_MILLIS_MAX = 2_000;
     private static final long START_SECONDS_MAX = 30;
@@ -118,7 +122,7 @@ public final class Server implements AutoCloseable {
                 encryption.raft());
         spaceWatch = new SpaceWatch(config.id(), store.space(), peers);
         raftThread = new RaftThread(
-                core.loop(snapshots, peers.transport(), telemetry),
+                core.loop(snapshots, peers.transport(), telemetry, turnBudget()),
                 peers.transport().thread(),
                 REQUESTS_MAX,
                 MESSAGE_BATCHES_MAX,
@@ -137,12 +141,24 @@ public final class Server implements AutoCloseable {
         measure(storesSetAside, exposure);
     }
 
+    private TurnBudget turnBudget() {
+        return new TurnBudget(
+                TurnBudget.WORK_DEFAULT,
+                this::queuedResultBytes,
+                Math.min(QUEUED_RESULT_BYTES_MAX, Runtime.getRuntime().maxMemory() / 8));
+    }
+
+    private long queuedResultBytes() {
+        return http.memory().queuedBytes();
+    }
+
     private void measure(int storesSetAside, Exposure exposure) {
         metrics.raft().node(raftThread::status);
         metrics.store().sizes(this::storeSizes, storesSetAside);
         metrics.store()
                 .space(
                         store.space()::roomBytes,
+                        store.space()::quotaUsedBytes,
                         config.store().space().quotaBytes(),
                         () -> spaceWatch.shortage() != null);
         metrics.transport(peers::totals);
@@ -319,7 +335,8 @@ public final class Server implements AutoCloseable {
                 store.stateBytes(),
                 setAsides.stores().size(),
                 setAsides.bytes(),
-                store.space().roomBytes());
+                store.space().roomBytes(),
+                store.space().quotaUsedBytes());
     }
 
     static String version() {

@@ -1,12 +1,14 @@
 package io.balsa.api;
 
 import io.balsa.http.Exchange;
+import io.balsa.http.Problem;
 import io.balsa.kv.CommandCodec;
 import io.balsa.kv.KeyValue;
 import io.balsa.kv.Query;
 import io.balsa.kv.QueryResult;
 import io.balsa.node.Consistency;
 import io.balsa.node.Node;
+import io.balsa.node.OptionalRead;
 import io.balsa.node.ReadResult;
 import io.balsa.node.Refusal;
 import io.balsa.node.WriteResult;
@@ -27,8 +29,11 @@ final class Batch implements Runnable {
     private final List<BatchOperation> operations;
     /** Operations without an answer, and one for the loop that starts them. */
     private final AtomicInteger pending = new AtomicInteger(1);
-    /** Keys and values that were read. */
-    private final AtomicInteger answerBytes = new AtomicInteger();
+    /** Keys and values that were read. Written on the Raft thread, and published through {@link #pending}. */
+    private int answerBytes;
+
+    /** Why the remaining reads are skipped; null while there is room. */
+    private volatile @Nullable Problem full;
 
     /** @param answer is called on the event loop, once every operation has its result */
     Batch(Exchange exchange, List<BatchOperation> operations, Consumer<Batch> answer) {
@@ -53,7 +58,7 @@ final class Batch implements Runnable {
             } else if (operation.key != null) {
                 pending.incrementAndGet();
                 Query query = new Query.Get(operation.key);
-                node.read(query, consistency, timeoutMillis, result -> read(operation, result));
+                node.read(query, consistency, timeoutMillis, new Get(operation));
             }
         }
         ended();
@@ -72,32 +77,53 @@ final class Batch implements Runnable {
         ended();
     }
 
-    /** Lets go of a value at once when the answer is full: a batch must not hold a value of full size a read. */
-    private void read(BatchOperation operation, ReadResult result) {
-        if (result instanceof ReadResult.Served served
-                && served.result() instanceof QueryResult.One one
-                && one.keyValue() != null) {
-            KeyValue found = one.keyValue();
-            int bytes = found.key().length() + found.value().remaining();
-            int sum = answerBytes.addAndGet(bytes);
-            if (sum > BatchService.ANSWER_BYTES_MAX && sum != bytes) {
-                operation.problem = Problems.batchFull(BatchService.ANSWER_BYTES_MAX);
-                ended();
-                return;
-            }
+    /** Once the response is full, further values are not even read. */
+    private final class Get implements OptionalRead {
+        private final BatchOperation operation;
+
+        Get(BatchOperation operation) {
+            this.operation = operation;
         }
-        operation.readResult = result;
-        ended();
+
+        @Override
+        public boolean isNeeded() {
+            return full == null;
+        }
+
+        @Override
+        public void accept(ReadResult result) {
+            if (full == null
+                    && result instanceof ReadResult.Served served
+                    && served.result() instanceof QueryResult.One one
+                    && one.keyValue() != null) {
+                collect(one.keyValue());
+            }
+            operation.problem = full;
+            operation.readResult = operation.problem == null ? result : null;
+            ended();
+        }
+    }
+
+    private void collect(KeyValue found) {
+        int bytes = found.key().length() + found.value().remaining();
+        if (answerBytes > 0 && answerBytes + bytes > BatchService.ANSWER_BYTES_MAX) {
+            full = Problems.batchFull(BatchService.ANSWER_BYTES_MAX);
+        } else if (exchange.memory().tryCollect(bytes)) {
+            answerBytes += bytes;
+        } else {
+            full = exchange.memory().busy();
+        }
     }
 
     @Override
     public void run() {
+        exchange.memory().releaseCollected(answerBytes);
         answer.accept(this);
     }
 
     private void ended() {
         if (pending.decrementAndGet() == 0) {
-            exchange.resume(this);
+            exchange.resume(this, answerBytes);
         }
     }
 

@@ -68,6 +68,9 @@ final class BatchService implements Service {
         Consistency consistency = Common.consistency(exchange.parameters());
         List<BatchOperation> operations = BatchReader.read(body);
         exchange.admitMoreRequests(Math.max(0, operations.size() - 1));
+        if (operations.stream().noneMatch(BatchOperation::isWrite)) {
+            exchange.markReadOnly();
+        }
         exchange.delegate();
         new Batch(exchange, operations, ending)
                 .start(

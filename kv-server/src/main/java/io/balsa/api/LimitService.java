@@ -12,6 +12,7 @@ import io.balsa.kv.Key;
 import io.balsa.kv.KvStateMachine;
 import io.balsa.kv.LeaseCommand;
 import io.balsa.node.Node;
+import io.balsa.node.SpaceGuard;
 import io.balsa.watch.WatchLoop;
 import io.balsa.watch.Watches;
 
@@ -73,6 +74,8 @@ final class LimitService implements Service {
         json.field("watchSilenceMillis", WatchLoop.SILENCE_MILLIS);
         json.field("inFlightRequests", http.inFlightRequestsMax());
         json.field("inFlightBytes", http.inFlightBytesMax());
+        json.field("responseBytes", http.responseBytesMax());
+        json.field("reservedLocks", SpaceGuard.RESERVED_LOCKS);
         json.field("headMillis", http.headMillisMax());
         json.field("bodyMillis", http.bodyMillisMax());
         json.field("idleMillis", http.idleMillisMax());

@@ -167,7 +167,11 @@ final class Problems {
             case NO_LEADER ->
                 passing(NO_LEADER, "no leader is known at the moment; an election may be under way", leader);
             case TRANSFERRING -> passing(NO_LEADER, "the leader is handing over; try again in a moment", leader);
-            case BUSY -> passing(Problem.BUSY, "too many requests, or too many bytes, wait for their commit", leader);
+            case BUSY ->
+                passing(
+                        Problem.BUSY,
+                        "too many requests, or too many bytes, wait for their commit or to be read",
+                        leader);
             case TIMEOUT ->
                 passing(READ_TIMEOUT, "no majority confirmed the read in time, or this server is behind", leader);
             case SPACE_QUOTA -> spaceQuota(null);

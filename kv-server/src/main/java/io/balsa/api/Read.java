@@ -42,7 +42,7 @@ final class Read implements Consumer<ReadResult>, Runnable {
     @Override
     public void accept(ReadResult reply) {
         result = reply;
-        exchange.resume(this);
+        exchange.resume(this, reply instanceof ReadResult.Served served ? ResultSizes.of(served.result()) : 0);
     }
 
     @Override

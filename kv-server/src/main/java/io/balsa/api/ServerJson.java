@@ -63,6 +63,9 @@ final class ServerJson {
         status(json, status);
         json.endObject();
         json.field("roomBytes", store.sizes().get().roomBytes());
+        json.field(
+                "quotaFreeBytes",
+                Math.max(0, store.quotaBytes() - store.sizes().get().quotaUsedBytes()));
         json.beginArray("followers");
         for (NodeStatus.Member member : status.members()) {
             if (status.isLeader() && !member.id().equals(status.id())) {

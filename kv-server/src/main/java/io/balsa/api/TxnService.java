@@ -55,6 +55,9 @@ final class TxnService implements Service {
     private static void answer(Exchange exchange, Command.Txn txn, Outcome outcome) {
         Outcome.Transacted transacted = (Outcome.Transacted) outcome;
         List<TxnOperation> operations = transacted.succeeded() ? txn.then() : txn.otherwise();
+        if (operations.stream().allMatch(TxnOperation.Get.class::isInstance)) {
+            exchange.markReadOnly();
+        }
         JsonBuffer json = exchange.json();
         json.beginObject();
         json.field("succeeded", transacted.succeeded());

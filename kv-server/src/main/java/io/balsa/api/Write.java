@@ -45,6 +45,9 @@ final class Write implements Consumer<WriteResult>, Runnable {
     /** Null: {@link #answer} does it. */
     private final @Nullable Answer answer;
 
+    /** Its share of {@link HeavyWrites}. */
+    private int weight;
+
     private @Nullable WriteResult result;
 
     private Write(
@@ -113,13 +116,23 @@ final class Write implements Consumer<WriteResult>, Runnable {
         Write write = new Write(answers, exchange, key, underAnother, repeatable, answer);
         exchange.delegate();
         Node node = answers.writingNode(exchange);
-        long since = exchange.head().idempotencySince();
-        if (id != null && since >= 0) {
-            node.writeOnce(encoded, since, timeoutMillis, write);
-        } else if (renews) {
+        long since = id == null ? -1 : exchange.head().idempotencySince();
+        write.weight = HeavyWrites.weightOf(command);
+        if (write.weight > 0) {
+            answers.heavyWrites.add(
+                    write.weight, timeoutMillis, exchange, () -> write.submit(node, encoded, since, timeoutMillis));
+        } else if (renews && since < 0) {
             answers.renewals.add(() -> node.write(encoded, timeoutMillis, write));
         } else {
-            node.write(encoded, timeoutMillis, write);
+            write.submit(node, encoded, since, timeoutMillis);
+        }
+    }
+
+    private void submit(Node node, ByteBuffer command, long since, long timeoutMillis) {
+        if (since >= 0) {
+            node.writeOnce(command, since, timeoutMillis, this);
+        } else {
+            node.write(command, timeoutMillis, this);
         }
     }
 
@@ -149,11 +162,14 @@ final class Write implements Consumer<WriteResult>, Runnable {
     @Override
     public void accept(WriteResult reply) {
         result = reply;
-        exchange.resume(this);
+        exchange.resume(this, reply instanceof WriteResult.Applied applied ? ResultSizes.of(applied.outcome()) : 0);
     }
 
     @Override
     public void run() {
+        if (weight > 0) {
+            answers.heavyWrites.finished(weight);
+        }
         WriteResult reply = Objects.requireNonNull(result);
         if (reply instanceof WriteResult.Applied applied) {
             if (applied.outcome() instanceof Outcome.Denied denied) {

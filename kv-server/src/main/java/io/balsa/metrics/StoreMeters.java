@@ -84,10 +84,17 @@ public final class StoreMeters {
      * The room that is left. Once.
      *
      * @param roomBytes what can still be written here
+     * @param quotaUsedBytes what counts against the quota
      * @param quotaBytes the most that the state may take
      * @param isShort whether this server, or another as far as it knows, has too little
      */
-    public void space(LongSupplier roomBytes, long quotaBytes, BooleanSupplier isShort) {
+    public void space(LongSupplier roomBytes, LongSupplier quotaUsedBytes, long quotaBytes, BooleanSupplier isShort) {
+        meters.gauge(
+                "balsa.store.quota.used",
+                "Size of the state as it counts against the quota",
+                "bytes",
+                quotaUsedBytes::getAsLong,
+                Long::doubleValue);
         meters.gauge(
                 "balsa.store.room",
                 "What can still be written to this server's disk, freed pages included",

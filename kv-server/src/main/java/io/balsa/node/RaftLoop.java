@@ -4,10 +4,8 @@ import io.balsa.kv.KvStateMachine;
 import io.balsa.kv.Outcome;
 import io.balsa.kv.Precedent;
 import io.balsa.kv.Query;
-import io.balsa.kv.QueryResult;
 import io.balsa.raft.Divergence;
 import io.balsa.raft.Envelope;
-import io.balsa.raft.LogEntry;
 import io.balsa.raft.Member;
 import io.balsa.raft.Membership;
 import io.balsa.raft.MembershipChange;
@@ -35,7 +33,7 @@ import org.jspecify.annotations.Nullable;
 public final class RaftLoop implements OnceWrites.Decided {
     private static final int EXPIRE_TICKS = 5;
 
-    /** What one turn applies at most, so that a server that catches up goes on with its heartbeats. */
+    /** The size of the committed entries that are taken from the log at a time. */
     private static final long APPLY_BYTES_MAX = 4 << 20;
 
     private final Raft raft;
@@ -49,11 +47,15 @@ public final class RaftLoop implements OnceWrites.Decided {
     private final LongSupplier nanoClock;
     private final int leaderChangeTicks;
     private final int reconnectTicks;
+    final int heartbeatTicks;
     private final StoreTime time;
     private final Proposals proposals;
     private final PendingWrites writes;
     private final HeldWrites heldWrites;
     private final OnceWrites onceWrites;
+    private final WritePacer pacer;
+    private final Applier applier;
+    private final ReadyReads readyReads;
     private final WaitingReads reads;
     private final LockWaits lockWaits;
     private long tick;
@@ -84,6 +86,7 @@ public final class RaftLoop implements OnceWrites.Decided {
             Observer observer,
             LongSupplier nanoClock,
             Timeouts timeouts,
+            TurnBudget budget,
             long firstReadId) {
         this.raft = raft;
         this.stateMachine = stateMachine;
@@ -98,17 +101,17 @@ public final class RaftLoop implements OnceWrites.Decided {
         this.leaderChangeTicks = 2 * timeouts.electionMillisMax() / Timeouts.TICK_MILLIS;
         // Long enough for a network that only stuttered.
         this.reconnectTicks = timeouts.electionMillisFloor() / Timeouts.TICK_MILLIS;
+        this.heartbeatTicks = timeouts.heartbeatMillis() / Timeouts.TICK_MILLIS;
         this.time = new StoreTime(raft, stateMachine);
         this.proposals = new Proposals(raft, transport, time);
         this.writes = new PendingWrites(observer);
         this.heldWrites = new HeldWrites(proposals, timeouts.electionMillisMax() / Timeouts.TICK_MILLIS);
         this.onceWrites = new OnceWrites(proposals, timeouts.electionMillisMax() / Timeouts.TICK_MILLIS);
+        this.pacer = new WritePacer(budget.work());
+        this.applier = new Applier(raft, stateMachine, writes, budget, nanoClock);
+        this.readyReads = new ReadyReads(raft, stateMachine, observer, budget);
         this.reads = new WaitingReads(
-                raft,
-                stateMachine::query,
-                observer,
-                2 * timeouts.heartbeatMillis() / Timeouts.TICK_MILLIS,
-                firstReadId);
+                raft, readyReads, observer, 2 * timeouts.heartbeatMillis() / Timeouts.TICK_MILLIS, firstReadId);
         this.lockWaits = new LockWaits(raft, stateMachine, proposals);
         raft.digests().applied(stateMachine.lastApplied(), stateMachine.stateHash());
     }
@@ -123,6 +126,8 @@ public final class RaftLoop implements OnceWrites.Decided {
         heardFromLeader = false;
         raft.readLeases().now(startedAt);
         time.turn(startedAt);
+        readyReads.beginTurn();
+        pacer.beginTurn();
         for (Input input : inputs) {
             input.giveTo(this);
         }
@@ -130,7 +135,7 @@ public final class RaftLoop implements OnceWrites.Decided {
         onceWrites.decide(raft, stateMachine, tick, this);
         reads.ask(tick, leaderFound);
         noticeMembership();
-        Ready ready = raft.takeReady(stateMachine.hasRoom() ? APPLY_BYTES_MAX : 0);
+        Ready ready = raft.takeReady(applier.wantsEntries() ? APPLY_BYTES_MAX : 0);
         noticeDivergence();
         transport.send(ready.messages());
         install(ready.snapshot());
@@ -149,7 +154,8 @@ public final class RaftLoop implements OnceWrites.Decided {
         storage.prepare();
         noticeLeader();
         observer.turn(nanoClock.getAsLong() - startedAt, inputs.size());
-        return raft.hasReady(stateMachine.hasRoom()) || (leaderFound && reads.size() > 0);
+        boolean hasBacklog = applier.hasWork() || readyReads.hasWork() || pacer.size() > 0;
+        return hasBacklog || raft.hasReady(applier.wantsEntries()) || (leaderFound && reads.size() > 0);
     }
 
     private void startAndTell(Ready ready) {
@@ -171,6 +177,7 @@ public final class RaftLoop implements OnceWrites.Decided {
             return;
         }
         long startedAt = nanoClock.getAsLong();
+        applier.clear();
         snapshots.install(snapshot.transfer(), snapshot.lastIncluded());
         storage.reset(snapshot.lastIncluded());
         stateMachine.reload();
@@ -201,32 +208,13 @@ public final class RaftLoop implements OnceWrites.Decided {
     }
 
     private void applyAndServe(Ready ready) {
-        for (LogEntry entry : ready.committed()) {
-            Outcome outcome = apply(entry);
-            raft.digests().applied(entry.index(), stateMachine.stateHash());
-            if (outcome == null) {
-                writes.overtaken(entry.id(), raft.leader());
-            } else {
-                writes.applied(entry.id(), outcome, nanoClock.getAsLong(), raft.leader());
-            }
-        }
+        applier.apply(ready.committed());
         observer.stateAdvanced(stateMachine.revision());
         for (Ready.ReadState read : ready.reads()) {
             reads.confirmed(read.id(), read.readIndex());
         }
         reads.serve(stateMachine.lastApplied(), nanoClock.getAsLong());
         lockWaits.answerMoved();
-    }
-
-    /** Null: a no-op. */
-    private @Nullable Outcome apply(LogEntry entry) {
-        if (entry.isNoOp()) {
-            stateMachine.applyNoOp(entry.index());
-            return null;
-        }
-        return entry.kind() == LogEntry.Kind.MEMBERSHIP
-                ? stateMachine.applyMembership(entry.index(), entry.command())
-                : stateMachine.apply(entry.index(), entry.command());
     }
 
     private void write(Ready ready) {
@@ -325,6 +313,10 @@ public final class RaftLoop implements OnceWrites.Decided {
             refuse(Refusal.STOPPING, reply);
             return;
         }
+        if (!pacer.admits(command.remaining())) {
+            pacer.defer(() -> write(command, timeoutTicks, reply));
+            return;
+        }
         Proposal proposal = proposals.propose(command);
         if (HeldWrites.isWorthWaiting(proposal)) {
             heldWrites.add(command, tick, timeoutTicks, reply);
@@ -337,6 +329,8 @@ public final class RaftLoop implements OnceWrites.Decided {
     public void writeOnce(ByteBuffer command, long since, int timeoutTicks, Consumer<WriteResult> reply) {
         if (stopped) {
             refuse(Refusal.STOPPING, reply);
+        } else if (!pacer.admits(command.remaining())) {
+            pacer.defer(() -> writeOnce(command, since, timeoutTicks, reply));
         } else {
             onceWrites.add(command, since, tick, timeoutTicks, reply);
         }
@@ -430,12 +424,8 @@ public final class RaftLoop implements OnceWrites.Decided {
     public void read(Query query, Consistency consistency, int timeoutTicks, Consumer<ReadResult> reply) {
         if (stopped) {
             reply.accept(new ReadResult.Refused(Refusal.STOPPING, raft.leader(), raft.currentTerm()));
-        } else if (consistency != Consistency.STALE) {
-            reads.add(query, consistency, nanoClock.getAsLong(), tick + timeoutTicks, reply);
         } else {
-            QueryResult result = stateMachine.query(query);
-            observer.readServed(consistency, 0);
-            reply.accept(new ReadResult.Served(result, consistency, raft.leader(), raft.currentTerm()));
+            reads.add(query, consistency, nanoClock.getAsLong(), tick + timeoutTicks, reply);
         }
     }
 
@@ -460,6 +450,7 @@ public final class RaftLoop implements OnceWrites.Decided {
     /** Answers everything that still waits, and refuses what comes. No turn may follow. */
     public void stop() {
         stopped = true;
+        pacer.beginTurn(); // Retries the deferred writes, which are now refused.
         writes.stop(raft.currentTerm());
         heldWrites.take().forEach(write -> refuse(Refusal.STOPPING, write.reply()));
         onceWrites.take().forEach(write -> refuse(Refusal.STOPPING, write.reply()));
@@ -483,7 +474,7 @@ public final class RaftLoop implements OnceWrites.Decided {
                         raft.anchor().index() + 1, raft.lastLog().index(), raft.commitIndex(), storage.entryBytes()),
                 NodeStatus.State.of(stateMachine),
                 new NodeStatus.Pending(
-                        writes.size() + heldWrites.size() + onceWrites.size(),
+                        writes.size() + heldWrites.size() + onceWrites.size() + pacer.size(),
                         reads.size(),
                         lockWaits.size(),
                         raft.replication().unappliedBytes()),

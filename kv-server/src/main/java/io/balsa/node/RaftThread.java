@@ -11,6 +11,7 @@ import io.balsa.raft.SnapshotChunk;
 import io.balsa.raft.SnapshotTransferId;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ScheduledExecutorService;
@@ -37,7 +38,12 @@ public final class RaftThread implements Node, Snapshots.Outcomes {
 
     // Of the thread.
     private long nextTick;
+
+    /** One tick after the last one began; unlike {@link #nextTick}, a long turn does not move it. */
+    private long dueNanos = System.nanoTime();
+
     private boolean more;
+    private boolean continuationScheduled;
     private boolean over;
 
     /**
@@ -74,13 +80,22 @@ public final class RaftThread implements Node, Snapshots.Outcomes {
 
     private void tick() {
         List<Input> inputs = new ArrayList<>(inbox.take());
-        inputs.add(RaftLoop::tick);
+        // A leader that works off a backlog in long turns makes up for the missed ticks, or its heartbeats would be
+        // late.
+        long due = more && status.isLeader() ? 1 + (System.nanoTime() - dueNanos) / TICK_NANOS : 1;
+        dueNanos = System.nanoTime() + TICK_NANOS;
+        inputs.addAll(Collections.nCopies((int) Math.max(1, Math.min(due, loop.heartbeatTicks)), RaftLoop::tick));
         turn(inputs, true);
         if (!over) {
             // One late tick after a pause, not a hundred.
             nextTick = Math.max(nextTick + TICK_NANOS, System.nanoTime());
             scheduleTick();
         }
+    }
+
+    private void continueTurning() {
+        continuationScheduled = false;
+        turnIfAnything();
     }
 
     private void turnIfAnything() {
@@ -103,10 +118,13 @@ public final class RaftThread implements Node, Snapshots.Outcomes {
             if (tick) {
                 status = loop.status();
             }
-            inbox.turned(loop.settledIndex());
-            if (more) {
-                // Not executed at once: the thread looks at its sockets first.
-                ScheduledFuture<?> unused = thread.schedule(this::turnIfAnything, 0, TimeUnit.NANOSECONDS);
+            if (!more) {
+                inbox.turned(loop.settledIndex());
+            } else if (!continuationScheduled) {
+                // Scheduled, and only once, so that the thread looks at its sockets and timers between any two turns.
+                // New inputs wait for it.
+                continuationScheduled = true;
+                ScheduledFuture<?> unused = thread.schedule(this::continueTurning, 0, TimeUnit.NANOSECONDS);
             }
         } catch (DamagedStoreException damaged) {
             end();

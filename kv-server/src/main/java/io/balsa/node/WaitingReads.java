@@ -1,16 +1,12 @@
 package io.balsa.node;
 
 import io.balsa.kv.Query;
-import io.balsa.kv.QueryResult;
-import io.balsa.raft.NodeId;
 import io.balsa.raft.Raft;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.function.Consumer;
-import java.util.function.Function;
 import java.util.function.Predicate;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The linearizable reads on their way. Those by lease have their read index at once while the lease holds; all other reads of a
@@ -20,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * slower than the retries would leave every read without an answer. Owned by the Raft thread.
  */
 final class WaitingReads {
-    private record Read(Query query, long startedAtNanos, long deadlineTick, Consumer<ReadResult> reply) {}
+    record Read(Query query, long startedAtNanos, long deadlineTick, Consumer<ReadResult> reply) {}
 
     private static final class Batch {
         final List<Read> reads;
@@ -40,7 +36,7 @@ final class WaitingReads {
     }
 
     private final Raft raft;
-    private final Function<Query, QueryResult> state;
+    private final ReadyReads ready;
     private final Observer observer;
     private final int retryTicks;
     private final List<Batch> batches = new ArrayList<>();
@@ -49,19 +45,19 @@ final class WaitingReads {
     private long nextId;
 
     /**
-     * @param state answers what is asked
+     * @param ready takes each read once the state is recent enough for it
      * @param firstId such that no later start of this server uses the ids from there on
      */
-    WaitingReads(Raft raft, Function<Query, QueryResult> state, Observer observer, int retryTicks, long firstId) {
+    WaitingReads(Raft raft, ReadyReads ready, Observer observer, int retryTicks, long firstId) {
         this.raft = raft;
-        this.state = state;
+        this.ready = ready;
         this.observer = observer;
         this.retryTicks = retryTicks;
         this.nextId = firstId;
     }
 
     int size() {
-        int size = incoming.size() + incomingByLease.size();
+        int size = ready.size() + incoming.size() + incomingByLease.size();
         for (Batch batch : batches) {
             size += batch.reads.size();
         }
@@ -69,8 +65,12 @@ final class WaitingReads {
     }
 
     void add(Query query, Consistency consistency, long nowNanos, long deadlineTick, Consumer<ReadResult> reply) {
-        List<Read> reads = consistency == Consistency.LEASE ? incomingByLease : incoming;
-        reads.add(new Read(query, nowNanos, deadlineTick, reply));
+        Read read = new Read(query, nowNanos, deadlineTick, reply);
+        switch (consistency) {
+            case STALE -> ready.add(read, consistency, nowNanos);
+            case LEASE -> incomingByLease.add(read);
+            case LINEARIZABLE -> incoming.add(read);
+        }
     }
 
     /** Asks for the read index of what came in, and again for what was not answered. Once a turn, before takeReady. */
@@ -121,16 +121,14 @@ final class WaitingReads {
 
     /** Serves what is confirmed and applied. */
     void serve(long lastApplied, long nowNanos) {
+        ready.serveQueued(nowNanos);
         Iterator<Batch> iterator = batches.iterator();
         while (iterator.hasNext()) {
             Batch batch = iterator.next();
             if (batch.confirmed() && batch.readIndex <= lastApplied) {
                 iterator.remove();
                 for (Read read : batch.reads) {
-                    observer.readServed(batch.consistency, nowNanos - read.startedAtNanos());
-                    read.reply()
-                            .accept(new ReadResult.Served(
-                                    state.apply(read.query()), batch.consistency, raft.leader(), raft.currentTerm()));
+                    ready.add(read, batch.consistency, nowNanos);
                 }
             }
         }
@@ -138,6 +136,7 @@ final class WaitingReads {
 
     void expire(long tick) {
         refuse(read -> read.deadlineTick() <= tick, raft.leader() == null ? Refusal.NO_LEADER : Refusal.TIMEOUT);
+        ready.removeIf(refusing(read -> read.deadlineTick() <= tick, Refusal.BUSY));
     }
 
     void stop() {
@@ -146,20 +145,25 @@ final class WaitingReads {
         batches.add(new Batch(incoming, Consistency.LINEARIZABLE));
         incoming = new ArrayList<>();
         refuse(read -> true, Refusal.STOPPING);
+        ready.removeIf(refusing(read -> true, Refusal.STOPPING));
     }
 
     private void refuse(Predicate<Read> which, Refusal reason) {
-        @Nullable NodeId leader = raft.leader();
         for (Batch batch : batches) {
-            batch.reads.removeIf(read -> {
-                if (!which.test(read)) {
-                    return false;
-                }
-                observer.readRefused(reason);
-                read.reply().accept(new ReadResult.Refused(reason, leader, raft.currentTerm()));
-                return true;
-            });
+            batch.reads.removeIf(refusing(which, reason));
         }
         batches.removeIf(batch -> batch.reads.isEmpty());
+    }
+
+    /** Returns a filter that refuses each read that it matches. */
+    private Predicate<Read> refusing(Predicate<Read> which, Refusal reason) {
+        return read -> {
+            if (!which.test(read)) {
+                return false;
+            }
+            observer.readRefused(reason);
+            read.reply().accept(new ReadResult.Refused(reason, raft.leader(), raft.currentTerm()));
+            return true;
+        };
     }
 }

@@ -127,7 +127,7 @@ final class Leader extends Role {
         if (transfer.isUnderWay()) {
             return new Proposal.Transferring();
         }
-        long limit = raft.config().unappliedBytesMax();
+        long limit = raft.config().unappliedBytesMax(command.remaining());
         if (unappliedBytes >= limit) {
             return new Proposal.Busy(unappliedBytes, limit);
         }

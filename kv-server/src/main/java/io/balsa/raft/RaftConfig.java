@@ -34,6 +34,8 @@ public record RaftConfig(
     /** A transfer of a snapshot that comes no further for this many of the longest election timeouts is given up. */
     private static final int SNAPSHOT_PATIENCE = 20;
 
+    private static final int SMALL_COMMAND_BYTES = 4 << 10;
+
     public RaftConfig {
         Check.that(heartbeatTicks > 0, "heartbeatTicks %d", heartbeatTicks);
         Check.that(
@@ -99,5 +101,10 @@ public record RaftConfig(
 
     int snapshotPatienceTicks() {
         return SNAPSHOT_PATIENCE * electionTicksMax;
+    }
+
+    /** Large commands leave an eighth of the limit to small ones, such as lease renewals. */
+    long unappliedBytesMax(int commandBytes) {
+        return commandBytes > SMALL_COMMAND_BYTES ? unappliedBytesMax / 8 * 7 : unappliedBytesMax;
     }
 }

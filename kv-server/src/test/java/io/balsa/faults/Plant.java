@@ -36,7 +36,7 @@ public enum Plant {
     /** Serves every read from its own state. */
     LOCAL_READS(
             "reads ask nobody",
-            new Patch("node/RaftLoop.java", "} else if (consistency != Consistency.STALE) {", "} else if (false) {")),
+            new Patch("node/RaftLoop.java", "reads.add(query, consistency,", "reads.add(query, Consistency.STALE,")),
     /** Believes whatever the disk says of a value, and the others' states do not shake it. */
     NO_CHECKSUMS(
             "values are not checked, nor what the others have",

@@ -56,6 +56,7 @@ final class TestLoop {
                 observer,
                 nanoClock,
                 Timeouts.LAN,
+                TurnBudget.DEFAULT,
                 1);
     }
 }

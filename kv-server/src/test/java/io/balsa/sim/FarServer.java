@@ -7,6 +7,7 @@ import io.balsa.node.Observer;
 import io.balsa.node.RaftLoop;
 import io.balsa.node.Snapshots;
 import io.balsa.node.Timeouts;
+import io.balsa.node.TurnBudget;
 import io.balsa.node.VoterNotes;
 import io.balsa.raft.Envelope;
 import io.balsa.raft.HardState;
@@ -54,6 +55,7 @@ final class FarServer implements SimulatedDisk.Hooks {
                 Observer.NONE,
                 () -> scheduler.nowMicros() * 1_000,
                 timeouts,
+                TurnBudget.DEFAULT,
                 seed);
         tick();
     }

@@ -2,6 +2,7 @@ package io.balsa.sim;
 
 import io.balsa.node.Compaction;
 import io.balsa.node.Timeouts;
+import io.balsa.node.TurnBudget;
 import io.balsa.raft.RaftConfig;
 import io.balsa.raft.ReadLeaseConfig;
 import java.util.ArrayList;
@@ -295,5 +296,13 @@ final class Faults {
                 + " us, " + timeouts + ", " + config + ", " + acts + ", " + compaction + ", chunks of " + chunkBytes
                 + " bytes up to " + chunkMaxMicros + " us, leases " + leases + " " + likeTheOthers
                 + (diverges ? ", states that diverge" : "");
+    }
+
+    /**
+     * Values are small here, so only a tiny budget makes entries span turns, and reads and writes wait. Every other seed has one, above
+     * the seeds on which pinned hashes and planted bugs rely.
+     */
+    static TurnBudget turnBudget(long seed) {
+        return seed < 10_000 || seed % 2 == 0 ? TurnBudget.DEFAULT : TurnBudget.of(256L << (seed / 2 % 6));
     }
 }

@@ -179,6 +179,7 @@ final class SimulatedServer implements SimulatedDisk.Hooks {
                 new SimulatedObserver(world, this, journal, watched),
                 this::clockNanos,
                 world.faults.timeouts,
+                world.budget,
                 random.nextLong(Long.MAX_VALUE / 2));
         Life started = new Life(raft, loop, machine, state, journal, snapshots, watched, ++processes);
         life = started;

@@ -7,6 +7,7 @@ import io.balsa.history.LinearizabilityChecker;
 import io.balsa.kv.Command;
 import io.balsa.kv.Credential;
 import io.balsa.kv.Key;
+import io.balsa.node.TurnBudget;
 import io.balsa.raft.Envelope;
 import io.balsa.raft.LogEntry;
 import io.balsa.raft.Member;
@@ -48,6 +49,7 @@ public final class Simulation {
     final Fingerprint fingerprint = new Fingerprint();
     final Trace trace;
     final Faults faults;
+    final TurnBudget budget;
     final SimulatedNetwork network;
     final CommittedLog committed;
     final Checks checks;
@@ -91,6 +93,7 @@ public final class Simulation {
         this.blind = blind;
         random = new SplittableRandom(seed);
         faults = new Faults(random.split());
+        budget = Faults.turnBudget(seed);
         trace = new Trace(scheduler, traced);
         trace.add(() -> "seed " + seed + ": " + faults);
         network = new SimulatedNetwork(scheduler, random.split(), faults, this::deliver);

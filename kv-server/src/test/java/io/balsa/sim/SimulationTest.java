@@ -19,6 +19,13 @@ class SimulationTest {
         assertThat(run(1, FAST_SEEDS)).containsKeys("write", "read", "LEADER_CHANGED");
     }
 
+    /** See {@link Faults#turnBudget}. */
+    @Test
+    @Tag("simulation")
+    void soDoSeedsWhoseTurnsHaveATinyBudget() throws InterruptedException {
+        assertThat(run(10_001, 10_100)).containsKeys("write", "read", "lease ran out");
+    }
+
     /** Its tag gives it a JVM with the optimizing compiler. */
     @Test
     @Tag("simulation")

@@ -16,6 +16,7 @@ import io.balsa.node.RaftLoop;
 import io.balsa.node.ReadResult;
 import io.balsa.node.Snapshots;
 import io.balsa.node.Timeouts;
+import io.balsa.node.TurnBudget;
 import io.balsa.node.VoterNotes;
 import io.balsa.node.WriteResult;
 import io.balsa.raft.Envelope;
@@ -113,6 +114,7 @@ final class StoreServer {
                 },
                 () -> machine.nowMicros() * 1_000,
                 TIMEOUTS,
+                TurnBudget.DEFAULT,
                 machine.random().nextLong());
     }
 

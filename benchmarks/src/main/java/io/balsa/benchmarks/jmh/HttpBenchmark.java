@@ -98,7 +98,7 @@ public class HttpBenchmark {
                 meters,
                 new Api(
                         new Api.Cluster("benchmark", node, id -> null, () -> null),
-                        new Api.Store(() -> new StoreSizes(0, 0, 0, 0, 1 << 30), Room.PLENTY),
+                        new Api.Store(() -> new StoreSizes(0, 0, 0, 0, 1 << 30, 0), Room.PLENTY),
                         (target, timeoutMillis, reply) -> reply.accept(new LeaderTransfer.Answer.NoTarget("alone")),
                         (id, address, timeoutMillis, reply) -> reply.accept(new MemberProbe.Answer.Unusable("alone")),
                         () -> 0,

@@ -7,6 +7,7 @@ import io.balsa.node.Observer;
 import io.balsa.node.RaftLoop;
 import io.balsa.node.Snapshots;
 import io.balsa.node.Timeouts;
+import io.balsa.node.TurnBudget;
 import io.balsa.node.VoterNotes;
 import io.balsa.node.WriteResult;
 import io.balsa.raft.Envelope;
@@ -62,6 +63,7 @@ final class MemoryCluster {
                     Observer.NONE,
                     System::nanoTime,
                     Timeouts.LAN,
+                    TurnBudget.DEFAULT,
                     random.nextLong()));
         }
         elect();

@@ -1,0 +1,152 @@
+package io.balsa.node;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.balsa.kv.Command;
+import io.balsa.kv.CommandCodec;
+import io.balsa.kv.Key;
+import io.balsa.kv.KeyRange;
+import io.balsa.kv.KvStateMachine;
+import io.balsa.kv.MemoryState;
+import io.balsa.kv.Outcome;
+import io.balsa.kv.Precondition;
+import io.balsa.kv.Query;
+import io.balsa.kv.QueryResult;
+import io.balsa.kv.StateHash;
+import io.balsa.raft.NodeId;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** No turn does much more than its budget, and what waits gets the result that it would have had without a budget. */
+final class TurnBudgetTest {
+    private static final int VALUES = 40;
+    private static final ByteBuffer VALUE = ByteBuffer.allocate(1 << 20).asReadOnlyBuffer();
+    private static final KeyRange ALL = KeyRange.ofPrefix(new byte[] {'k'});
+    private static final int TICKS = 1_000;
+
+    private final MemoryState state = new MemoryState();
+    private final KvStateMachine machine = new KvStateMachine(state);
+    private final MemoryLog log = new MemoryLog();
+    private final RaftLoop loop = TestLoop.of(machine, log, envelopes -> {}, Observer.NONE, new NodeId(1));
+    private final List<WriteResult> written = new ArrayList<>();
+    private final List<ReadResult> read = new ArrayList<>();
+
+    @BeforeEach
+    void elect() {
+        while (machine.lastApplied() == 0) {
+            loop.turn(List.of(RaftLoop::tick));
+        }
+    }
+
+    private Input write(Command command) {
+        return loop -> loop.write(CommandCodec.encode(command), TICKS, written::add);
+    }
+
+    private Input read(Query query, Consistency consistency) {
+        return loop -> loop.read(query, consistency, TICKS, read::add);
+    }
+
+    private static Command put(int number) {
+        return new Command.Put(Key.of("k" + number), VALUE, Precondition.NONE, false);
+    }
+
+    /** Runs turns until there is nothing left to do. */
+    private void run(List<Input> inputs) {
+        for (boolean more = turn(inputs); more; ) {
+            more = turn(List.of());
+        }
+    }
+
+    private boolean turn(List<Input> inputs) {
+        long work = machine.work();
+        long index = log.last().index();
+        boolean more = loop.turn(inputs);
+        assertThat(machine.work() - work).isLessThan(3 * TurnBudget.WORK_DEFAULT);
+        assertThat(log.last().index() - index).as("entries written in one turn").isLessThanOrEqualTo(5);
+        return more;
+    }
+
+    private void fill() {
+        IntStream.range(0, VALUES).forEach(i -> run(List.of(write(put(i)))));
+        written.clear();
+    }
+
+    private List<Outcome> outcomes() {
+        return written.stream()
+                .map(result -> ((WriteResult.Applied) result).outcome())
+                .toList();
+    }
+
+    private List<QueryResult> results() {
+        return read.stream()
+                .map(result -> ((ReadResult.Served) result).result())
+                .toList();
+    }
+
+    @Test
+    void aRangeDeleteSpansTurnsAndNoReadSeesHalfOfIt() {
+        fill();
+        turn(List.of(write(new Command.DeleteRange(ALL, 10_000))));
+        turn(List.of());
+        assertThat(machine.isApplying()).isTrue();
+        run(List.of(read(new Query.Count(ALL, 100), Consistency.STALE), write(put(0))));
+        assertThat(results()).containsExactly(new QueryResult.Count(VALUES + 1, 0, false));
+        assertThat(outcomes())
+                .containsExactly(
+                        new Outcome.Deleted(VALUES + 1, VALUES, null),
+                        new Outcome.Written(VALUES + 2, 1, VALUES + 2, null));
+        assertThat(machine.stateHash()).isEqualTo(StateHash.of(state));
+    }
+
+    @ParameterizedTest
+    @EnumSource(Consistency.class)
+    void largeReadsAreSpreadOverTurns(Consistency consistency) {
+        fill();
+        run(Collections.nCopies(100, read(new Query.Get(Key.of("k1")), consistency)));
+        assertThat(results()).hasSize(100);
+    }
+
+    @Test
+    void aGetDoesNotWaitForListings() {
+        fill();
+        Query page = new Query.Page(ALL, null, 1_000, 2 << 20, false, false, null, 0);
+        turn(Collections.nCopies(100, read(page, Consistency.STALE)));
+        turn(List.of(read(new Query.Get(Key.of("k1")), Consistency.STALE)));
+        assertThat(results()).hasSizeLessThan(10).hasAtLeastOneElementOfType(QueryResult.One.class);
+    }
+
+    @Test
+    void countsAndKeyListingsReadNoValues() {
+        fill();
+        long before = machine.work();
+        assertThat(machine.query(new Query.Count(ALL, 100))).isEqualTo(new QueryResult.Count(VALUES, VALUES, false));
+        QueryResult page = machine.query(new Query.Page(ALL, null, 1_000, 2 << 20, true, false, null, 0));
+        assertThat(((QueryResult.Page) page).items()).hasSize(VALUES);
+        assertThat(machine.work() - before).isLessThan(VALUE.remaining());
+    }
+
+    @Test
+    void deferredWritesKeepTheirOrder() {
+        List<Input> inputs = new ArrayList<>(Collections.nCopies(VALUES, write(put(0))));
+        inputs.add(write(new Command.Delete(Key.of("k0"), Precondition.NONE, false)));
+        run(inputs);
+        assertThat(outcomes()).hasSize(VALUES + 1).last().isEqualTo(new Outcome.Deleted(VALUES + 1, 1, null));
+    }
+
+    @Test
+    void stoppingCompletesEverythingThatWaits() {
+        fill();
+        turn(Collections.nCopies(VALUES, write(put(0))));
+        loop.turn(Collections.nCopies(VALUES, read(new Query.Get(Key.of("k1")), Consistency.STALE)));
+        loop.stop();
+        assertThat(written).hasSize(VALUES).anyMatch(WriteResult.NotApplied.class::isInstance);
+        assertThat(read).hasSize(VALUES).anyMatch(ReadResult.Refused.class::isInstance);
+    }
+}
