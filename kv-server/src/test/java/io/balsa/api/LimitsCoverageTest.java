@@ -1,0 +1,14 @@
+package io.balsa.api;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.balsa.limits.Cases;
+import org.junit.jupiter.api.Test;
+
+final class LimitsCoverageTest {
+    @Test
+    void theLimitsSuiteHasACaseForEveryRoute() {
+        assertThat(Cases.routes())
+                .containsExactlyInAnyOrderElementsOf(Needs.table().keySet());
+    }
+}

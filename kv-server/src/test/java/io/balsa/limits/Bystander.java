@@ -1,0 +1,53 @@
+package io.balsa.limits;
+
+import io.balsa.client.BalsaClient;
+import io.balsa.client.BalsaException;
+import io.balsa.client.Held;
+import java.time.Duration;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+
+/** An ordinary user of the cluster: holds a lock with a TTL of 5 seconds, and writes every 10 ms. */
+final class Bystander implements AutoCloseable {
+    private final BalsaClient client;
+    private final Held lock;
+    private final ScheduledExecutorService thread = Executors.newSingleThreadScheduledExecutor();
+    private final AtomicLong longestGapNanos = new AtomicLong();
+    private volatile long writtenAtNanos;
+
+    Bystander(BalsaClient client) {
+        this.client = client;
+        lock = client.lock("bystander").ttl(Duration.ofSeconds(5)).acquire(Duration.ofSeconds(60));
+        writtenAtNanos = System.nanoTime();
+        var unused = thread.scheduleWithFixedDelay(this::write, 0, 10, TimeUnit.MILLISECONDS);
+    }
+
+    private void write() {
+        try {
+            client.put("bystander", "here");
+            long now = System.nanoTime();
+            longestGapNanos.accumulateAndGet(now - writtenAtNanos, Math::max);
+            writtenAtNanos = now;
+        } catch (BalsaException failed) {
+            // It shows as a gap between two successful writes.
+        }
+    }
+
+    boolean holdsLock() {
+        return lock.isAlive();
+    }
+
+    /** Returns the longest time without a successful write since the last call. */
+    long takeLongestGapMillis() {
+        return TimeUnit.NANOSECONDS.toMillis(
+                Math.max(longestGapNanos.getAndSet(0), System.nanoTime() - writtenAtNanos));
+    }
+
+    @Override
+    public void close() {
+        thread.shutdownNow();
+        client.close();
+    }
+}

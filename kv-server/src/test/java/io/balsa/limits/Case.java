@@ -1,0 +1,63 @@
+package io.balsa.limits;
+
+import io.balsa.client.BalsaClient;
+import java.util.function.Consumer;
+import java.util.function.IntFunction;
+
+/**
+ * One kind of request, at or just past a limit.
+ *
+ * @param route as the route table names it
+ * @param target of each client, by its number
+ * @param expected a regular expression for the outcomes that are correct, besides rejections by a budget
+ * @param trigger runs once all clients have sent their requests
+ */
+record Case(
+        String route,
+        String name,
+        IntFunction<String> target,
+        String body,
+        String expected,
+        Kind kind,
+        Consumer<BalsaClient> trigger) {
+    enum Kind {
+        SMALL_RESPONSE,
+        /** Also tried with slow and stalled readers. */
+        LARGE_RESPONSE,
+        /** Like a large response, but the client leaves after one value. */
+        STREAM
+    }
+
+    static Case of(String route, String name, String target) {
+        return of(route, name, client -> target);
+    }
+
+    static Case of(String route, String name, IntFunction<String> target) {
+        return new Case(route, name, target, "", "20.", Kind.SMALL_RESPONSE, client -> {});
+    }
+
+    Case withBody(String text) {
+        return new Case(route, name, target, text, expected, kind, trigger);
+    }
+
+    Case expecting(String outcomes) {
+        return new Case(route, name, target, body, outcomes, kind, trigger);
+    }
+
+    Case as(Kind other) {
+        return new Case(route, name, target, body, expected, other, trigger);
+    }
+
+    Case triggeredBy(Consumer<BalsaClient> action) {
+        return new Case(route, name, target, body, expected, kind, action);
+    }
+
+    String method() {
+        return route.substring(0, route.indexOf(' '));
+    }
+
+    @Override
+    public String toString() {
+        return name.isEmpty() ? route : route + ", " + name;
+    }
+}

@@ -1,0 +1,212 @@
+package io.balsa.limits;
+
+import static io.balsa.limits.Case.Kind.LARGE_RESPONSE;
+import static io.balsa.limits.Case.Kind.STREAM;
+
+import io.balsa.client.BalsaClient;
+import io.balsa.client.CallOption;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.IntFunction;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/** The most expensive request of each route, and requests just past the limits. {@code LimitsCoverageTest} fails for a missing route. */
+public final class Cases {
+    static final int VALUE_BYTES = 1 << 20;
+
+    /** Together they exceed a server's heap. */
+    static final int LARGE_VALUES = 300;
+
+    static final String VALUE = "v".repeat(VALUE_BYTES);
+    static final String LOCK_BODY = "{\"ttl\":\"1h\",\"value\":\"" + "h".repeat(1_024) + "\"}";
+
+    private static final String KEY = "/v1/kv/{key}";
+    private static final String TOO_LARGE = "413 \\w+";
+
+    private Cases() {}
+
+    /** Returns the routes that have at least one case. */
+    public static Set<String> routes() {
+        return all(1).stream().map(Case::route).collect(Collectors.toSet());
+    }
+
+    /** @param lease one with 10,000 keys */
+    static List<Case> all(long lease) {
+        return Stream.of(
+                        reads(),
+                        watches(),
+                        writes(),
+                        leasesAndLocks(lease),
+                        administration(),
+                        pastTheLimits(),
+                        deletes(lease))
+                .flatMap(List::stream)
+                .toList();
+    }
+
+    private static String large(int client) {
+        return "large/" + client % LARGE_VALUES;
+    }
+
+    private static String array(int count, IntFunction<String> element) {
+        return IntStream.range(0, count).mapToObj(element).collect(Collectors.joining(",", "[", "]"));
+    }
+
+    static String batch(int count, IntFunction<String> operation) {
+        return "{\"operations\":" + array(count, operation) + "}";
+    }
+
+    private static String batchOfGets(int count) {
+        return batch(count, i -> "{\"op\":\"get\",\"key\":\"" + large(i) + "\"}");
+    }
+
+    private static String txnOfGets(int count) {
+        return "{\"then\":" + array(count, i -> "{\"get\":{\"key\":\"" + large(i) + "\"}}") + "}";
+    }
+
+    private static List<Case> reads() {
+        return List.of(
+                Case.of("GET " + KEY, "one value", "/v1/kv/large/0").as(LARGE_RESPONSE),
+                Case.of("GET " + KEY, "different values", client -> "/v1/kv/" + large(client))
+                        .as(LARGE_RESPONSE),
+                Case.of("GET " + KEY, "6 MiB of escapes", "/v1/kv/zeros?consistency=stale")
+                        .as(LARGE_RESPONSE),
+                Case.of("GET /v1/kv", "values", client -> "/v1/kv?prefix=large/&limit=1000&start=" + large(client))
+                        .as(LARGE_RESPONSE),
+                Case.of("GET /v1/kv", "keys only", "/v1/kv?prefix=large/&limit=1000&keys"),
+                Case.of("GET /v1/kv", "count of 100,000", "/v1/kv?count"),
+                Case.of("POST /v1/batch", "1,024 gets", "/v1/batch")
+                        .withBody(batchOfGets(1_024))
+                        .as(LARGE_RESPONSE),
+                Case.of("GET /v1/snapshot", "", "/v1/snapshot").as(LARGE_RESPONSE));
+    }
+
+    private static List<Case> watches() {
+        Consumer<BalsaClient> put = client -> client.put("watched", VALUE, CallOption.exactlyOnce());
+        return List.of(
+                Case.of("GET /v1/watch", "one event", "/v1/watch?key=watched")
+                        .as(STREAM)
+                        .triggeredBy(put),
+                Case.of("GET /v1/watch", "long poll", "/v1/watch?key=watched&wait=10s")
+                        .as(LARGE_RESPONSE)
+                        .triggeredBy(put),
+                Case.of("GET /v1/watch", "different initial values", client -> "/v1/watch?initial&key=" + large(client))
+                        .as(STREAM)
+                        .expecting("200|200 disconnected"));
+    }
+
+    private static List<Case> writes() {
+        return List.of(
+                Case.of("PUT " + KEY, "with prev", client -> "/v1/kv/" + large(client) + "?prev")
+                        .withBody(VALUE)
+                        .as(LARGE_RESPONSE),
+                Case.of("POST " + KEY, "", "/v1/kv/queue/?ttl=2s").withBody(VALUE),
+                Case.of("POST /v1/batch", "1,024 puts", "/v1/batch")
+                        .withBody(batch(
+                                1_024,
+                                i -> "{\"op\":\"put\",\"key\":\"batch/" + i + "\",\"value\":\"" + "v".repeat(1_400)
+                                        + "\"}")),
+                Case.of("POST /v1/txn", "get", "/v1/txn").withBody(txnOfGets(1)).as(LARGE_RESPONSE),
+                Case.of("POST /v1/txn", "127 conditions", "/v1/txn")
+                        .withBody("{\"if\":" + array(127, i -> "{\"key\":\"" + large(i) + "\",\"exists\":true}")
+                                + ",\"then\":[{\"incr\":{\"key\":\"n\"}}]}"));
+    }
+
+    private static List<Case> leasesAndLocks(long lease) {
+        return List.of(
+                Case.of("POST /v1/leases", "", "/v1/leases").withBody("{\"ttl\":\"2s\"}"),
+                Case.of("GET /v1/leases/{id}", "", "/v1/leases/" + lease),
+                Case.of("POST /v1/leases/{id}/keepalive", "", "/v1/leases/" + lease + "/keepalive"),
+                Case.of("POST /v1/locks/{name}", "one queue", "/v1/locks/crowded?queue")
+                        .withBody(LOCK_BODY),
+                Case.of("POST /v1/locks/{name}", "different locks", client -> "/v1/locks/own-" + client)
+                        .withBody(LOCK_BODY),
+                Case.of("GET /v1/locks/{name}", "with queue", "/v1/locks/crowded?queue")
+                        .as(LARGE_RESPONSE),
+                Case.of("GET /v1/locks", "", "/v1/locks?limit=1000").as(LARGE_RESPONSE),
+                Case.of("DELETE /v1/locks/{name}", "wrong token", "/v1/locks/crowded?fence=1")
+                        .expecting("4.. fence_lost"));
+    }
+
+    private static List<Case> administration() {
+        String role = "{\"grants\":"
+                + array(64, i -> "{\"prefix\":\"" + "p".repeat(400) + i + "\",\"rights\":[\"read\"]}") + "}";
+        List<Case> cases = new ArrayList<>(List.of(
+                Case.of("PUT /v1/roles/{name}", "", client -> "/v1/roles/r" + client % 990)
+                        .withBody(role),
+                Case.of("PUT /v1/users/{name}", "", client -> "/v1/users/u" + client)
+                        .withBody("{\"roles\":[]}"),
+                Case.of("POST /v1/users/{name}/tokens", "", client -> "/v1/users/u" + client + "/tokens"),
+                Case.of("GET /v1/roles/{name}", "", "/v1/roles/r0"),
+                Case.of("GET /v1/users/{name}", "", "/v1/users/u0"),
+                Case.of("GET /v1/roles", "", "/v1/roles").as(LARGE_RESPONSE),
+                Case.of("GET /v1/users", "", "/v1/users").as(LARGE_RESPONSE),
+                Case.of("DELETE /v1/tokens/{id}", "unknown", "/v1/tokens/0123456789abcdef")
+                        .expecting("200|404 .*"),
+                Case.of("DELETE /v1/users/{name}", "", client -> "/v1/users/u" + client),
+                Case.of("DELETE /v1/roles/{name}", "", client -> "/v1/roles/r" + client)
+                        .expecting("200|404 .*"),
+                Case.of("PUT /v1/access", "", "/v1/access").withBody("{\"enabled\":false}"),
+                Case.of("GET /ui", "", "/ui").expecting("30."),
+                Case.of("GET /ui/{file}", "", "/ui/main.js"),
+                Case.of("GET /v1/cluster/elections/{term}", "", "/v1/cluster/elections/1"),
+                // These would change the cluster under the other cases, so they name a server that cannot be meant.
+                Case.of("POST /v1/cluster/members", "no address", "/v1/cluster/members")
+                        .withBody("{\"id\":\"n9\"}")
+                        .expecting("400 .*"),
+                Case.of("DELETE /v1/cluster/members/{id}", "unknown", "/v1/cluster/members/n9")
+                        .expecting("40. .*"),
+                Case.of("POST /v1/cluster/members/{id}/promote", "unknown", "/v1/cluster/members/n9/promote")
+                        .expecting("40. .*"),
+                Case.of("POST /v1/cluster/leader", "unknown", "/v1/cluster/leader")
+                        .withBody("{\"target\":\"n9\"}")
+                        .expecting("40. .*")));
+        for (String path : List.of(
+                "/livez",
+                "/readyz",
+                "/version",
+                "/openapi.yaml",
+                "/metrics",
+                "/v1/limits",
+                "/v1/access",
+                "/v1/status",
+                "/v1/cluster",
+                "/v1/cluster/servers",
+                "/v1/cluster/elections")) {
+            cases.add(Case.of("GET " + path, "", path));
+        }
+        return cases;
+    }
+
+    private static List<Case> pastTheLimits() {
+        return List.of(
+                Case.of("PUT " + KEY, "value too large", "/v1/kv/k")
+                        .withBody(VALUE + "v")
+                        .expecting(TOO_LARGE),
+                Case.of("GET " + KEY, "key too long", "/v1/kv/" + "k".repeat(481))
+                        .expecting(TOO_LARGE),
+                Case.of("POST /v1/batch", "1,025 gets", "/v1/batch")
+                        .withBody(batchOfGets(1_025))
+                        .expecting(TOO_LARGE),
+                Case.of("POST /v1/txn", "result too large", "/v1/txn")
+                        .withBody(txnOfGets(2))
+                        .expecting(TOO_LARGE),
+                Case.of("DELETE /v1/kv", "too many keys", "/v1/kv?prefix=small/")
+                        .expecting(TOO_LARGE));
+    }
+
+    /** Last, since they remove the data of the others. */
+    private static List<Case> deletes(long lease) {
+        return List.of(
+                Case.of("DELETE " + KEY, "with prev", client -> "/v1/kv/" + large(client % 50) + "?prev")
+                        .expecting("200|404 .*"),
+                Case.of("DELETE /v1/kv", "large values", "/v1/kv?prefix=large/"),
+                Case.of("DELETE /v1/leases/{id}", "10,000 keys", "/v1/leases/" + lease)
+                        .expecting("200|404 .*"),
+                Case.of("DELETE /v1/kv", "10,000 keys each", client -> "/v1/kv?prefix=small/" + client % 10));
+    }
+}
