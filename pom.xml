@@ -86,7 +86,7 @@
     <!-- Set by the profile "coverage". -->
     <balsa.coverageAgent/>
     <!-- Test classes run in this many JVMs at a time: much of their time is spent waiting. -->
-    <forkCount>3</forkCount>
+    <forkCount>4</forkCount>
     <!-- The JUnit tags of the tier; see the profiles "full" and "slow". -->
     <balsa.tags>none()</balsa.tags>
     <balsa.skipSlowTests>true</balsa.skipSlowTests>
@@ -551,6 +551,7 @@
       <id>full</id>
       <properties>
         <balsa.tags>!simulation</balsa.tags>
+        <forkCount>3</forkCount>
         <balsa.skipSlowTests>${skipTests}</balsa.skipSlowTests>
       </properties>
     </profile>
@@ -559,6 +560,7 @@
       <id>slow</id>
       <properties>
         <balsa.tags>slow</balsa.tags>
+        <forkCount>3</forkCount>
         <balsa.skipSlowTests>${skipTests}</balsa.skipSlowTests>
         <balsa.skipFastTests>true</balsa.skipFastTests>
       </properties>

@@ -3,6 +3,7 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.net.URL;
 import java.net.URLClassLoader;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -110,6 +111,10 @@ public final class StartUpClasses {
 
     /** The same bytes where no strings are joined by {@code invokedynamic}; else each such place calls a method of its own. */
     private static byte[] withoutConcats(byte[] classFile) {
+        // Few classes name the factory, and searching is much faster than parsing.
+        if (!new String(classFile, StandardCharsets.ISO_8859_1).contains(CONCAT_FACTORY)) {
+            return classFile;
+        }
         ClassReader reader = new ClassReader(classFile);
         ClassWriter writer = new ClassWriter(ClassWriter.COMPUTE_MAXS);
         boolean isInterface = (reader.getAccess() & Opcodes.ACC_INTERFACE) != 0;
