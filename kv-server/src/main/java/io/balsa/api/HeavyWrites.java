@@ -8,6 +8,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongConsumer;
 import java.util.stream.Stream;
 
 /**
@@ -24,7 +25,11 @@ final class HeavyWrites {
     private static final int RANGE_DELETE_WEIGHT = 64;
     private static final int LIGHT_TXN_ENTRIES = 4;
 
-    private record Waiting(int weight, long deadlineNanos, Exchange exchange, Runnable start) {}
+    private record Waiting(int weight, long sinceNanos, long timeoutMillis, Exchange exchange, LongConsumer start) {
+        long remainingMillis() {
+            return timeoutMillis - TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - sinceNanos);
+        }
+    }
 
     private final ArrayDeque<Waiting> queue = new ArrayDeque<>();
     private int inFlight;
@@ -41,11 +46,10 @@ final class HeavyWrites {
         return command instanceof Command.DeleteRange ? RANGE_DELETE_WEIGHT : 0;
     }
 
-    /** Calls {@code start} when there is room; {@link #finished} must follow that call. */
-    void add(int weight, long timeoutMillis, Exchange exchange, Runnable start) {
+    /** Calls {@code start} with the rest of the timeout when there is room; {@link #finished} must follow that call. */
+    void add(int weight, long timeoutMillis, Exchange exchange, LongConsumer start) {
         exchange.holdBackOthers(); // A pipelined write must not overtake this one.
-        queue.add(new Waiting(
-                weight, System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(timeoutMillis / 2), exchange, start));
+        queue.add(new Waiting(weight, System.nanoTime(), timeoutMillis, exchange, start));
         startWaiting();
     }
 
@@ -58,16 +62,15 @@ final class HeavyWrites {
         while (inFlight < WEIGHT_MAX && !queue.isEmpty()) {
             Waiting next = queue.remove();
             inFlight += next.weight();
-            next.start().run();
+            next.start().accept(next.remainingMillis());
         }
     }
 
     /** Rejects those that have waited too long. Called every {@link #EXPIRE_MILLIS}. */
     void expire() {
-        long now = System.nanoTime();
         // A response may start the next request of its connection, so none is sent while the queue is traversed.
         List<Waiting> late = new ArrayList<>();
-        queue.removeIf(waiting -> now - waiting.deadlineNanos() > 0 && late.add(waiting));
+        queue.removeIf(waiting -> waiting.remainingMillis() < waiting.timeoutMillis() / 2 && late.add(waiting));
         for (Waiting waiting : late) {
             waiting.exchange()
                     .send(Problem.busy("too many range deletes and transactions are in flight", WEIGHT_MAX, inFlight));

@@ -120,7 +120,7 @@ final class Write implements Consumer<WriteResult>, Runnable {
         write.weight = HeavyWrites.weightOf(command);
         if (write.weight > 0) {
             answers.heavyWrites.add(
-                    write.weight, timeoutMillis, exchange, () -> write.submit(node, encoded, since, timeoutMillis));
+                    write.weight, timeoutMillis, exchange, millis -> write.submit(node, encoded, since, millis));
         } else if (renews && since < 0) {
             answers.renewals.add(() -> node.write(encoded, timeoutMillis, write));
         } else {

@@ -301,7 +301,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
 
     /** Whether its client has stopped reading a large response. */
     boolean pinsMemory() {
-        return paced != null && !channel.isWritable() && paced.stalledMillis() > SCARCE_STALL_MILLIS;
+        return paced != null && paced.holdsSharedBody(channel) && paced.stalledMillis() > SCARCE_STALL_MILLIS;
     }
 
     /** Sends a part of an answer, together with what else is written now. */

@@ -252,6 +252,7 @@ public final class Exchange {
     public void mayWaitLong(Runnable ending) {
         delegate();
         admitted.leave();
+        holdBackOthers(); // Their responses would occupy memory for as long as this waits.
         this.ending = ending;
         if (connection.isClosed() || connection.isShuttingDown()) {
             endWait();
@@ -315,7 +316,7 @@ public final class Exchange {
             step.run();
         } catch (Refused refused) {
             dispatcher.refuse(this, refused);
-        } catch (RuntimeException unexpected) {
+        } catch (RuntimeException | OutOfMemoryError unexpected) { // The replies queued behind it must still run.
             fail(unexpected);
         }
     }

@@ -1,8 +1,10 @@
 package io.balsa.http;
 
 import io.netty.buffer.ByteBuf;
+import io.netty.channel.Channel;
 import io.netty.channel.ChannelDuplexHandler;
 import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelOutboundBuffer;
 import io.netty.channel.ChannelPromise;
 import java.nio.channels.ClosedChannelException;
 import java.util.ArrayDeque;
@@ -19,6 +21,7 @@ final class PacedWrites extends ChannelDuplexHandler {
     private final ArrayDeque<Pending> queue = new ArrayDeque<>();
     private long queuedBytes;
     private long progressNanos = System.nanoTime();
+    private long bytesAfterSharedBody;
     private boolean draining;
 
     boolean isEmpty() {
@@ -27,6 +30,12 @@ final class PacedWrites extends ChannelDuplexHandler {
 
     long queuedBytes() {
         return queuedBytes;
+    }
+
+    /** Whether a part of a {@link SharedBodies shared body} is still here or in the channel's buffer. */
+    boolean holdsSharedBody(Channel channel) {
+        ChannelOutboundBuffer unsent = channel.unsafe().outboundBuffer();
+        return unsent != null && queuedBytes + unsent.totalPendingWriteBytes() > bytesAfterSharedBody;
     }
 
     /** Returns how long the client has read nothing of what waits for it. */
@@ -39,6 +48,7 @@ final class PacedWrites extends ChannelDuplexHandler {
         ByteBuf bytes = (ByteBuf) message;
         queue.add(new Pending(bytes, promise));
         queuedBytes += bytes.readableBytes();
+        bytesAfterSharedBody = SharedBodies.isShared(bytes) ? 0 : bytesAfterSharedBody + bytes.readableBytes();
         drain(context);
     }
 

@@ -38,10 +38,21 @@ final class SharedBodies {
         if (!memory.tryAddUnsent(content.readableBytes(), mayRetry)) {
             return null;
         }
-        Body body = new Body(checksum, content.readableBytes());
+        Body body;
+        try {
+            body = new Body(checksum, content.readableBytes());
+        } catch (OutOfMemoryError noDirectMemory) { // The key index shares the JVM's limit.
+            memory.releaseUnsent(content.readableBytes());
+            return null;
+        }
         body.writeBytes(content.nioBuffer());
         byChecksum.put(checksum, body);
         return body.duplicate();
+    }
+
+    /** Whether {@link #hold} has returned this buffer. */
+    static boolean isShared(ByteBuf bytes) {
+        return bytes.unwrap() instanceof Body;
     }
 
     private final class Body extends UnpooledDirectByteBuf {

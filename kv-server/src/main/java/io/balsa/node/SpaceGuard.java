@@ -20,12 +20,12 @@ public final class SpaceGuard extends Relay {
     /** Locks with a value are granted until there are this many more leases than when space ran out: about 15 MB. */
     public static final int RESERVED_LOCKS = 10_000;
 
-    private static final long UNSET = -1;
+    private static final long UNSET = Long.MAX_VALUE;
 
     private final Room room;
     private final Observer observer;
 
-    /** The number of leases at the first lock request of this shortage. */
+    /** The fewest leases that a lock request has seen during this shortage. */
     private volatile long leasesAtShortage = UNSET;
 
     public SpaceGuard(Node node, Room room, Observer observer) {
@@ -84,10 +84,10 @@ public final class SpaceGuard extends Relay {
     }
 
     private boolean hasReserve(long leases) {
-        if (leasesAtShortage == UNSET) {
+        if (leases < leasesAtShortage) {
             leasesAtShortage = leases;
         }
-        return leases < leasesAtShortage + RESERVED_LOCKS;
+        return leases - RESERVED_LOCKS < leasesAtShortage;
     }
 
     private void refuseUnlessRetry(ByteBuffer command, long since, long timeoutMillis, Consumer<WriteResult> reply) {
@@ -104,7 +104,7 @@ public final class SpaceGuard extends Relay {
 
     private WriteResult resultOfRetry(ReadResult lookup) {
         if (lookup instanceof ReadResult.Refused refused) {
-            return new WriteResult.Unknown(Uncertainty.COMMIT_TIMEOUT, refused.leader(), refused.term());
+            return new WriteResult.NotApplied(refused.reason(), refused.leader(), refused.term());
         }
         ReadResult.Served served = (ReadResult.Served) lookup;
         Precedent precedent = ((QueryResult.EarlierAttempt) served.result()).precedent();
