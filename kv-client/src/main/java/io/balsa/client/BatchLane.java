@@ -264,7 +264,10 @@ final class BatchLane {
                     asked.get(i).end(replies.get(i), null);
                 }
             }
-            waitAgain(again);
+            if (!again.isEmpty()) {
+                waitAgain(again);
+                sendWhatMayGo(); // A slow delivery has already released its slot, so nothing else would send them.
+            }
         }
 
         /**

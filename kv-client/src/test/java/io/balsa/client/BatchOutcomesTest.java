@@ -12,6 +12,8 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** That each call of a batch ends as it would have alone, whatever becomes of the batch. */
 @Timeout(30)
@@ -199,8 +201,9 @@ final class BatchOutcomesTest extends BatchFixture {
                 .hasSize(1);
     }
 
-    @Test
-    void readsForWhichTheAnswerHadNoRoomAreAskedAgainAtOnce() throws Exception {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void readsForWhichTheAnswerHadNoRoomAreAskedAgainAtOnce(boolean slowCallback) throws Exception {
         String found = "{\"status\":200,\"key\":\"k\",\"value\":\"v\",\"encoding\":\"utf8\",\"version\":1,"
                 + "\"createRevision\":1,\"modRevision\":57}";
         String full = result(503, "batch_full", "not_applied", true);
@@ -218,7 +221,9 @@ final class BatchOutcomesTest extends BatchFixture {
         for (int i = 1; i <= 4; i++) {
             reads.add(client.getAsync("k" + i));
         }
+        CompletableFuture<Void> callback = reads.get(0).thenRun(slowCallback ? Await::aWhile : () -> {});
         firstMayEnd.countDown();
+        callback.get();
         for (CompletableFuture<Optional<KeyValue>> read : reads) {
             assertThat(read.get()).isPresent();
         }
