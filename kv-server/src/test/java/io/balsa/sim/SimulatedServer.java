@@ -302,8 +302,9 @@ final class SimulatedServer implements SimulatedDisk.Hooks {
         return true;
     }
 
+    /** Like the real state, it makes none in the middle of an entry. */
     void checkpoint() {
-        if (life != null) {
+        if (life != null && !life.machine.isApplying()) {
             durablyDiverged = diverged;
             if (life.state.durableIndex() < life.state.lastApplied()) {
                 life.state.memory().checkpoint();

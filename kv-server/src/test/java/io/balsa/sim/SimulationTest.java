@@ -106,4 +106,10 @@ class SimulationTest {
     void readsAreServedOnANetworkSlowerThanTheirRetries() {
         Simulation.run(8);
     }
+
+    @Test
+    void checkpointsAndListingsWaitForAnEntryThatSpansTurns() {
+        Simulation.run(122_500_449);
+        Simulation.run(122_502_421);
+    }
 }

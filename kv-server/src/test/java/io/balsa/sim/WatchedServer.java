@@ -98,7 +98,8 @@ final class WatchedServer {
     }
 
     private void readFrom(long revision, Runnable read) {
-        if (Objects.requireNonNull(machine).revision() >= revision) {
+        // This bypasses the loop, which serves no read in the middle of an entry.
+        if (Objects.requireNonNull(machine).revision() >= revision && !machine.isApplying()) {
             read.run();
         } else {
             later(READ_MICROS, () -> readFrom(revision, read));
