@@ -322,6 +322,10 @@
             <runOrder>alphabetical</runOrder>
             <argLine>@{balsa.coverageAgent} ${balsa.opens} ${balsa.jvmArgs} -Xmx1g -XX:ReservedCodeCacheSize=240m</argLine>
             <trimStackTrace>false</trimStackTrace>
+            <!-- Without a locale, a JVM cannot open the non-ASCII file names of some tests. -->
+            <environmentVariables>
+              <LC_ALL>C.UTF-8</LC_ALL>
+            </environmentVariables>
           </configuration>
         </plugin>
         <plugin>

@@ -111,8 +111,8 @@ public final class Cases {
                                 i -> "{\"op\":\"put\",\"key\":\"batch/" + i + "\",\"value\":\"" + "v".repeat(1_400)
                                         + "\"}")),
                 Case.of("POST /v1/txn", "get", "/v1/txn").withBody(txnOfGets(1)).as(LARGE_RESPONSE),
-                Case.of("POST /v1/txn", "127 conditions", "/v1/txn")
-                        .withBody("{\"if\":" + array(127, i -> "{\"key\":\"" + large(i) + "\",\"exists\":true}")
+                Case.of("POST /v1/txn", "128 conditions", "/v1/txn")
+                        .withBody("{\"if\":" + array(128, i -> "{\"key\":\"" + large(i) + "\",\"exists\":true}")
                                 + ",\"then\":[{\"incr\":{\"key\":\"n\"}}]}"));
     }
 

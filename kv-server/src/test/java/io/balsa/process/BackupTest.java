@@ -52,7 +52,7 @@ final class BackupTest {
     void whatWasAcknowledgedBeforeIsThereInTheNewCluster() throws Exception {
         Path file = directory.resolve("all.backup");
         int acknowledged;
-        try (ProcessCluster cluster = ProcessCluster.start("backup", 3, "standard");
+        try (ProcessCluster cluster = ProcessCluster.startSteady("backup");
                 BalsaClient client = client(urls(cluster))) {
             IntStream.range(0, KEYS)
                     .mapToObj(i -> client.putAsync("key/" + i, "value " + i, CallOption.exactlyOnce()))

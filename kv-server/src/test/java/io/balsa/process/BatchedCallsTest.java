@@ -35,7 +35,7 @@ final class BatchedCallsTest {
     @Test
     @Timeout(120)
     void manyConcurrentCallsAreFewRequestsAndEveryAcknowledgedWriteIsThereOnce() throws Exception {
-        try (ProcessCluster cluster = ProcessCluster.start("batched-calls", 3, "standard");
+        try (ProcessCluster cluster = ProcessCluster.startSteady("batched-calls");
                 BalsaClient client = BalsaClient.builder()
                         .endpoints(cluster.servers().stream()
                                 .map(server -> server.http().toString())

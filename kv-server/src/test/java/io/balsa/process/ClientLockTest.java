@@ -67,7 +67,7 @@ final class ClientLockTest {
     @Test
     @Timeout(300)
     void whoeverGivesUpLeavesNoPlaceInTheQueue() throws Exception {
-        try (ProcessCluster cluster = ProcessCluster.start("client-lock-left", 3, "standard");
+        try (ProcessCluster cluster = ProcessCluster.startSteady("client-lock-left");
                 BalsaClient one = client(cluster)) {
             Held held = one.lock("left").ttl(LATE_MAX).acquire(LATE_MAX);
             for (int i = 0; i < 20; i++) {

@@ -29,7 +29,7 @@ final class ClientRecipesTest {
 
     @Test
     void semaphoreLetsInAsManyAsItHasPermits() throws Exception {
-        try (ProcessCluster cluster = ProcessCluster.start("recipes", 3, "standard");
+        try (ProcessCluster cluster = ProcessCluster.startSteady("recipes");
                 BalsaClient client = client(cluster)) {
             Semaphore pool = client.semaphore("pool", PERMITS).ttl(TTL);
             AtomicInteger inside = new AtomicInteger();

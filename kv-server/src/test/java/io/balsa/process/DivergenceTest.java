@@ -15,7 +15,7 @@ final class DivergenceTest {
     @Test
     @Timeout(180)
     void aServerWhoseStateDiffersIsFoundThoughNothingIsWritten() throws Exception {
-        try (ProcessCluster cluster = ProcessCluster.start("divergence", 3, "standard")) {
+        try (ProcessCluster cluster = ProcessCluster.startSteady("divergence")) {
             ServerProcess leader = cluster.awaitLeader();
             cluster.kv().put(leader.http(), "a", "1");
             cluster.awaitSameRevision();

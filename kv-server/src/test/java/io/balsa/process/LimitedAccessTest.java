@@ -44,7 +44,7 @@ final class LimitedAccessTest {
 
     @BeforeEach
     void start() throws IOException {
-        cluster = ProcessCluster.start("limited-access", 3, "lan", "--auth");
+        cluster = ProcessCluster.startSteady("limited-access", "--auth");
         await("the operator's token").atMost(Duration.ofSeconds(60)).until(() -> !tokens().isEmpty());
         operator = client(tokens().get(0));
         operator.access().putRole(Role.named("app").with("app/", Right.READ, Right.WRITE, Right.LOCK, Right.WATCH));

@@ -41,7 +41,7 @@ final class LockCommandTest {
 
     @BeforeAll
     static void start() throws Exception {
-        cluster = ProcessCluster.start("lock-command", 3, "standard");
+        cluster = ProcessCluster.startSteady("lock-command");
         client = BalsaClient.connect(endpoints().split(",", -1));
     }
 

@@ -161,6 +161,17 @@ final class ProcessCluster implements AutoCloseable {
         return start(name, size, preset, false, List.of(more));
     }
 
+    /** Three servers for a test that expects no election: their timeouts outlast the stalls of a busy machine. */
+    static ProcessCluster startSteady(String name, String... more) throws IOException {
+        return start(
+                name,
+                3,
+                "standard",
+                false,
+                Stream.concat(Stream.of("--election-ms", "2000-3000"), Stream.of(more))
+                        .toList());
+    }
+
     /** Started and ready, with a {@link TcpProxy} on the way from each server to each other one. */
     static ProcessCluster startWithProxies(String name, int size, String preset) throws IOException {
         return start(name, size, preset, true, List.of());

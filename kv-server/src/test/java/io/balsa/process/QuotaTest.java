@@ -19,7 +19,7 @@ final class QuotaTest {
     @Test
     @Timeout(180)
     void aQuotaRefusesWritesUntilDeletesHaveMadeRoom() throws Exception {
-        try (ProcessCluster cluster = ProcessCluster.start("quota", 3, "standard", "--quota-mb", "1");
+        try (ProcessCluster cluster = ProcessCluster.startSteady("quota", "--quota-mb", "1");
                 BalsaClient client = BalsaClient.builder()
                         .endpoints(cluster.servers().stream()
                                 .map(server -> server.http().toString())

@@ -111,7 +111,7 @@ final class SickDiskTest {
     @Timeout(300)
     @Tag("slow")
     void aFollowerThatStartsOnDamageHealsByItselfWhileTheClusterServes() throws Exception {
-        try (ProcessCluster cluster = ProcessCluster.start("damaged-start", 3, "standard");
+        try (ProcessCluster cluster = ProcessCluster.startSteady("damaged-start");
                 Writers writers = Writers.start(cluster, 3)) {
             writers.awaitApplied(300);
             ServerProcess leader = cluster.awaitLeader();
@@ -155,7 +155,7 @@ final class SickDiskTest {
     @Timeout(300)
     @Tag("slow")
     void damageThatAReadMeetsHealsInTheRunningProcess() throws Exception {
-        try (ProcessCluster cluster = ProcessCluster.start("damaged-read", 3, "standard");
+        try (ProcessCluster cluster = ProcessCluster.startSteady("damaged-read");
                 Writers writers = Writers.start(cluster, 2)) {
             ServerProcess leader = cluster.awaitLeader();
             assertThat(cluster.kv().put(leader.http(), "sick", "a-value-of-its-own-" + "y".repeat(40)))
