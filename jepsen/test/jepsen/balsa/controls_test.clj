@@ -11,3 +11,9 @@
       (is (seq (controls/patches bug)))
       (is (tests/workloads workload))
       (is (every? nemesis/faults nemesis)))))
+
+(deftest every-patch-still-applies
+  (doseq [[bug] controls/controls
+          :let [directory (str "target/patched/" (random-uuid))]
+          patch (controls/patches bug)]
+    (is (string? (#'controls/patch! directory patch)) bug)))
