@@ -5,6 +5,7 @@
             [clojure.string :as str]
             [jepsen.balsa.clock :as clock]
             [jepsen.balsa.disk :as disk]
+            [jepsen.balsa.jvm :as jvm]
             [jepsen.balsa.kv :as kv]
             [jepsen.balsa.net :as net])
   (:import (clojure.lang ExceptionInfo)
@@ -13,24 +14,6 @@
            (java.util.concurrent Semaphore)))
 
 (def ^:private patience-ms 180000)
-
-(def ^:private jvm
-  "What runs `balsa`: small, since several share the machine."
-  ["-Xmx256m" "-XX:+UseSerialGC" "-XX:TieredStopAtLevel=1"
-   "--add-opens=java.base/java.nio=ALL-UNNAMED" "--add-opens=java.base/sun.nio.ch=ALL-UNNAMED"])
-
-(def ^:private class-archive
-  "JVM flags for the server's class archive, if jepsen/run found one. It is valid only if the class path starts with the jar."
-  (when-let [file (System/getProperty "balsa.classArchive")]
-    [(str "-XX:SharedArchiveFile=" file) "-Xlog:cds=off" "-Xlog:cds+dynamic=off"]))
-
-(defn- java-command
-  "Java with the server's classes; those in :classes, when there are any, come before the jar's."
-  [{:keys [jar classes]}]
-  (concat [(str (io/file (System/getProperty "java.home") "bin" "java"))]
-          jvm
-          (when-not classes class-archive)
-          ["-cp" (str/join File/pathSeparator (remove nil? [classes jar])) "io.balsa.Main"]))
 
 (defn data-dir
   "Where the node keeps its log and state."
@@ -43,7 +26,7 @@
   "A node's place on disk and on the network; the process is not started yet."
   ^ServerProcess [{:keys [dir faults server-args] :as test} net node arguments]
   (let [{:keys [host http raft]} (net/address net node)
-        java (cond->> (java-command test)
+        java (cond->> (jvm/command test)
                (:clock faults) (clock/command test node))
         arguments (concat ["--id" node
                            "--data-dir" (str (data-dir test node))

@@ -7,7 +7,7 @@
 (defn- signal!
   "Sends a signal to the process."
   [^Process process signal]
-  (shell/sh "kill" signal (str (.pid process))))
+  (shell/sh "sh" "-c" (str "kill " signal " " (.pid process))))
 
 (deftest a-process-is-stopped-until-it-goes-on
   (let [process (.exec (Runtime/getRuntime) "sleep 600")

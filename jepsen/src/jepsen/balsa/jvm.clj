@@ -1,0 +1,23 @@
+(ns jepsen.balsa.jvm
+  "The command line of a server's JVM."
+  (:require [clojure.java.io :as io]
+            [clojure.string :as str])
+  (:import (java.io File)))
+
+(def ^:private flags
+  "What runs `balsa`: small, since several share the machine."
+  ["-Xmx256m" "-XX:+UseSerialGC" "-XX:TieredStopAtLevel=1"
+   "--add-opens=java.base/java.nio=ALL-UNNAMED" "--add-opens=java.base/sun.nio.ch=ALL-UNNAMED"])
+
+(def ^:private class-archive
+  "JVM flags for the server's class archive, if jepsen/run found one. It needs the jar first on the class path."
+  (when-let [file (System/getProperty "balsa.classArchive")]
+    [(str "-XX:SharedArchiveFile=" file) "-Xlog:cds=off" "-Xlog:cds+dynamic=off"]))
+
+(defn command
+  "Java with the server's classes; those in :classes, when there are any, come before the jar's."
+  [{:keys [jar classes]}]
+  (concat [(str (io/file (System/getProperty "java.home") "bin" "java"))]
+          flags
+          (when-not classes class-archive)
+          ["-cp" (str/join File/pathSeparator (remove nil? [classes jar])) "io.balsa.Main"]))
