@@ -15,7 +15,10 @@ final class AccessTable implements AccessCommand.AccessHandler<Outcome> {
     private final Records records;
     private final State state;
     private final Revision revision;
-    private volatile Access current = Access.OFF;
+    private Access current = Access.OFF;
+
+    /** As of the last complete command: other threads must not see the steps of one. */
+    private volatile Access published = Access.OFF;
 
     AccessTable(Records records, State state, Revision revision) {
         this.records = records;
@@ -24,7 +27,7 @@ final class AccessTable implements AccessCommand.AccessHandler<Outcome> {
     }
 
     Access current() {
-        return current;
+        return published;
     }
 
     /** The state's content is another one. */
@@ -42,6 +45,7 @@ final class AccessTable implements AccessCommand.AccessHandler<Outcome> {
             return true;
         });
         current = Access.of(records.get(Tables.ACCESS_ON) != null, roles, users, tokens);
+        published = current;
     }
 
     private static Role role(String name, byte[] record) {
@@ -61,6 +65,7 @@ final class AccessTable implements AccessCommand.AccessHandler<Outcome> {
     }
 
     private Outcome done(Outcome.AccessChanged.Result result) {
+        published = current;
         return new Outcome.AccessChanged(revision.last(), result);
     }
 
