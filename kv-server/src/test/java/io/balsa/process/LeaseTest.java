@@ -55,7 +55,7 @@ final class LeaseTest {
     @Test
     @Timeout(180)
     void aLeaseIsTheLeadersAndComesBackAfterAHandOverAndAKill() throws Exception {
-        try (ProcessCluster cluster = ProcessCluster.start("lease-moves", 3, "lan", "--read-leases")) {
+        try (ProcessCluster cluster = ProcessCluster.startSteady("lease-moves", "--read-leases")) {
             KvHttp kv = cluster.kv();
             ServerProcess first = cluster.awaitLeader();
             assertThat(kv.put(first.http(), "lease", "x")).isEqualTo(KvHttp.Outcome.APPLIED);
@@ -76,7 +76,7 @@ final class LeaseTest {
     @Timeout(120)
     @Tag("slow")
     void withoutTheOptionOfAMajorityThereIsNoLease() throws Exception {
-        try (ProcessCluster cluster = ProcessCluster.start("no-lease", 3, "lan")) {
+        try (ProcessCluster cluster = ProcessCluster.startSteady("no-lease")) {
             KvHttp kv = cluster.kv();
             ServerProcess leader = cluster.awaitLeader();
             assertThat(kv.put(leader.http(), "lease", "x")).isEqualTo(KvHttp.Outcome.APPLIED);
