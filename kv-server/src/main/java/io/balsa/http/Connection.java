@@ -292,16 +292,22 @@ final class Connection extends ChannelInboundHandlerAdapter {
         if (content.readableBytes() < ResponseMemory.LARGE_BYTES || closed) {
             return content;
         }
-        if (paced == null) {
-            paced = new PacedWrites();
-            channel.pipeline().addBefore(Dispatcher.ENCODER, null, paced);
-        }
+        pace();
         return dispatcher.bodies.hold(content, mayRetry);
     }
 
-    /** Whether its client has stopped reading a large response. */
+    private void pace() {
+        if (paced == null) {
+            paced = new PacedWrites(dispatcher.server.memory());
+            channel.pipeline().addBefore(Dispatcher.ENCODER, null, paced);
+        }
+    }
+
+    /** Whether its client has stopped reading responses that count against the budget. */
     boolean pinsMemory() {
-        return paced != null && paced.holdsSharedBody(channel) && paced.stalledMillis() > SCARCE_STALL_MILLIS;
+        return paced != null
+                && (paced.holdsSharedBody(channel) || paced.hasBacklog())
+                && paced.stalledMillis() > SCARCE_STALL_MILLIS;
     }
 
     /** Sends a part of an answer, together with what else is written now. */
@@ -309,6 +315,9 @@ final class Connection extends ChannelInboundHandlerAdapter {
         if (closed) {
             ReferenceCountUtil.release(part);
             return;
+        }
+        if (!channel.isWritable() && channel.isActive()) {
+            pace();
         }
         var unused = out.write(part, channel.voidPromise());
         if (!flushIsDue) {
@@ -320,6 +329,12 @@ final class Connection extends ChannelInboundHandlerAdapter {
     private void flush() {
         flushIsDue = false;
         out.flush();
+        if (paced != null
+                && paced.hasBacklog()
+                && !channel.isWritable()
+                && dispatcher.server.memory().isExhausted()) {
+            abort();
+        }
     }
 
     private void resume() {

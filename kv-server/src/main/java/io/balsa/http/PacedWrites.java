@@ -11,18 +11,29 @@ import java.util.ArrayDeque;
 
 /**
  * Passes encoded responses on in slices, as fast as the socket takes them. TLS would otherwise encrypt a shared body at once, into a
- * private copy for each slow client. Added to a connection with its first large response; owned by its event loop.
+ * private copy for each slow client. Responses that wait here and are not shared count against the {@link ResponseMemory}.
+ * Added to a connection with its first large response, or when its client falls behind; owned by its event loop.
  */
 final class PacedWrites extends ChannelDuplexHandler {
     private static final int SLICE_BYTES = 64 << 10;
 
-    private record Pending(ByteBuf bytes, ChannelPromise promise) {}
+    /** The objects and the unused capacity that come with each buffer. */
+    private static final int BUFFER_OVERHEAD_BYTES = 512;
+
+    private record Pending(ByteBuf bytes, ChannelPromise promise, int countedBytes) {}
+
+    private final ResponseMemory memory;
 
     private final ArrayDeque<Pending> queue = new ArrayDeque<>();
     private long queuedBytes;
     private long progressNanos = System.nanoTime();
     private long bytesAfterSharedBody;
+    private long countedBytes;
     private boolean draining;
+
+    PacedWrites(ResponseMemory memory) {
+        this.memory = memory;
+    }
 
     boolean isEmpty() {
         return queue.isEmpty();
@@ -30,6 +41,11 @@ final class PacedWrites extends ChannelDuplexHandler {
 
     long queuedBytes() {
         return queuedBytes;
+    }
+
+    /** Whether more than a slice of unshared responses waits here. */
+    boolean hasBacklog() {
+        return countedBytes > SLICE_BYTES;
     }
 
     /** Whether a part of a {@link SharedBodies shared body} is still here or in the channel's buffer. */
@@ -46,7 +62,9 @@ final class PacedWrites extends ChannelDuplexHandler {
     @Override
     public void write(ChannelHandlerContext context, Object message, ChannelPromise promise) {
         ByteBuf bytes = (ByteBuf) message;
-        queue.add(new Pending(bytes, promise));
+        int counted = SharedBodies.isShared(bytes) ? 0 : bytes.readableBytes() + BUFFER_OVERHEAD_BYTES;
+        queue.add(new Pending(bytes, promise, counted));
+        count(counted);
         queuedBytes += bytes.readableBytes();
         bytesAfterSharedBody = SharedBodies.isShared(bytes) ? 0 : bytesAfterSharedBody + bytes.readableBytes();
         drain(context);
@@ -74,6 +92,7 @@ final class PacedWrites extends ChannelDuplexHandler {
             if (first.readableBytes() > SLICE_BYTES) {
                 var unused = context.write(first.readRetainedSlice(SLICE_BYTES), context.voidPromise());
             } else {
+                count(-queue.getFirst().countedBytes());
                 var unused = context.write(first, queue.removeFirst().promise());
             }
         }
@@ -90,5 +109,11 @@ final class PacedWrites extends ChannelDuplexHandler {
             }
         }
         queuedBytes = 0;
+        count(-countedBytes);
+    }
+
+    private void count(long bytes) {
+        countedBytes += bytes;
+        memory.addUnsent(bytes);
     }
 }

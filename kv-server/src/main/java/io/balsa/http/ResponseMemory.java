@@ -8,11 +8,11 @@ import java.util.concurrent.atomic.AtomicLong;
  * <ol>
  *   <li>Collected: results that wait for the other operations of their batch, on the heap.
  *   <li>Queued: results that wait for an event loop to encode them, on the heap. The node pauses while there are too many.
- *   <li>Unsent: large bodies that wait for their clients to read them, off the heap.
+ *   <li>Unsent: responses that wait for their clients to read them, off the heap.
  * </ol>
  */
 public final class ResponseMemory {
-    /** Smaller bodies are not counted as unsent, and so are served whatever other clients do. */
+    /** Smaller bodies are served whatever other clients do, and counted only if their own client falls behind. */
     static final int LARGE_BYTES = 32 << 10;
 
     /** Smaller results are bounded well enough by the number of requests in flight. */
@@ -56,6 +56,15 @@ public final class ResponseMemory {
     /** @param mayRetry whether the client can simply ask again; such responses leave a quarter of the budget to the others */
     boolean tryAddUnsent(int bytes, boolean mayRetry) {
         return tryAdd(unsent, bytes, mayRetry ? unsentBytesMax / 4 * 3 : unsentBytesMax);
+    }
+
+    /** Counts responses that already exist, even beyond the budget; a negative amount releases them. */
+    void addUnsent(long bytes) {
+        unsent.addAndGet(bytes);
+    }
+
+    boolean isExhausted() {
+        return unsent.get() > unsentBytesMax;
     }
 
     void releaseUnsent(int bytes) {

@@ -93,4 +93,17 @@ final class ResponseMemoryTest {
                         .asText())
                 .isEqualTo(ZEROS);
     }
+
+    @Test
+    void smallResponsesCountOnceTheirClientFallsBehind() throws IOException {
+        server.put("/v1/kv/small", "v".repeat(30_000));
+        stall("/v1/kv/small");
+
+        // More than the kernel buffers, and less than one connection may leave unread.
+        stalled.get(0)
+                .getOutputStream()
+                .write(TestServer.utf8("GET /v1/kv/small HTTP/1.1\r\nHost: h\r\n\r\n".repeat(250)));
+
+        await().atMost(Duration.ofSeconds(60)).until(() -> unsentBytes() > 1 << 20);
+    }
 }
