@@ -62,6 +62,11 @@ final class Telemetry implements Observer, SnapshotObserver {
     }
 
     @Override
+    public void turnBegins(long nowNanos) {
+        metrics.raft().turnBegins(nowNanos);
+    }
+
+    @Override
     public void turn(long nanos, int inputs) {
         metrics.raft().turn(nanos);
         journal.turn();

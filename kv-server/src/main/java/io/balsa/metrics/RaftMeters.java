@@ -13,14 +13,29 @@ public final class RaftMeters {
     private final Timer turn;
     private volatile @Nullable PeerGauges peers;
 
+    /** Null until the first scrape, since the JVM's management classes are slow to load. */
+    private volatile @Nullable TurnCpu cpu;
+
     RaftMeters(Meters meters) {
         this.meters = meters;
         turn = meters.timer("balsa.raft.turn", "One turn of the Raft thread", Meters.DISK_BUCKETS);
     }
 
+    /** The Raft thread begins a turn, at this {@link System#nanoTime}. */
+    public void turnBegins(long nowNanos) {
+        TurnCpu measured = cpu;
+        if (measured != null) {
+            measured.begins(nowNanos);
+        }
+    }
+
     /** The Raft thread finished a turn. */
     public void turn(long nanos) {
         turn.record(nanos, TimeUnit.NANOSECONDS);
+        TurnCpu measured = cpu;
+        if (measured != null) {
+            measured.ended(nanos);
+        }
     }
 
     /** Gauges and counters that are read from the node's status when they are scraped. Once. */
@@ -166,6 +181,9 @@ public final class RaftMeters {
 
     /** Before each scrape: the cluster's servers come and go. */
     void follow() {
+        if (cpu == null) {
+            cpu = new TurnCpu(meters);
+        }
         PeerGauges others = peers;
         if (others != null) {
             others.follow();

@@ -14,6 +14,9 @@ public interface Observer {
     /** A turn took {@code nanos} and took in {@code inputs}. */
     default void turn(long nanos, int inputs) {}
 
+    /** A turn begins, at this time of the loop's clock. */
+    default void turnBegins(long nowNanos) {}
+
     /** A write was applied {@code nanos} after it was proposed here. */
     default void applied(long nanos) {}
 
