@@ -30,7 +30,7 @@ final class Answers {
     final Node node;
     final Callers callers;
     final Renewals renewals;
-    final HeavyWrites heavyWrites = new HeavyWrites();
+
     private final Api.Cluster cluster;
     private final Room room;
     private final OtherServers others;

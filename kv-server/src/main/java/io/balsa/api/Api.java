@@ -83,7 +83,7 @@ public record Api(
     public void register(Routes routes) {
         routes.commonHeader(RAFT_NODE, Headers.of(cluster.node().status().id().toString()));
         Answers answers = new Answers(cluster, store.room(), new Renewals(routes::after), others);
-        routes.every(HeavyWrites.EXPIRE_MILLIS, answers.heavyWrites::expire);
+
         ServerJson own = own();
         Gate gate = new Gate(answers);
         routes.guardedBy((route, handler) -> Needs.guard(route, handler, gate));

@@ -18,6 +18,7 @@ import io.balsa.kv.Precondition;
 import io.balsa.node.Node;
 import io.balsa.node.NodeStatus;
 import io.balsa.node.WriteResult;
+import io.balsa.node.WriteWeight;
 import io.balsa.raft.NodeId;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -44,9 +45,6 @@ final class Write implements Consumer<WriteResult>, Runnable {
     private final boolean repeatable;
     /** Null: {@link #answer} does it. */
     private final @Nullable Answer answer;
-
-    /** Its share of {@link HeavyWrites}. */
-    private int weight;
 
     private @Nullable WriteResult result;
 
@@ -117,11 +115,10 @@ final class Write implements Consumer<WriteResult>, Runnable {
         exchange.delegate();
         Node node = answers.writingNode(exchange);
         long since = id == null ? -1 : exchange.head().idempotencySince();
-        write.weight = HeavyWrites.weightOf(command);
-        if (write.weight > 0) {
-            answers.heavyWrites.add(
-                    write.weight, timeoutMillis, exchange, millis -> write.submit(node, encoded, since, millis));
-        } else if (renews && since < 0) {
+        if (WriteWeight.isHeavy(command)) {
+            exchange.holdBackOthers(); // A pipelined write must not overtake this one.
+        }
+        if (renews && since < 0) {
             answers.renewals.add(() -> node.write(encoded, timeoutMillis, write));
         } else {
             write.submit(node, encoded, since, timeoutMillis);
@@ -167,9 +164,6 @@ final class Write implements Consumer<WriteResult>, Runnable {
 
     @Override
     public void run() {
-        if (weight > 0) {
-            answers.heavyWrites.finished(weight);
-        }
         WriteResult reply = Objects.requireNonNull(result);
         if (reply instanceof WriteResult.Applied applied) {
             if (applied.outcome() instanceof Outcome.Denied denied) {

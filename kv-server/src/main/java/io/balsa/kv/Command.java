@@ -33,6 +33,20 @@ public sealed interface Command
         return 1;
     }
 
+    /** Returns the command inside any caller, idempotency key, fencing token and lease that wrap it. */
+    default Command unwrapped() {
+        if (this instanceof By by) {
+            return by.command().unwrapped();
+        }
+        if (this instanceof Once once) {
+            return once.command().unwrapped();
+        }
+        if (this instanceof Fenced fenced) {
+            return fenced.command().unwrapped();
+        }
+        return this instanceof Attached attached ? attached.command() : this;
+    }
+
     /** Sets a key's value. {@code value} is read-only, position 0 to limit. */
     record Put(Key key, ByteBuffer value, Precondition precondition, boolean returnPrevious) implements Command {
         @Override

@@ -17,6 +17,7 @@ final class Applier {
     private final Raft raft;
     private final KvStateMachine stateMachine;
     private final PendingWrites writes;
+    private final WritePacer pacer;
     private final TurnBudget budget;
     private final LongSupplier nanoClock;
     private final ArrayDeque<LogEntry> backlog = new ArrayDeque<>();
@@ -24,10 +25,19 @@ final class Applier {
     /** Of the first entry of the backlog, once that has begun; null for a no-op. */
     private @Nullable Outcome outcome;
 
-    Applier(Raft raft, KvStateMachine stateMachine, PendingWrites writes, TurnBudget budget, LongSupplier nanoClock) {
+    private long workBeforeEntry;
+
+    Applier(
+            Raft raft,
+            KvStateMachine stateMachine,
+            PendingWrites writes,
+            WritePacer pacer,
+            TurnBudget budget,
+            LongSupplier nanoClock) {
         this.raft = raft;
         this.stateMachine = stateMachine;
         this.writes = writes;
+        this.pacer = pacer;
         this.budget = budget;
         this.nanoClock = nanoClock;
     }
@@ -55,6 +65,7 @@ final class Applier {
             backlog.addAll(committed);
             long end = stateMachine.work() + budget.work();
             while (!backlog.isEmpty() && stateMachine.work() < end) {
+                workBeforeEntry = stateMachine.work();
                 outcome = begin(backlog.getFirst());
                 proceed(end - stateMachine.work());
             }
@@ -90,6 +101,7 @@ final class Applier {
 
     private void complete(LogEntry entry) {
         raft.digests().applied(entry.index(), stateMachine.stateHash());
+        pacer.applied(entry.index(), stateMachine.work() - workBeforeEntry);
         if (outcome == null) {
             writes.overtaken(entry.id(), raft.leader());
         } else {

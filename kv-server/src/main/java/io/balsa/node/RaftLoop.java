@@ -107,8 +107,8 @@ public final class RaftLoop implements OnceWrites.Decided {
         this.writes = new PendingWrites(observer);
         this.heldWrites = new HeldWrites(proposals, timeouts.electionMillisMax() / Timeouts.TICK_MILLIS);
         this.onceWrites = new OnceWrites(proposals, timeouts.electionMillisMax() / Timeouts.TICK_MILLIS);
-        this.pacer = new WritePacer(budget.work());
-        this.applier = new Applier(raft, stateMachine, writes, budget, nanoClock);
+        this.pacer = new WritePacer(raft, budget.work(), this::propose);
+        this.applier = new Applier(raft, stateMachine, writes, pacer, budget, nanoClock);
         this.readyReads = new ReadyReads(raft, stateMachine, observer, budget);
         this.reads = new WaitingReads(
                 raft, readyReads, observer, 2 * timeouts.heartbeatMillis() / Timeouts.TICK_MILLIS, firstReadId);
@@ -123,6 +123,7 @@ public final class RaftLoop implements OnceWrites.Decided {
      */
     public boolean turn(List<Input> inputs) {
         long startedAt = nanoClock.getAsLong();
+        observer.turnBegins(startedAt);
         heardFromLeader = false;
         raft.readLeases().now(startedAt);
         time.turn(startedAt);
@@ -133,6 +134,7 @@ public final class RaftLoop implements OnceWrites.Decided {
         }
         heldWrites.propose(this::decided);
         onceWrites.decide(raft, stateMachine, tick, this);
+        pacer.proposed();
         reads.ask(tick, leaderFound);
         noticeMembership();
         Ready ready = raft.takeReady(applier.wantsEntries() ? APPLY_BYTES_MAX : 0);
@@ -154,7 +156,7 @@ public final class RaftLoop implements OnceWrites.Decided {
         storage.prepare();
         noticeLeader();
         observer.turn(nanoClock.getAsLong() - startedAt, inputs.size());
-        boolean hasBacklog = applier.hasWork() || readyReads.hasWork() || pacer.size() > 0;
+        boolean hasBacklog = applier.hasWork() || readyReads.hasWork() || pacer.hasWork();
         return hasBacklog || raft.hasReady(applier.wantsEntries()) || (leaderFound && reads.size() > 0);
     }
 
@@ -276,6 +278,7 @@ public final class RaftLoop implements OnceWrites.Decided {
         if (tick % EXPIRE_TICKS == 0) {
             writes.expire(tick, raft.leader(), raft.currentTerm());
             heldWrites.expire(tick, this::decided);
+            pacer.takeExpired(tick).forEach(write -> refuse(Refusal.BUSY, write.reply()));
             reads.expire(tick);
             lockWaits.expire(tick);
             compact();
@@ -309,30 +312,29 @@ public final class RaftLoop implements OnceWrites.Decided {
 
     /** Proposes a command; see {@link Node#write}. */
     public void write(ByteBuffer command, int timeoutTicks, Consumer<WriteResult> reply) {
-        if (stopped) {
-            refuse(Refusal.STOPPING, reply);
-            return;
-        }
-        if (!pacer.admits(command.remaining())) {
-            pacer.defer(() -> write(command, timeoutTicks, reply));
-            return;
-        }
-        Proposal proposal = proposals.propose(command);
-        if (HeldWrites.isWorthWaiting(proposal)) {
-            heldWrites.add(command, tick, timeoutTicks, reply);
-        } else {
-            decided(proposal, tick + timeoutTicks, reply);
-        }
+        writeOnce(command, WritePacer.Write.PLAIN, timeoutTicks, reply);
     }
 
     /** Proposes a command that may have been tried before; see {@link Node#writeOnce}. */
     public void writeOnce(ByteBuffer command, long since, int timeoutTicks, Consumer<WriteResult> reply) {
         if (stopped) {
             refuse(Refusal.STOPPING, reply);
-        } else if (!pacer.admits(command.remaining())) {
-            pacer.defer(() -> writeOnce(command, since, timeoutTicks, reply));
         } else {
-            onceWrites.add(command, since, tick, timeoutTicks, reply);
+            pacer.add(new WritePacer.Write(command, since, tick + timeoutTicks, reply), tick);
+        }
+    }
+
+    private void propose(WritePacer.Write write) {
+        int timeoutTicks = (int) (write.deadlineTick() - tick);
+        if (write.since() != WritePacer.Write.PLAIN) {
+            onceWrites.add(write.command(), write.since(), tick, timeoutTicks, write.reply());
+            return;
+        }
+        Proposal proposal = proposals.propose(write.command());
+        if (HeldWrites.isWorthWaiting(proposal)) {
+            heldWrites.add(write.command(), tick, timeoutTicks, write.reply());
+        } else {
+            decided(proposal, write.deadlineTick(), write.reply());
         }
     }
 
@@ -450,7 +452,7 @@ public final class RaftLoop implements OnceWrites.Decided {
     /** Answers everything that still waits, and refuses what comes. No turn may follow. */
     public void stop() {
         stopped = true;
-        pacer.beginTurn(); // Retries the deferred writes, which are now refused.
+        pacer.takeExpired(Long.MAX_VALUE).forEach(write -> refuse(Refusal.STOPPING, write.reply()));
         writes.stop(raft.currentTerm());
         heldWrites.take().forEach(write -> refuse(Refusal.STOPPING, write.reply()));
         onceWrites.take().forEach(write -> refuse(Refusal.STOPPING, write.reply()));

@@ -1,42 +1,128 @@
 package io.balsa.node;
 
+import io.balsa.raft.Raft;
+import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Bounds the bytes that are proposed in one turn, since that turn must also write and flush them. Later writes wait in their order.
- * Owned by the Raft thread.
+ * Decides when writes enter the leader's log. It bounds the bytes of one turn, which must also flush them, and the unapplied work in
+ * the log, which delays every later entry. Other writes wait here in order, with two exceptions: lease renewals never wait, and
+ * {@link WriteWeight#isHeavy heavy} writes are overtaken by the rest. Owned by the Raft thread.
  */
 final class WritePacer {
-    private final long turnBytesMax;
-    private final ArrayDeque<Runnable> deferred = new ArrayDeque<>();
-    private long turnBytes;
+    /** How many turns' work each lane may have in the log. */
+    private static final int WINDOW_TURNS = 8;
 
-    WritePacer(long turnBytesMax) {
-        this.turnBytesMax = turnBytesMax;
+    /** @param since see {@link Node#writeOnce}; {@link #PLAIN} for {@link Node#write} */
+    record Write(ByteBuffer command, long since, long deadlineTick, Consumer<WriteResult> reply) {
+        static final long PLAIN = Long.MIN_VALUE;
     }
 
-    /** Counts a write towards this turn; returns false if it must be {@link #defer deferred}. */
-    boolean admits(int bytes) {
-        if (turnBytes >= turnBytesMax) {
-            return false;
+    private record Queued(Write write, int weight, long sequence, long expiryTick) {}
+
+    private record Lane(ArrayDeque<Queued> queue, WriteWindow window) {
+        long firstSequence() {
+            return queue.isEmpty() ? Long.MAX_VALUE : queue.getFirst().sequence();
         }
-        turnBytes += bytes;
-        return true;
     }
 
-    /** Runs {@code retry} in the first turn that admits it. */
-    void defer(Runnable retry) {
-        deferred.add(retry);
+    private final Raft raft;
+    private final long turnBytesMax;
+    private final Consumer<Write> propose;
+    private final Lane light;
+    private final Lane heavy;
+    private long turnBytes;
+    private long sequence;
+    private long term;
+    private long indexBeforeTurn;
+
+    WritePacer(Raft raft, long turnWork, Consumer<Write> propose) {
+        this.raft = raft;
+        this.turnBytesMax = turnWork;
+        this.propose = propose;
+        this.light = new Lane(new ArrayDeque<>(), new WriteWindow(WINDOW_TURNS * turnWork));
+        this.heavy = new Lane(new ArrayDeque<>(), new WriteWindow(WINDOW_TURNS * turnWork));
+    }
+
+    /** Proposes the write now or in a later turn. It waits for at most half of its timeout, which leaves time to commit it. */
+    void add(Write write, long tick) {
+        int weight = WriteWeight.of(write.command());
+        Lane lane = WriteWeight.isHeavy(weight) ? heavy : light;
+        if (weight == WriteWeight.NONE) {
+            propose.accept(write);
+        } else if (light.queue().isEmpty() && lane.queue().isEmpty() && turnBytes < turnBytesMax && hasRoom(lane)) {
+            admit(lane, write, weight, false);
+        } else {
+            lane.queue().add(new Queued(write, weight, sequence++, (tick + write.deadlineTick()) / 2));
+        }
     }
 
     void beginTurn() {
         turnBytes = 0;
-        while (turnBytes < turnBytesMax && !deferred.isEmpty()) {
-            deferred.remove().run();
+        indexBeforeTurn = raft.lastLog().index();
+        if (term != raft.currentTerm()) {
+            term = raft.currentTerm();
+            light.window().clear();
+            heavy.window().clear();
+        }
+        for (Lane lane = next(); lane != null && turnBytes < turnBytesMax; lane = next()) {
+            Queued first = lane.queue().remove();
+            admit(lane, first.write(), first.weight(), true);
         }
     }
 
+    private @Nullable Lane next() {
+        if (heavy.firstSequence() < light.firstSequence() && hasRoom(heavy)) {
+            return heavy;
+        }
+        return !light.queue().isEmpty() && hasRoom(light) ? light : null;
+    }
+
+    private boolean hasRoom(Lane lane) {
+        return lane.window().hasRoom() || !raft.isLeader();
+    }
+
+    private void admit(Lane lane, Write write, int weight, boolean waited) {
+        turnBytes += write.command().remaining();
+        if (raft.isLeader()) {
+            lane.window().add(write.command().remaining(), weight, waited);
+        }
+        propose.accept(write);
+    }
+
+    /** This turn proposes nothing more. */
+    void proposed() {
+        long lastIndex = raft.lastLog().index();
+        light.window().proposed(indexBeforeTurn, lastIndex);
+        heavy.window().proposed(indexBeforeTurn, lastIndex);
+    }
+
+    /** Applying the entry at {@code index} has cost {@code work}. */
+    void applied(long index, long work) {
+        light.window().applied(index, work);
+        heavy.window().applied(index, work);
+    }
+
+    /** Whether the next turn would propose a waiting write. */
+    boolean hasWork() {
+        return next() != null;
+    }
+
+    /** Removes and returns the writes that may not wait beyond {@code tick}. */
+    List<Write> takeExpired(long tick) {
+        List<Write> expired = new ArrayList<>();
+        Predicate<Queued> take = queued -> queued.expiryTick() <= tick && expired.add(queued.write());
+        light.queue().removeIf(take);
+        heavy.queue().removeIf(take);
+        return expired;
+    }
+
     int size() {
-        return deferred.size();
+        return light.queue().size() + heavy.queue().size();
     }
 }

@@ -7,6 +7,7 @@ import io.balsa.kv.CommandCodec;
 import io.balsa.kv.Key;
 import io.balsa.kv.KeyRange;
 import io.balsa.kv.KvStateMachine;
+import io.balsa.kv.LeaseCommand;
 import io.balsa.kv.MemoryState;
 import io.balsa.kv.Outcome;
 import io.balsa.kv.Precondition;
@@ -148,5 +149,54 @@ final class TurnBudgetTest {
         loop.stop();
         assertThat(written).hasSize(VALUES).anyMatch(WriteResult.NotApplied.class::isInstance);
         assertThat(read).hasSize(VALUES).anyMatch(ReadResult.Refused.class::isInstance);
+    }
+
+    @Test
+    void aLeaseRenewalOvertakesLargeWrites() {
+        run(List.of(write(new LeaseCommand.Grant(60_000))));
+        written.clear();
+        List<Input> inputs = new ArrayList<>(Collections.nCopies(VALUES, write(put(0))));
+        inputs.add(write(new LeaseCommand.KeepAlive(machine.revision(), 0)));
+
+        run(inputs);
+
+        assertThat(outcomes()).hasSize(VALUES + 1);
+        assertThat(outcomes().subList(5, VALUES + 1)).hasOnlyElementsOfType(Outcome.Written.class);
+    }
+
+    @Test
+    void aPutOvertakesRangeDeletesAndIsNotOvertakenByThem() {
+        List<Input> deletes = Collections.nCopies(VALUES, write(new Command.DeleteRange(ALL, 10_000)));
+        List<Input> inputs = new ArrayList<>(deletes);
+        inputs.add(write(put(0)));
+        inputs.addAll(Collections.nCopies(VALUES, write(put(1))));
+        inputs.addAll(deletes);
+
+        for (boolean more = loop.turn(inputs); more; ) {
+            more = loop.turn(List.of());
+        }
+
+        assertThat(outcomes().subList(0, 10)).hasAtLeastOneElementOfType(Outcome.Written.class);
+        assertThat(outcomes().subList(2 * VALUES + 1, 3 * VALUES + 1)).hasOnlyElementsOfType(Outcome.Deleted.class);
+    }
+
+    @Test
+    void smallWritesThatReadLargeValuesWaitOutsideTheLogUntilHalfOfTheirTimeout() {
+        fill();
+        long index = log.last().index();
+        Command failing = new Command.Delete(Key.of("k0"), new Precondition.ModRevision(1_000), false);
+
+        loop.turn(Collections.nCopies(10_000, write(failing)));
+        for (int tick = 0; tick < TICKS / 2 + 10; tick++) {
+            loop.turn(List.of(RaftLoop::tick));
+        }
+
+        assertThat(log.last().index() - machine.lastApplied())
+                .as("unapplied entries")
+                .isLessThan(40);
+        assertThat(written)
+                .filteredOn(result ->
+                        result instanceof WriteResult.NotApplied rejected && rejected.reason() == Refusal.BUSY)
+                .hasSize(10_000 - (int) (log.last().index() - index));
     }
 }

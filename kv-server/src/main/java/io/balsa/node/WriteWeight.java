@@ -1,0 +1,65 @@
+package io.balsa.node;
+
+import io.balsa.kv.AccessCommand;
+import io.balsa.kv.Command;
+import io.balsa.kv.CommandCodec;
+import io.balsa.kv.LeaseCommand;
+import io.balsa.kv.MalformedCommandException;
+import io.balsa.kv.TxnOperation;
+import java.nio.ByteBuffer;
+import java.util.List;
+
+/** Weighs a command by the number of stored values that applying it may read. Its size does not show that. */
+public final class WriteWeight {
+    /** The weight of a lease renewal. */
+    static final int NONE = 0;
+
+    /** A value in a response must also be encoded. */
+    private static final int RETURNED_VALUE = 16;
+
+    private static final int ACCESS_COMMAND = 32;
+    private static final int RANGE_DELETE = 256;
+
+    private WriteWeight() {}
+
+    /** Whether later writes may overtake this one while it waits to enter the log. Never true for a put or a delete of one key. */
+    public static boolean isHeavy(Command command) {
+        return isHeavy(of(command));
+    }
+
+    static boolean isHeavy(int weight) {
+        return weight > RETURNED_VALUE;
+    }
+
+    static int of(ByteBuffer command) {
+        try {
+            return of(CommandCodec.decode(command));
+        } catch (MalformedCommandException appliesNothing) {
+            return 1;
+        }
+    }
+
+    private static int of(Command wrapped) {
+        Command command = wrapped.unwrapped();
+        if (command instanceof Command.Put put) {
+            return put.returnPrevious() ? RETURNED_VALUE : 1;
+        }
+        if (command instanceof Command.Delete delete) {
+            return delete.returnPrevious() ? RETURNED_VALUE : 1;
+        }
+        if (command instanceof Command.Txn txn) {
+            return 1 + txn.conditions().size() + Math.max(of(txn.then()), of(txn.otherwise()));
+        }
+        if (command instanceof Command.DeleteRange) {
+            return RANGE_DELETE;
+        }
+        if (command instanceof AccessCommand) {
+            return ACCESS_COMMAND;
+        }
+        return command instanceof LeaseCommand.KeepAlive ? NONE : 1;
+    }
+
+    private static int of(List<TxnOperation> branch) {
+        return branch.size() + (branch.stream().anyMatch(TxnOperation.Get.class::isInstance) ? RETURNED_VALUE : 0);
+    }
+}

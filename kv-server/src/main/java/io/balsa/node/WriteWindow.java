@@ -1,0 +1,86 @@
+package io.balsa.node;
+
+import java.util.ArrayDeque;
+
+/** Estimates the work of the writes that a leader has proposed and not yet applied. Owned by the Raft thread. */
+final class WriteWindow {
+    /** A command's bytes are flushed, sent to the followers, applied and checkpointed. */
+    private static final int WORK_PER_BYTE = 4;
+
+    /** The total {@link WriteWeight} that fills the window if nothing is known about the writes: a little more than the largest batch. */
+    private static final int UNMEASURED_WEIGHT_MAX = 1_100;
+
+    /** The writes of one turn, which are in the log from after {@code previousIndex} up to {@code lastIndex}. */
+    private record Group(long previousIndex, long lastIndex, long weight, long bytes, long estimate) {}
+
+    private final long workMax;
+    private final ArrayDeque<Group> groups = new ArrayDeque<>();
+    private long estimate;
+    private long turnWeight;
+    private long turnBytes;
+    private long turnEstimate;
+
+    /** What the applied part of the first group has cost. */
+    private long measuredWork;
+
+    /** What recent writes have cost beyond what their size predicted. */
+    private long workPerWeight;
+
+    WriteWindow(long workMax) {
+        this.workMax = workMax;
+    }
+
+    boolean hasRoom() {
+        return estimate < workMax;
+    }
+
+    /**
+     * Counts a write.
+     *
+     * @param waited whether it waited for earlier writes, whose measured cost then predicts its own. The first writes of a burst may
+     *     cost far more than those before them
+     */
+    void add(int bytes, int weight, boolean waited) {
+        long each = waited ? workPerWeight : Math.max(workPerWeight, workMax / UNMEASURED_WEIGHT_MAX);
+        long work = Math.max((long) WORK_PER_BYTE * bytes, weight * each);
+        estimate += work;
+        turnEstimate += work;
+        turnWeight += weight;
+        turnBytes += bytes;
+    }
+
+    /** This turn has extended the log from {@code previousIndex} to {@code lastIndex}. */
+    void proposed(long previousIndex, long lastIndex) {
+        if (lastIndex <= previousIndex) {
+            estimate -= turnEstimate;
+        } else if (turnWeight > 0) {
+            groups.add(new Group(previousIndex, lastIndex, turnWeight, turnBytes, turnEstimate));
+        }
+        turnWeight = 0;
+        turnBytes = 0;
+        turnEstimate = 0;
+    }
+
+    void applied(long index, long work) {
+        Group first = groups.peek();
+        if (first == null || index <= first.previousIndex()) {
+            return;
+        }
+        measuredWork += work;
+        if (index >= first.lastIndex()) {
+            groups.remove();
+            estimate -= first.estimate();
+            long beyondSize = measuredWork - WORK_PER_BYTE * first.bytes();
+            // Falls by steps, since a few cheap writes say little about the next ones.
+            workPerWeight = Math.max(beyondSize / first.weight(), workPerWeight / 2);
+            measuredWork = 0;
+        }
+    }
+
+    /** Forgets the writes of earlier turns: another leader may replace their entries. */
+    void clear() {
+        groups.clear();
+        estimate = turnEstimate;
+        measuredWork = 0;
+    }
+}
