@@ -274,7 +274,7 @@ final class AccessService implements Service {
     private static Map<String, List<String>> tokens(Access access) {
         Map<String, List<String>> tokens = new TreeMap<>();
         access.tokens()
-                .forEach((token, user) -> tokens.computeIfAbsent(user, first -> new ArrayList<>())
+                .forEach((token, stored) -> tokens.computeIfAbsent(stored.user(), first -> new ArrayList<>())
                         .add(HexFormat.of().toHexDigits(token.id())));
         tokens.values().forEach(ids -> ids.sort(null));
         return tokens;

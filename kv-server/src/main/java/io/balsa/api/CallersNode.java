@@ -47,7 +47,9 @@ final class CallersNode extends Relay {
 
     private void propose(ByteBuffer command, long timeoutMillis, Consumer<WriteResult> reply, Writing writing) {
         Access access = node.access();
-        if (!access.isOn()) {
+        if (!access.isOn() && needsCaller(command)) {
+            writing.start(CommandCodec.by(caller, command), reply);
+        } else if (!access.isOn()) {
             // If that has changed a moment ago, the state refuses what has no caller.
             writing.start(
                     command,
@@ -76,6 +78,13 @@ final class CallersNode extends Relay {
                         }
                     });
         }
+    }
+
+    /** Idempotency keys are per user, and a retry must find its first attempt even if authentication was turned off in between. */
+    private boolean needsCaller(ByteBuffer command) {
+        return !caller.equals(Credential.NOBODY)
+                && CommandCodec.idempotencyKey(command) != null
+                && node.status().membership().commandVersion() >= CommandCodec.FIRST_VERSION_WITH_CORRECTED_RULES;
     }
 
     private static boolean isDenied(WriteResult result) {

@@ -90,6 +90,7 @@ final class Problems {
                 Problem.of(
                         OPERATOR_STAYS,
                         "the role 'operator', and the user of that name who has it, are always there; nothing was changed");
+            case REVOKED -> Problem.badRequest("this token was revoked; nothing was changed");
             case FULL -> Problem.of(Problem.TOO_LARGE, "there are as many as there may be; nothing was changed");
         };
     }

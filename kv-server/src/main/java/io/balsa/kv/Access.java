@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -12,16 +13,30 @@ import org.jspecify.annotations.Nullable;
  * <p>Off, everybody may do everything. On, nobody may do what none of his roles grants.
  */
 public final class Access {
-    static final Access OFF = new Access(false, new TreeMap<>(), new TreeMap<>(), new TreeMap<>());
+    static final Access OFF = new Access(false, false, new TreeMap<>(), new TreeMap<>(), new TreeMap<>());
+
+    /** A token as it is stored. */
+    public record Token(String user, TokenDetails details) {}
 
     private final boolean on;
+    private final boolean turnedOff;
+    private final long firstExpiryMillis;
     private final Map<String, Role> roles;
     private final Map<String, List<String>> users;
-    private final Map<Credential, String> tokens;
+    private final Map<Credential, Token> tokens;
 
     private Access(
-            boolean on, Map<String, Role> roles, Map<String, List<String>> users, Map<Credential, String> tokens) {
+            boolean on,
+            boolean turnedOff,
+            Map<String, Role> roles,
+            Map<String, List<String>> users,
+            Map<Credential, Token> tokens) {
         this.on = on;
+        this.turnedOff = turnedOff;
+        this.firstExpiryMillis = tokens.values().stream()
+                .mapToLong(token -> token.details().expiresMillis())
+                .min()
+                .orElse(TokenDetails.NEVER);
         this.roles = roles;
         this.users = users;
         this.tokens = tokens;
@@ -29,12 +44,38 @@ public final class Access {
 
     /** The three must not change any more. */
     static Access of(
-            boolean on, Map<String, Role> roles, Map<String, List<String>> users, Map<Credential, String> tokens) {
-        return new Access(on, roles, users, tokens);
+            boolean on, Map<String, Role> roles, Map<String, List<String>> users, Map<Credential, Token> tokens) {
+        return new Access(on, false, roles, users, tokens);
     }
 
     public boolean isOn() {
         return on;
+    }
+
+    /** Whether authentication is off because an operator turned it off, rather than never having been on. */
+    public boolean isTurnedOff() {
+        return turnedOff;
+    }
+
+    /** Whether this token is stored but has expired. Reads the clock only if any token has an expiry. */
+    public boolean hasExpired(Credential credential, LongSupplier epochMillis) {
+        if (firstExpiryMillis == TokenDetails.NEVER) {
+            return false;
+        }
+        long now = epochMillis.getAsLong();
+        Token token = now < firstExpiryMillis ? null : tokens.get(credential);
+        return token != null && token.details().expiresMillis() <= now;
+    }
+
+    /** Returns up to {@code max} stored tokens that have expired. */
+    public List<Credential> expiredTokens(long epochMillis, int max) {
+        return epochMillis < firstExpiryMillis
+                ? List.of()
+                : tokens.entrySet().stream()
+                        .filter(token -> token.getValue().details().expiresMillis() <= epochMillis)
+                        .map(Map.Entry::getKey)
+                        .limit(max)
+                        .toList();
     }
 
     /** Without the one of operators. */
@@ -48,7 +89,7 @@ public final class Access {
     }
 
     /** Whose they are. */
-    public Map<Credential, String> tokens() {
+    public Map<Credential, Token> tokens() {
         return tokens;
     }
 
@@ -56,7 +97,10 @@ public final class Access {
     public @Nullable String userOf(Credential credential) {
         return switch (credential.kind) {
             case NOTHING -> null;
-            case TOKEN -> tokens.get(credential);
+            case TOKEN -> {
+                Token token = tokens.get(credential);
+                yield token == null ? null : token.user();
+            }
             case CERTIFICATE -> users.containsKey(credential.name()) ? credential.name() : null;
             case SERVER -> Role.OPERATOR;
         };
@@ -120,23 +164,37 @@ public final class Access {
         return name.equals(Role.OPERATOR) ? Role.OF_OPERATORS : roles.get(name);
     }
 
-    Access turned(boolean toOn) {
-        return new Access(toOn, roles, users, tokens);
+    /** Returns the ranges on which the user has this permission. */
+    List<KeyRange> rangesOf(String user, Role.Right right) {
+        List<KeyRange> ranges = new ArrayList<>();
+        for (String name : rolesOf(user)) {
+            Role role = role(name);
+            for (Role.Grant grant : role == null ? List.<Role.Grant>of() : role.grants()) {
+                if ((grant.rights() & right.bit) != 0) {
+                    ranges.add(grant.keys());
+                }
+            }
+        }
+        return ranges;
+    }
+
+    Access turned(boolean toOn, boolean explicitlyOff) {
+        return toOn == on && explicitlyOff == turnedOff ? this : new Access(toOn, explicitlyOff, roles, users, tokens);
     }
 
     /** @param role null: removed */
     Access withRole(String name, @Nullable Role role) {
-        return new Access(on, with(roles, name, role), users, tokens);
+        return new Access(on, turnedOff, with(roles, name, role), users, tokens);
     }
 
     /** @param rolesOf null: removed */
     Access withUser(String name, @Nullable List<String> rolesOf) {
-        return new Access(on, roles, with(users, name, rolesOf), tokens);
+        return new Access(on, turnedOff, roles, with(users, name, rolesOf), tokens);
     }
 
-    /** @param user null: removed */
-    Access withToken(Credential token, @Nullable String user) {
-        return new Access(on, roles, users, with(tokens, token, user));
+    /** @param stored null: removed */
+    Access withToken(Credential token, @Nullable Token stored) {
+        return new Access(on, turnedOff, roles, users, with(tokens, token, stored));
     }
 
     private static <K extends Comparable<K>, V> Map<K, V> with(Map<K, V> map, K key, @Nullable V value) {

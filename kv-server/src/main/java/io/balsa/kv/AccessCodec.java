@@ -3,6 +3,7 @@ package io.balsa.kv;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 
 /**
@@ -16,8 +17,11 @@ import java.util.List;
  *   kind:1 = 21  DeleteUser   name
  *   kind:1 = 22  PutToken     credential | name
  *   kind:1 = 23  DeleteToken  id:8
+ *   kind:1 = 24  Switch       as 17 | details
+ *   kind:1 = 25  PutToken     as 22 | details
  *
  *   credential   kind:1 | length:1 | bytes     0 nobody; 1 a token: its SHA-256; 2 a certificate: the name in it; 3 the server itself
+ *   details      createdMillis:8 | expiresMillis:8 | length:1 | label, UTF-8
  *   name         length:1 | ASCII
  *   names        count:1 | name, so many times
  *   role         cluster:1 | count:1 | (rights:1 | prefixLength:2 | prefix), so many times
@@ -30,7 +34,10 @@ final class AccessCodec implements AccessCommand.AccessHandler<ByteBuffer> {
     private static final byte PUT_USER = 20;
     private static final byte DELETE_USER = 21;
     private static final byte PUT_TOKEN = 22;
-    static final byte DELETE_TOKEN = 23;
+    private static final byte DELETE_TOKEN = 23;
+    private static final byte DETAILED_SWITCH = 24;
+    private static final byte DETAILED_PUT_TOKEN = 25;
+    static final byte LAST_KIND = DETAILED_PUT_TOKEN;
 
     private final byte[] head;
 
@@ -51,9 +58,12 @@ final class AccessCodec implements AccessCommand.AccessHandler<ByteBuffer> {
 
     @Override
     public ByteBuffer onSwitch(AccessCommand.Switch command) {
-        ByteBuffer out = begin(SWITCH, 1 + command.token().encodedBytes());
+        byte[] details = record(command.details());
+        ByteBuffer out = begin(
+                details.length == 0 ? SWITCH : DETAILED_SWITCH,
+                1 + command.token().encodedBytes() + details.length);
         command.token().writeTo(out.put((byte) (command.on() ? 1 : 0)));
-        return out;
+        return out.put(details);
     }
 
     @Override
@@ -78,11 +88,13 @@ final class AccessCodec implements AccessCommand.AccessHandler<ByteBuffer> {
 
     @Override
     public ByteBuffer onPutToken(AccessCommand.PutToken command) {
+        byte[] details = record(command.details());
         ByteBuffer out = begin(
-                PUT_TOKEN, command.token().encodedBytes() + 1 + command.user().length());
+                details.length == 0 ? PUT_TOKEN : DETAILED_PUT_TOKEN,
+                command.token().encodedBytes() + 1 + command.user().length() + details.length);
         command.token().writeTo(out);
         writeName(command.user(), out);
-        return out;
+        return out.put(details);
     }
 
     @Override
@@ -93,9 +105,10 @@ final class AccessCodec implements AccessCommand.AccessHandler<ByteBuffer> {
     /** @param in behind the kind */
     static AccessCommand read(byte kind, ByteBuffer in) throws MalformedCommandException {
         return switch (kind) {
-            case SWITCH -> {
+            case SWITCH, DETAILED_SWITCH -> {
                 boolean on = CommandCodec.readFlag(in, "on");
-                yield new AccessCommand.Switch(on, Credential.read(in));
+                yield new AccessCommand.Switch(
+                        on, Credential.read(in), kind == SWITCH ? TokenDetails.NONE : readDetails(in));
             }
             case PUT_ROLE -> {
                 String name = readName(in);
@@ -107,9 +120,10 @@ final class AccessCodec implements AccessCommand.AccessHandler<ByteBuffer> {
                 yield new AccessCommand.PutUser(name, readNames(in));
             }
             case DELETE_USER -> new AccessCommand.DeleteUser(readName(in));
-            case PUT_TOKEN -> {
+            case PUT_TOKEN, DETAILED_PUT_TOKEN -> {
                 Credential token = Credential.read(in);
-                yield new AccessCommand.PutToken(token, readName(in));
+                yield new AccessCommand.PutToken(
+                        token, readName(in), kind == PUT_TOKEN ? TokenDetails.NONE : readDetails(in));
             }
             default -> new AccessCommand.DeleteToken(in.getLong());
         };
@@ -161,6 +175,56 @@ final class AccessCodec implements AccessCommand.AccessHandler<ByteBuffer> {
             names.add(readName(in));
         }
         return names;
+    }
+
+    /** Empty for {@link TokenDetails#NONE}. */
+    private static byte[] record(TokenDetails details) {
+        if (details.equals(TokenDetails.NONE)) {
+            return new byte[0];
+        }
+        byte[] label = details.label().getBytes(StandardCharsets.UTF_8);
+        return ByteBuffer.allocate(17 + label.length)
+                .putLong(details.createdMillis())
+                .putLong(details.expiresMillis())
+                .put((byte) label.length)
+                .put(label)
+                .array();
+    }
+
+    /** Throws IllegalArgumentException for bytes that the encoder does not write. */
+    private static TokenDetails readDetails(ByteBuffer in) {
+        long created = in.getLong();
+        long expires = in.getLong();
+        byte[] label = new byte[Byte.toUnsignedInt(in.get())];
+        in.get(label);
+        TokenDetails details = new TokenDetails(new String(label, StandardCharsets.UTF_8), created, expires);
+        if (details.equals(TokenDetails.NONE)
+                || !Arrays.equals(label, details.label().getBytes(StandardCharsets.UTF_8))) {
+            throw new IllegalArgumentException("the details of a token are empty or not UTF-8");
+        }
+        return details;
+    }
+
+    static byte[] record(Access.Token token) {
+        byte[] user = token.user().getBytes(StandardCharsets.US_ASCII);
+        byte[] details = record(token.details());
+        return details.length == 0
+                ? user
+                : ByteBuffer.allocate(user.length + 1 + details.length)
+                        .put(user)
+                        .put((byte) 0)
+                        .put(details)
+                        .array();
+    }
+
+    static Access.Token readToken(byte[] record) {
+        String text = new String(record, StandardCharsets.US_ASCII);
+        int end = text.indexOf(0);
+        return end < 0
+                ? new Access.Token(text, TokenDetails.NONE)
+                : new Access.Token(
+                        text.substring(0, end),
+                        readDetails(ByteBuffer.wrap(record).position(end + 1)));
     }
 
     private static void writeName(String name, ByteBuffer out) {

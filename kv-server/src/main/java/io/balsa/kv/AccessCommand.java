@@ -30,15 +30,34 @@ public sealed interface AccessCommand extends Command {
         return 4;
     }
 
+    /** Returns this command without the details of its token, for a cluster that cannot store them yet. */
+    default AccessCommand withoutDetails() {
+        return this;
+    }
+
     /**
      * From here on everybody must say who he is, or nobody.
      *
      * @param token of the operator, if it was off; {@link Credential#NOBODY}: none
      */
-    record Switch(boolean on, Credential token) implements AccessCommand {
+    record Switch(boolean on, Credential token, TokenDetails details) implements AccessCommand {
+        public Switch(boolean on, Credential token) {
+            this(on, token, TokenDetails.NONE);
+        }
+
         @Override
         public <R> R giveTo(AccessHandler<R> handler) {
             return handler.onSwitch(this);
+        }
+
+        @Override
+        public int version() {
+            return details.version();
+        }
+
+        @Override
+        public AccessCommand withoutDetails() {
+            return new Switch(on, token);
         }
     }
 
@@ -47,6 +66,11 @@ public sealed interface AccessCommand extends Command {
         @Override
         public <R> R giveTo(AccessHandler<R> handler) {
             return handler.onPutRole(this);
+        }
+
+        @Override
+        public int version() {
+            return role.cluster() == Role.OfCluster.BACKUP ? 5 : 4;
         }
     }
 
@@ -92,7 +116,11 @@ public sealed interface AccessCommand extends Command {
     }
 
     /** From here on whoever has the token is this user. */
-    record PutToken(Credential token, String user) implements AccessCommand {
+    record PutToken(Credential token, String user, TokenDetails details) implements AccessCommand {
+        public PutToken(Credential token, String user) {
+            this(token, user, TokenDetails.NONE);
+        }
+
         public PutToken {
             Role.checkName(user);
             if (token.kind != Credential.Kind.TOKEN) {
@@ -103,6 +131,16 @@ public sealed interface AccessCommand extends Command {
         @Override
         public <R> R giveTo(AccessHandler<R> handler) {
             return handler.onPutToken(this);
+        }
+
+        @Override
+        public int version() {
+            return details.version();
+        }
+
+        @Override
+        public AccessCommand withoutDetails() {
+            return new PutToken(token, user);
         }
     }
 

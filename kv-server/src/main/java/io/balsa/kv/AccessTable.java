@@ -15,15 +15,17 @@ final class AccessTable implements AccessCommand.AccessHandler<Outcome> {
     private final Records records;
     private final State state;
     private final Revision revision;
+    private final Rules rules;
     private Access current = Access.OFF;
 
     /** As of the last complete command: other threads must not see the steps of one. */
     private volatile Access published = Access.OFF;
 
-    AccessTable(Records records, State state, Revision revision) {
+    AccessTable(Records records, State state, Revision revision, Rules rules) {
         this.records = records;
         this.state = state;
         this.revision = revision;
+        this.rules = rules;
     }
 
     Access current() {
@@ -34,18 +36,34 @@ final class AccessTable implements AccessCommand.AccessHandler<Outcome> {
     void reload() {
         Map<String, Role> roles = new TreeMap<>();
         Map<String, List<String>> users = new TreeMap<>();
-        Map<Credential, String> tokens = new TreeMap<>();
+        Map<Credential, Access.Token> tokens = new TreeMap<>();
         state.scan(Tables.accessFrom(), Tables.accessTo(), false, (key, record) -> {
             byte[] name = Arrays.copyOfRange(key, 2, key.length);
             switch (key[1]) {
                 case Tables.ROLE -> roles.put(text(name), role(text(name), record));
                 case Tables.USER -> users.put(text(name), List.copyOf(AccessCodec.readNames(ByteBuffer.wrap(record))));
-                default -> tokens.put(Credential.ofToken(name), text(record));
+                default -> tokens.put(Credential.ofToken(name), AccessCodec.readToken(record));
             }
             return true;
         });
         current = Access.of(records.get(Tables.ACCESS_ON) != null, roles, users, tokens);
+        publish();
+    }
+
+    private void publish() {
+        // The older rules keep no record of it, but turning authentication on leaves the user operator behind.
+        boolean turnedOff = rules.corrected()
+                ? records.get(Tables.ACCESS_TURNED_OFF) != null
+                : !current.isOn() && current.users().containsKey(Role.OPERATOR);
+        current = current.turned(current.isOn(), turnedOff);
         published = current;
+    }
+
+    /** Records what the older rules only implied. */
+    void migrate() {
+        if (current.isTurnedOff()) {
+            records.put(Tables.ACCESS_TURNED_OFF, new byte[0]);
+        }
     }
 
     private static Role role(String name, byte[] record) {
@@ -65,7 +83,7 @@ final class AccessTable implements AccessCommand.AccessHandler<Outcome> {
     }
 
     private Outcome done(Outcome.AccessChanged.Result result) {
-        published = current;
+        publish();
         return new Outcome.AccessChanged(revision.last(), result);
     }
 
@@ -78,14 +96,23 @@ final class AccessTable implements AccessCommand.AccessHandler<Outcome> {
             if (command.token().kind != Credential.Kind.TOKEN) {
                 return done(Outcome.AccessChanged.Result.NO_SUCH_USER); // Else nobody could ever turn it off.
             }
+            if (isRevoked(command.token())) {
+                return done(Outcome.AccessChanged.Result.REVOKED);
+            }
             writeUser(Role.OPERATOR, List.of(Role.OPERATOR));
             dropTokensOf(Role.OPERATOR);
-            writeToken(command.token(), Role.OPERATOR);
+            writeToken(command.token(), new Access.Token(Role.OPERATOR, command.details()));
+            if (rules.corrected()) {
+                records.remove(Tables.ACCESS_TURNED_OFF);
+            }
             records.put(Tables.ACCESS_ON, new byte[0]);
         } else {
             records.remove(Tables.ACCESS_ON);
+            if (rules.corrected()) {
+                records.put(Tables.ACCESS_TURNED_OFF, new byte[0]);
+            }
         }
-        current = current.turned(command.on());
+        current = current.turned(command.on(), !command.on());
         return done(Outcome.AccessChanged.Result.REPLACED);
     }
 
@@ -158,7 +185,7 @@ final class AccessTable implements AccessCommand.AccessHandler<Outcome> {
 
     private List<Credential> tokensOf(String user) {
         return current.tokens().entrySet().stream()
-                .filter(token -> token.getValue().equals(user))
+                .filter(token -> token.getValue().user().equals(user))
                 .map(Map.Entry::getKey)
                 .toList();
     }
@@ -180,16 +207,19 @@ final class AccessTable implements AccessCommand.AccessHandler<Outcome> {
         if (current.tokens().containsKey(command.token())) {
             return done(Outcome.AccessChanged.Result.NOTHING);
         }
+        if (isRevoked(command.token())) {
+            return done(Outcome.AccessChanged.Result.REVOKED);
+        }
         if (tokensOf(command.user()).size() >= AccessCommand.TOKENS_OF_USER_MAX) {
             return done(Outcome.AccessChanged.Result.FULL);
         }
-        writeToken(command.token(), command.user());
+        writeToken(command.token(), new Access.Token(command.user(), command.details()));
         return done(Outcome.AccessChanged.Result.CREATED);
     }
 
-    private void writeToken(Credential token, String user) {
-        records.put(Tables.accessRecord(Tables.TOKEN, token.shared()), bytes(user));
-        current = current.withToken(token, user);
+    private void writeToken(Credential token, Access.Token stored) {
+        records.put(Tables.accessRecord(Tables.TOKEN, token.shared()), AccessCodec.record(stored));
+        current = current.withToken(token, stored);
     }
 
     @Override
@@ -197,7 +227,19 @@ final class AccessTable implements AccessCommand.AccessHandler<Outcome> {
         List<Credential> named = current.tokens().keySet().stream()
                 .filter(token -> token.id() == command.id())
                 .toList();
-        named.forEach(this::dropToken);
+        named.forEach(this::revoke);
         return done(named.isEmpty() ? Outcome.AccessChanged.Result.NOTHING : Outcome.AccessChanged.Result.DELETED);
+    }
+
+    /** Remembers the operator's tokens only: no others can be offered again, which a server does from its token file. */
+    private void revoke(Credential token) {
+        if (rules.corrected() && Role.OPERATOR.equals(current.userOf(token))) {
+            records.put(Tables.revokedTokenRecord(token), new byte[0]);
+        }
+        dropToken(token);
+    }
+
+    private boolean isRevoked(Credential token) {
+        return records.get(Tables.revokedTokenRecord(token)) != null;
     }
 }

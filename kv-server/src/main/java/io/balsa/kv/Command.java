@@ -338,7 +338,7 @@ public sealed interface Command
 
         @Override
         public int version() {
-            return 4;
+            return Math.max(4, command.version());
         }
     }
 

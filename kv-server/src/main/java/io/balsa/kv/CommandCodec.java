@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <pre>
  *   command        version:1 | body             1: kinds 1 to 4; 2: 6 and 9; 3: 5, 10 to 15, and a Put in a Txn with a lease;
- *                                               4: 16 to 23
+ *                                               4: 16 to 23; 5: 24, 25, and a role with the backup permission
  *
  *   body           kind:1 = 1  Put          precondition | flags:1 | keyLength:2 | key | valueLength:4 | value
  *                  kind:1 = 2  Delete       precondition | flags:1 | keyLength:2 | key
@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  *                  kind:1 = 10 Attached     lease:8 | ttlMillis:8 | body of a Put or Append
  *                  kind:1 = 11 to 15        leases and locks (LeaseCodec)
  *                  kind:1 = 16 By           credential (AccessCodec) | body of another kind
- *                  kind:1 = 17 to 23        users, roles and tokens (AccessCodec)
+ *                  kind:1 = 17 to 25        users, roles and tokens (AccessCodec)
  *
  *   precondition   tag:1  0 none, 1 absent, 2 present, 3 modRevision [ | expected:8 ]
  *   flags          bit 0  return the previous value; the others are 0
@@ -43,10 +43,15 @@ public final class CommandCodec {
     public static final int COMMAND_BYTES_MAX = 2 << 20;
 
     /** The newest version of commands that this build knows. */
-    public static final byte VERSION = 4;
+    public static final byte VERSION = 5;
 
     /** Only commands of this version and later ones begin a ttl. */
     public static final byte FIRST_VERSION_WITH_LEASES = 3;
+
+    static final byte FIRST_VERSION_WITH_USERS = 4;
+
+    /** Once a cluster requires this version, older commands are applied by corrected rules too. */
+    public static final byte FIRST_VERSION_WITH_CORRECTED_RULES = 5;
 
     private static final byte FIRST_VERSION = 1;
 
@@ -98,12 +103,19 @@ public final class CommandCodec {
         return at == command.position() + 1 ? command : command.slice(at, command.limit() - at);
     }
 
+    /** What {@link #withoutCaller} would return if {@code command} had a caller where it has none, and vice versa. */
+    static ByteBuffer otherForm(ByteBuffer command, Command asked) {
+        return bodyAt(command) == command.position() + 1
+                ? command.slice(command.position() + 1, command.remaining() - 1)
+                : encode(asked);
+    }
+
     /** What {@link #encode} makes of a {@link Command.By} with the command that {@code encoded} is. */
     public static ByteBuffer by(Credential caller, ByteBuffer encoded) {
         ByteBuffer body = encoded.duplicate();
-        body.get();
+        byte version = (byte) Math.max(FIRST_VERSION_WITH_USERS, body.get());
         ByteBuffer out = ByteBuffer.allocate(2 + caller.encodedBytes() + body.remaining());
-        caller.writeTo(out.put((byte) 4).put(BY));
+        caller.writeTo(out.put(version).put(BY));
         return out.put(body).flip().asReadOnlyBuffer();
     }
 
@@ -144,7 +156,7 @@ public final class CommandCodec {
     /** Writes a command of any kind behind its head: the version, and the id of a {@link Command.Once}. */
     private static final class Encoder implements Command.Handler<ByteBuffer> {
         /** By the version that they write; there is no version 0. */
-        static final Encoder[] OF_VERSION = {of(0), of(1), of(2), of(3), of(4)};
+        static final Encoder[] OF_VERSION = {of(0), of(1), of(2), of(3), of(4), of(5)};
 
         private final byte[] head;
 
@@ -297,7 +309,7 @@ public final class CommandCodec {
             case ATTACHED -> new Command.Attached(in.getLong(), in.getLong(), readWithin(ATTACHED, in));
             case BY -> new Command.By(Credential.read(in), readWithin(BY, in));
             default ->
-                kind > BY && kind <= AccessCodec.DELETE_TOKEN ? AccessCodec.read(kind, in) : LeaseCodec.read(kind, in);
+                kind > BY && kind <= AccessCodec.LAST_KIND ? AccessCodec.read(kind, in) : LeaseCodec.read(kind, in);
         };
     }
 

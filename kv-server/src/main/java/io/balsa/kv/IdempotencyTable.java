@@ -1,7 +1,6 @@
 package io.balsa.kv;
 
 import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.Arrays;
@@ -22,6 +21,7 @@ final class IdempotencyTable {
 
     private final Records records;
     private final Revision revision;
+    private final Rules rules;
     private final int recordsMax;
     private final long bytesMax;
     private final MessageDigest digest;
@@ -30,9 +30,10 @@ final class IdempotencyTable {
     private long nextSequence;
     private long bytes;
 
-    IdempotencyTable(Records records, Revision revision, int recordsMax, long bytesMax) {
+    IdempotencyTable(Records records, Revision revision, Rules rules, int recordsMax, long bytesMax) {
         this.records = records;
         this.revision = revision;
+        this.rules = rules;
         this.recordsMax = recordsMax;
         this.bytesMax = bytesMax;
         try {
@@ -54,30 +55,46 @@ final class IdempotencyTable {
      * Applies a command whose id was not used before; another attempt at it gets the outcome of the first.
      *
      * @param bytes the whole command
+     * @param user who sent it; null: anonymous
      * @param application applies what is within
      */
-    Outcome once(Command.Once once, ByteBuffer bytes, Command.Handler<Outcome> application) {
-        byte[] hash = hash(bytes);
-        Attempt first = first(once.id());
-        if (first != null) {
-            return outcomeOf(first, hash);
+    Outcome once(Command.Once once, ByteBuffer bytes, @Nullable String user, Command.Handler<Outcome> application) {
+        Outcome earlier = earlier(once, bytes, user);
+        if (earlier != null) {
+            return earlier;
         }
         Outcome outcome = once.command().giveTo(application);
-        remember(once.id(), hash, outcome);
+        remember(Tables.idempotencyId(scope(user), once.id()), hash(CommandCodec.withoutCaller(bytes)), outcome);
         return outcome;
     }
 
     /** See {@link KvStateMachine#precedent}. */
-    Precedent precedent(Command.Once once, ByteBuffer bytes, long since) {
-        Attempt first = first(once.id());
-        if (first == null) {
+    Precedent precedent(Command.Once once, ByteBuffer bytes, @Nullable String user, long since) {
+        Outcome earlier = earlier(once, bytes, user);
+        if (earlier == null) {
             return forgets(since) ? new Precedent(null, true) : Precedent.NONE;
         }
-        return new Precedent(outcomeOf(first, hash(bytes)), false);
+        return new Precedent(earlier, false);
     }
 
-    private Outcome outcomeOf(Attempt first, byte[] hash) {
-        return first.isOf(hash) ? first.outcome() : new Outcome.IdempotencyKeyReused(revision.last());
+    private @Nullable String scope(@Nullable String user) {
+        return rules.corrected() ? user : null;
+    }
+
+    /** The response to a command whose id was used before; null: it is new. */
+    private @Nullable Outcome earlier(Command.Once once, ByteBuffer bytes, @Nullable String user) {
+        Attempt own = first(scope(user), once.id());
+        if (own != null) {
+            return isRetry(own, once, bytes) ? own.outcome() : new Outcome.IdempotencyKeyReused(revision.last());
+        }
+        // The first attempt may be from before the upgrade, or from before the client had a token.
+        Attempt shared = scope(user) == null ? null : first(null, once.id());
+        return shared != null && isRetry(shared, once, bytes) ? shared.outcome() : null;
+    }
+
+    private boolean isRetry(Attempt first, Command.Once once, ByteBuffer bytes) {
+        return first.isOf(hash(CommandCodec.withoutCaller(bytes)))
+                || (rules.corrected() && first.isOf(hash(CommandCodec.otherForm(bytes, once))));
     }
 
     /** Tells two commands apart that use one id; half of a SHA-256, since a client could search for collisions. */
@@ -87,8 +104,8 @@ final class IdempotencyTable {
     }
 
     /** What this id was first used for; null when it was not, or that is forgotten. */
-    private @Nullable Attempt first(IdempotencyKey id) {
-        byte[] record = records.get(Tables.idempotencyRecord(id));
+    private @Nullable Attempt first(@Nullable String user, IdempotencyKey id) {
+        byte[] record = records.get(Tables.idempotencyRecord(Tables.idempotencyId(user, id)));
         return record == null ? null : new Attempt(record);
     }
 
@@ -112,8 +129,7 @@ final class IdempotencyTable {
     }
 
     /** Keeps the outcome of the first attempt, and lets go of the oldest ones that are beyond the bounds. */
-    private void remember(IdempotencyKey id, byte[] hash, Outcome outcome) {
-        byte[] idBytes = id.text().getBytes(StandardCharsets.UTF_8);
+    private void remember(byte[] idBytes, byte[] hash, Outcome outcome) {
         byte[] recordKey = Tables.idempotencyRecord(idBytes);
         ByteBuffer record = ByteBuffer.allocate(OUTCOME_AT + OutcomeCodec.bytes(outcome));
         record.putLong(nextSequence).put(hash);

@@ -5,7 +5,10 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /** The clients' keys, and the commands that change them. Owned by the state machine's thread. */
@@ -15,6 +18,7 @@ final class KeyTable {
     private final Queries queries;
     private final LeaseTable leases;
     private final ChangeListener changes;
+    private final Rules rules;
 
     /**
      * Keys that the current entry has deleted, and whose records are still there. Each value must be read to take it out of the
@@ -25,12 +29,19 @@ final class KeyTable {
     @SuppressWarnings("ArrayRecordComponent") // Never compared.
     private record Removal(byte[] record, boolean detachesFromLease) {}
 
-    KeyTable(Records records, Revision revision, Queries queries, LeaseTable leases, ChangeListener changes) {
+    KeyTable(
+            Records records,
+            Revision revision,
+            Queries queries,
+            LeaseTable leases,
+            ChangeListener changes,
+            Rules rules) {
         this.records = records;
         this.revision = revision;
         this.queries = queries;
         this.leases = leases;
         this.changes = changes;
+        this.rules = rules;
     }
 
     Outcome put(Command.Put put) {
@@ -112,12 +123,56 @@ final class KeyTable {
         Command.Put put =
                 attached.command() instanceof Command.Append append ? putOf(append) : (Command.Put) attached.command();
         long lease = attached.lease();
-        Outcome refusal = lease == 0 ? refusalOfNewLease() : refusalOf(lease, find(put.key()));
+        Outcome refusal = lease == 0 ? refusalOfNewLease(put.key()) : refusalOf(lease, find(put.key()));
         return refusal == null ? put(put, lease, attached.ttlMillis()) : refusal;
     }
 
-    private @Nullable Outcome refusalOfNewLease() {
-        return leases.isFull() ? new Outcome.LeasesFull(revision.last(), LeaseCommand.LEASES_MAX, false) : null;
+    private @Nullable Outcome refusalOfNewLease(Key key) {
+        return leases.isFull() && !(rules.corrected() && freesLease(key))
+                ? new Outcome.LeasesFull(revision.last(), leases.limits().leases(), false)
+                : null;
+    }
+
+    /** Whether the key's present lease ends when the key gets another one. */
+    private boolean freesLease(Key key) {
+        StoredLease present = leases.find(lease(records.get(Tables.keyRecord(key))));
+        return present != null && present.isOfKeys() && present.allKeys() == 1;
+    }
+
+    /** Why {@link #setAll} would attach too many keys to a lease; null: it would not. */
+    @Nullable
+    Outcome refusalOfAll(Map<Key, @Nullable KeyValue> changed) {
+        if (!rules.corrected()) {
+            return null;
+        }
+        Set<Long> targets = new TreeSet<>();
+        for (KeyValue next : changed.values()) {
+            if (next != null && next.lease() != 0) {
+                targets.add(next.lease());
+            }
+        }
+        int max = leases.limits().keys();
+        for (long id : targets) {
+            StoredLease lease = leases.find(id);
+            if (lease != null
+                    && lease.keys() + changed.size() > max
+                    && growth(lease, changed) > Math.max(0, max - lease.keys())) {
+                return new Outcome.LeasesFull(revision.last(), max, true);
+            }
+        }
+        return null;
+    }
+
+    private int growth(StoredLease lease, Map<Key, @Nullable KeyValue> changed) {
+        int growth = 0;
+        for (Map.Entry<Key, @Nullable KeyValue> change : changed.entrySet()) {
+            KeyValue next = change.getValue();
+            if (!Objects.equals(change.getKey(), lease.ownKey())) {
+                growth += next != null && next.lease() == lease.id() ? 1 : 0;
+                growth -= records.get(Tables.keyOfLeaseRecord(lease.id(), change.getKey())) == null ? 0 : 1;
+            }
+        }
+        return growth;
     }
 
     /** Why a key cannot end with this lease; null: it can. */
@@ -128,8 +183,8 @@ final class KeyTable {
             return new Outcome.LeaseNotFound(revision.last(), lease);
         }
         boolean isNew = now == null || now.lease() != lease;
-        return isNew && found.keys() >= LeaseCommand.KEYS_MAX
-                ? new Outcome.LeasesFull(revision.last(), LeaseCommand.KEYS_MAX, true)
+        return isNew && found.keys() >= leases.limits().keys()
+                ? new Outcome.LeasesFull(revision.last(), leases.limits().keys(), true)
                 : null;
     }
 

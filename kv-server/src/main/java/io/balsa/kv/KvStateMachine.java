@@ -27,6 +27,7 @@ public final class KvStateMachine {
     private final MeteredState state;
     private final Records records;
     private final Revision revision;
+    private final Rules rules;
     private final Queries queries;
     private final LeaseTable leaseTable;
     private final LockTable locks;
@@ -51,20 +52,30 @@ public final class KvStateMachine {
         this(state, ChangeListener.NONE, idempotencyRecordsMax, idempotencyBytesMax);
     }
 
-    KvStateMachine(State stored, ChangeListener changes, int idempotencyRecordsMax, long idempotencyBytesMax) {
+    KvStateMachine(State state, ChangeListener changes, int idempotencyRecordsMax, long idempotencyBytesMax) {
+        this(state, changes, idempotencyRecordsMax, idempotencyBytesMax, LeaseLimits.DEFAULT);
+    }
+
+    KvStateMachine(
+            State stored,
+            ChangeListener changes,
+            int idempotencyRecordsMax,
+            long idempotencyBytesMax,
+            LeaseLimits leaseLimits) {
         this.state = new MeteredState(stored);
         this.changes = changes;
         this.records = new Records(state);
         this.revision = new Revision(records);
-        this.leaseTable = new LeaseTable(records, state);
+        this.rules = new Rules(records);
+        this.leaseTable = new LeaseTable(records, state, leaseLimits);
         this.locks = new LockTable(records, leaseTable, changes);
-        this.access = new AccessTable(records, state, revision);
+        this.access = new AccessTable(records, state, revision, rules);
         this.queries = new Queries(
-                state, revision, leaseTable, locks, access, query -> precedent(query.command(), query.since()));
-        this.keys = new KeyTable(records, revision, queries, leaseTable, changes);
+                state, revision, leaseTable, locks, access, rules, query -> precedent(query.command(), query.since()));
+        this.keys = new KeyTable(records, revision, queries, leaseTable, changes, rules);
         this.leases = new Leases(leaseTable, locks, keys, revision);
         this.transactions = new Transactions(keys, revision);
-        this.idempotency = new IdempotencyTable(records, revision, idempotencyRecordsMax, idempotencyBytesMax);
+        this.idempotency = new IdempotencyTable(records, revision, rules, idempotencyRecordsMax, idempotencyBytesMax);
         reload();
     }
 
@@ -77,6 +88,7 @@ public final class KvStateMachine {
     public void reload() {
         records.reload();
         revision.reload();
+        rules.reload();
         idempotency.reload();
         leaseTable.reload();
         access.reload();
@@ -109,7 +121,7 @@ public final class KvStateMachine {
             Command decoded = CommandCodec.decode(command);
             outcome = access.current().isOn() && !(decoded instanceof Command.By) && !isOfServers(decoded)
                     ? new Outcome.Denied(revision.last(), false)
-                    : decoded.giveTo(new Application(command));
+                    : decoded.giveTo(new Application(command, null));
         } catch (MalformedCommandException malformed) {
             outcome = new Outcome.Invalid(revision.last(), malformed.reason());
         }
@@ -149,7 +161,7 @@ public final class KvStateMachine {
     private Outcome.@Nullable Denied denial(Command.By by) {
         Access now = access.current();
         String user = now.userOf(by.caller());
-        boolean may = !now.isOn() || (user != null && by.command().giveTo(new Rights(now, user, leaseTable)));
+        boolean may = !now.isOn() || (user != null && by.command().giveTo(new Rights(now, user, leaseTable, rules)));
         return may ? null : new Outcome.Denied(revision.last(), user != null);
     }
 
@@ -163,14 +175,24 @@ public final class KvStateMachine {
      *
      * @param index {@link #lastApplied} + 1, or AssertionError
      * @param membership the entry's command, which means nothing here; read from position to limit, which do not move
+     * @param commandVersion the version that this membership requires of all servers
      */
-    public Outcome applyMembership(long index, ByteBuffer membership) {
+    public Outcome applyMembership(long index, ByteBuffer membership, int commandVersion) {
         checkNext(index);
+        if (commandVersion >= CommandCodec.FIRST_VERSION_WITH_CORRECTED_RULES && !rules.corrected()) {
+            rules.correct();
+            access.migrate();
+        }
         ByteBuffer record = ByteBuffer.allocate(Long.BYTES + membership.remaining());
         record.putLong(index).put(membership.duplicate());
         records.put(Tables.MEMBERSHIP, record.array());
         records.applied(index);
         return new Outcome.MembershipRecorded(revision.last());
+    }
+
+    /** Whether {@link CommandCodec#FIRST_VERSION_WITH_CORRECTED_RULES} could change the result of this command. */
+    public boolean needsCorrectedRules(ByteBuffer command) {
+        return Rules.affect(command, leaseTable);
     }
 
     /** The last one recorded; null when there was none. */
@@ -229,14 +251,16 @@ public final class KvStateMachine {
     public Precedent precedent(ByteBuffer command, long since) {
         try {
             Command decoded = CommandCodec.decode(command);
+            String user = null;
             if (decoded instanceof Command.By by) {
                 if (denial(by) != null) {
                     return Precedent.NONE; // It will be refused as such, and told nothing of what others have done.
                 }
                 decoded = by.command();
+                user = access.current().userOf(by.caller());
             }
             return decoded instanceof Command.Once once
-                    ? idempotency.precedent(once, CommandCodec.withoutCaller(command), since)
+                    ? idempotency.precedent(once, command, user, since)
                     : Precedent.NONE;
         } catch (MalformedCommandException malformed) {
             return Precedent.NONE; // It will be refused as such.
@@ -305,10 +329,12 @@ public final class KvStateMachine {
     /** Gives each kind of command to the table that it changes. */
     private final class Application implements Command.Handler<Outcome> {
         private final ByteBuffer bytes;
+        private final @Nullable String user;
 
         /** @param bytes the whole command */
-        Application(ByteBuffer bytes) {
+        Application(ByteBuffer bytes, @Nullable String user) {
             this.bytes = bytes;
+            this.user = user;
         }
 
         @Override
@@ -328,7 +354,7 @@ public final class KvStateMachine {
 
         @Override
         public Outcome onOnce(Command.Once once) {
-            return idempotency.once(once, bytes, this);
+            return idempotency.once(once, bytes, user, this);
         }
 
         @Override
@@ -362,9 +388,10 @@ public final class KvStateMachine {
             if (denied != null) {
                 return denied;
             }
-            leaseTable.madeBy(access.current().isOn() ? access.current().userOf(by.caller()) : null);
+            String caller = access.current().userOf(by.caller());
+            leaseTable.madeBy(access.current().isOn() ? caller : null);
             try {
-                return by.command().giveTo(new Application(CommandCodec.withoutCaller(bytes)));
+                return by.command().giveTo(new Application(bytes, caller));
             } finally {
                 leaseTable.madeBy(null);
             }

@@ -16,10 +16,15 @@ final class LeaseTable {
     private static final int SPARE_DEADLINES = 10_000;
 
     private static final int SWEPT_PER_ADD = 8;
+
+    /** Comparing a key with a range takes about as long as copying this many bytes. */
+    private static final int RANGE_WORK = 16;
+
     private static final byte[] NOTHING = {};
 
     private final Records records;
-    private final State state;
+    private final MeteredState state;
+    private final LeaseLimits limits;
 
     /**
      * Each lease is in it, at its deadline or before: whoever comes first is looked up, and moved when its time is not over. So it may
@@ -31,9 +36,14 @@ final class LeaseTable {
     private long count;
     private @Nullable String user;
 
-    LeaseTable(Records records, State state) {
+    LeaseTable(Records records, MeteredState state, LeaseLimits limits) {
         this.records = records;
         this.state = state;
+        this.limits = limits;
+    }
+
+    LeaseLimits limits() {
+        return limits;
     }
 
     /** The state's content is another one. */
@@ -67,7 +77,7 @@ final class LeaseTable {
     }
 
     boolean isFull() {
-        return count >= LeaseCommand.LEASES_MAX;
+        return count >= limits.leases();
     }
 
     long count() {
@@ -205,5 +215,49 @@ final class LeaseTable {
             }
         }
         return keys;
+    }
+
+    /** Whether every key of the lease is in one of the ranges. Reads one key per range, however many the lease has. */
+    boolean keysAreWithin(StoredLease lease, List<KeyRange> ranges) {
+        if (lease.ownKey() != null && rangeOf(lease.ownKey(), ranges) == null) {
+            return false;
+        }
+        Key next = lease.keys() == 0 ? null : firstKey(lease.id(), Tables.keyOfLeaseRecord(lease.id(), null));
+        while (next != null) {
+            KeyRange range = rangeOf(next, ranges);
+            if (range == null) {
+                return false;
+            }
+            next = firstKey(lease.id(), Tables.keysOfLeaseAfter(lease.id(), range));
+        }
+        return true;
+    }
+
+    private @Nullable KeyRange rangeOf(Key key, List<KeyRange> ranges) {
+        state.addWork((long) RANGE_WORK * ranges.size());
+        KeyRange single = KeyRange.of(key);
+        return ranges.stream()
+                .filter(range -> range.contains(single))
+                .findFirst()
+                .orElse(null);
+    }
+
+    private @Nullable Key firstKey(long lease, byte[] from) {
+        List<Key> found = new ArrayList<>(1);
+        Queries.scan(state, from, Tables.keyOfLeaseRecord(lease + 1, null), false, 0, (row, nothing) -> {
+            found.add(Tables.keyOfLease(row));
+            return false;
+        });
+        return found.isEmpty() ? null : found.get(0);
+    }
+
+    /** Returns up to {@code max} leases with ids above {@code after}, in order. */
+    List<StoredLease> list(long after, int max) {
+        List<StoredLease> found = new ArrayList<>();
+        state.scan(Tables.leaseRecord(after + 1), Tables.leasesTo(), false, (key, record) -> {
+            found.add(StoredLease.read(Tables.number(key, 1), record));
+            return found.size() < max;
+        });
+        return found;
     }
 }

@@ -21,7 +21,7 @@ final class Leases implements LeaseCommand.LeaseHandler<Outcome> {
     @Override
     public Outcome onGrant(LeaseCommand.Grant grant) {
         if (leases.isFull()) {
-            return new Outcome.LeasesFull(revision.last(), LeaseCommand.LEASES_MAX, false);
+            return new Outcome.LeasesFull(revision.last(), leases.limits().leases(), false);
         }
         long id = revision.ofChange();
         long ttl = grant.ttlMillis();
@@ -58,7 +58,7 @@ final class Leases implements LeaseCommand.LeaseHandler<Outcome> {
             return new Outcome.LockHeld(revision.last(), holder, locks.valueOf(holder));
         }
         if (leases.isFull()) {
-            return new Outcome.LeasesFull(revision.last(), LeaseCommand.LEASES_MAX, false);
+            return new Outcome.LeasesFull(revision.last(), leases.limits().leases(), false);
         }
         long id = revision.ofChange();
         long ttl = acquire.ttlMillis();

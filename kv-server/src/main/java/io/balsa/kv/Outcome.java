@@ -94,7 +94,9 @@ public sealed interface Outcome {
             IN_USE,
             /** Of the role and the user without which nobody could change anything any more. */
             OPERATOR_STAYS,
-            FULL
+            FULL,
+            /** Of a token that was deleted and cannot be added again. */
+            REVOKED
         }
     }
 

@@ -14,6 +14,7 @@ final class Queries implements Query.Handler<QueryResult> {
     private final LeaseTable leases;
     private final LockTable locks;
     private final AccessTable access;
+    private final Rules rules;
     private final Function<Query.EarlierAttempt, Precedent> precedents;
 
     Queries(
@@ -22,12 +23,14 @@ final class Queries implements Query.Handler<QueryResult> {
             LeaseTable leases,
             LockTable locks,
             AccessTable access,
+            Rules rules,
             Function<Query.EarlierAttempt, Precedent> precedents) {
         this.state = state;
         this.revision = revision;
         this.leases = leases;
         this.locks = locks;
         this.access = access;
+        this.rules = rules;
         this.precedents = precedents;
     }
 
@@ -59,10 +62,36 @@ final class Queries implements Query.Handler<QueryResult> {
         return lease == null
                 ? new QueryResult.Lease(revision.last(), 0, 0, 0)
                 : new QueryResult.Lease(
-                        revision.last(),
-                        lease.ttlMillis(),
-                        lease.deadline() - leases.now(),
-                        lease.keys() + (lease.ownKey() == null ? 0 : 1));
+                        revision.last(), lease.ttlMillis(), lease.deadline() - leases.now(), lease.allKeys());
+    }
+
+    @Override
+    public QueryResult onLeases(Query.Leases query) {
+        return list(query, lease -> true);
+    }
+
+    private QueryResult list(Query.Leases query, Predicate<StoredLease> visible) {
+        List<StoredLease> found = leases.list(query.after(), query.limit() + 1);
+        List<QueryResult.Leases.Item> items = found.stream()
+                .limit(query.limit())
+                .filter(lease -> !leases.isOver(lease) && visible.test(lease))
+                .map(this::item)
+                .toList();
+        return new QueryResult.Leases(
+                revision.last(),
+                items,
+                found.size() > query.limit() ? found.get(query.limit() - 1).id() : 0);
+    }
+
+    private QueryResult.Leases.Item item(StoredLease lease) {
+        StoredLease.Place place = lease.place();
+        return new QueryResult.Leases.Item(
+                lease.id(),
+                lease.ttlMillis(),
+                lease.deadline() - leases.now(),
+                lease.allKeys(),
+                lease.owner(),
+                place == null ? null : place.name());
     }
 
     @Override
@@ -117,8 +146,12 @@ final class Queries implements Query.Handler<QueryResult> {
         Access now = access.current();
         if (now.isOn()) {
             String user = now.userOf(by.caller());
-            if (user == null || !by.query().giveTo(new Rights(now, user, leases))) {
+            Rights rights = user == null ? null : new Rights(now, user, leases, rules);
+            if (rights == null || !by.query().giveTo(rights)) {
                 return new QueryResult.Denied(revision.last(), user != null);
+            }
+            if (by.query() instanceof Query.Leases listing) {
+                return list(listing, rights::sees);
             }
         }
         return by.query().giveTo(this);

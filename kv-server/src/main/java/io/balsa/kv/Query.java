@@ -76,6 +76,24 @@ public sealed interface Query {
     }
 
     /**
+     * A page of the leases that the caller may see, in the order of their ids.
+     *
+     * @param after continue after this id; 0: from the beginning
+     * @param limit how many are examined, so a page may have fewer
+     */
+    record Leases(long after, int limit) implements Query {
+        @Override
+        public <R> R giveTo(Handler<R> handler) {
+            return handler.onLeases(this);
+        }
+
+        @Override
+        public boolean isScan() {
+            return true;
+        }
+    }
+
+    /**
      * Who holds a lock.
      *
      * @param queueMax how many of those who wait for it are wanted, too
@@ -174,6 +192,8 @@ public sealed interface Query {
         R onCount(Count count);
 
         R onLease(Lease lease);
+
+        R onLeases(Leases leases);
 
         R onLock(Lock lock);
 

@@ -33,6 +33,22 @@ public sealed interface QueryResult {
      */
     record Lease(long revision, long ttlMillis, long remainingMillis, int keys) implements QueryResult {}
 
+    /**
+     * Of {@link Query.Leases}.
+     *
+     * @param last where the next page continues ({@link Query.Leases#after}); 0 when there is no more
+     */
+    record Leases(long revision, List<Item> items, long last) implements QueryResult {
+        /** One lease, with the user who created it and the lock that it holds or waits for, if any. */
+        public record Item(
+                long id,
+                long ttlMillis,
+                long remainingMillis,
+                int keys,
+                @Nullable String owner,
+                @Nullable Key lock) {}
+    }
+
     /** Of {@link Query.Lock}; null when nobody holds it. */
     record Lock(long revision, @Nullable Holder holder) implements QueryResult {}
 

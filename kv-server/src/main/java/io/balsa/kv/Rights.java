@@ -1,6 +1,7 @@
 package io.balsa.kv;
 
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Whether a user may do what he asks for: all of it, or none. Decided from the state that the command or query meets. What an answer
@@ -10,11 +11,13 @@ final class Rights implements Command.Handler<Boolean>, LeaseCommand.LeaseHandle
     private final Access access;
     private final String user;
     private final LeaseTable leases;
+    private final Rules rules;
 
-    Rights(Access access, String user, LeaseTable leases) {
+    Rights(Access access, String user, LeaseTable leases, Rules rules) {
         this.access = access;
         this.user = user;
         this.leases = leases;
+        this.rules = rules;
     }
 
     private boolean may(Role.Right right, Key key) {
@@ -27,10 +30,39 @@ final class Rights implements Command.Handler<Boolean>, LeaseCommand.LeaseHandle
     }
 
     /** One that is not there is nobody's: whoever asks is told so. */
-    private boolean owns(long lease) {
-        StoredLease found = leases.find(lease);
+    private boolean owns(@Nullable StoredLease found) {
         String owner = found == null ? null : found.owner();
         return owner == null || owner.equals(user) || access.mayUser(user, Role.OfCluster.OPERATE);
+    }
+
+    /** A lease is of use only to a user who may write a key or take a lock. */
+    private boolean mayHaveLeases() {
+        return !access.rangesOf(user, Role.Right.WRITE).isEmpty()
+                || !access.rangesOf(user, Role.Right.LOCK).isEmpty()
+                || access.mayUser(user, Role.OfCluster.OPERATE);
+    }
+
+    /** Renewing or ending a lease acts on its lock and on all of its keys, and needs the permissions for them. */
+    private boolean controls(long id) {
+        StoredLease lease = leases.find(id);
+        if (lease == null || !rules.corrected() || access.mayUser(user, Role.OfCluster.OPERATE)) {
+            return owns(lease);
+        }
+        StoredLease.Place place = lease.place();
+        boolean mayHold = place == null ? mayHaveLeases() : may(Role.Right.LOCK, place.name());
+        return owns(lease) && mayHold && leases.keysAreWithin(lease, access.rangesOf(user, Role.Right.WRITE));
+    }
+
+    /** A foreign key on a lease without an owner would keep its holder from renewing it. */
+    private boolean mayAttachTo(long id) {
+        StoredLease lease = leases.find(id);
+        return (lease != null && lease.owner() == null) ? controls(id) : owns(lease);
+    }
+
+    /** Whether a listing shows this lease to the user. */
+    boolean sees(StoredLease lease) {
+        StoredLease.Place place = lease.place();
+        return owns(lease) && (place == null || seesLock(place.name()) || access.mayUser(user, Role.OfCluster.OPERATE));
     }
 
     @Override
@@ -79,7 +111,7 @@ final class Rights implements Command.Handler<Boolean>, LeaseCommand.LeaseHandle
             return false;
         }
         return may(Role.Right.WRITE, key)
-                && (!(operation instanceof TxnOperation.Put put) || put.lease() == 0 || owns(put.lease()));
+                && (!(operation instanceof TxnOperation.Put put) || put.lease() == 0 || mayAttachTo(put.lease()));
     }
 
     @Override
@@ -91,14 +123,14 @@ final class Rights implements Command.Handler<Boolean>, LeaseCommand.LeaseHandle
     @Override
     public Boolean onFenced(Command.Fenced fenced) {
         if (fenced.command() instanceof LeaseCommand.End end) {
-            return may(Role.Right.LOCK, fenced.name()) && owns(end.lease());
+            return may(Role.Right.LOCK, fenced.name()) && controls(end.lease());
         }
         return seesLock(fenced.name()) && fenced.command().giveTo(this);
     }
 
     @Override
     public Boolean onAttached(Command.Attached attached) {
-        return attached.command().giveTo(this) && (attached.lease() == 0 || owns(attached.lease()));
+        return attached.command().giveTo(this) && (attached.lease() == 0 || mayAttachTo(attached.lease()));
     }
 
     @Override
@@ -113,17 +145,17 @@ final class Rights implements Command.Handler<Boolean>, LeaseCommand.LeaseHandle
 
     @Override
     public Boolean onGrant(LeaseCommand.Grant grant) {
-        return true;
+        return !rules.corrected() || mayHaveLeases();
     }
 
     @Override
     public Boolean onKeepAlive(LeaseCommand.KeepAlive keepAlive) {
-        return owns(keepAlive.lease());
+        return controls(keepAlive.lease());
     }
 
     @Override
     public Boolean onEnd(LeaseCommand.End end) {
-        return owns(end.lease());
+        return controls(end.lease());
     }
 
     @Override
@@ -158,7 +190,12 @@ final class Rights implements Command.Handler<Boolean>, LeaseCommand.LeaseHandle
 
     @Override
     public Boolean onLease(Query.Lease lease) {
-        return owns(lease.id());
+        return owns(leases.find(lease.id()));
+    }
+
+    @Override
+    public Boolean onLeases(Query.Leases query) {
+        return true; // The listing is filtered.
     }
 
     @Override
@@ -174,7 +211,7 @@ final class Rights implements Command.Handler<Boolean>, LeaseCommand.LeaseHandle
 
     @Override
     public Boolean onPlace(Query.Place place) {
-        return owns(place.lease());
+        return controls(place.lease());
     }
 
     @Override

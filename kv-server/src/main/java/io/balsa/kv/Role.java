@@ -1,5 +1,6 @@
 package io.balsa.kv;
 
+import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -41,6 +42,8 @@ public record Role(String name, List<Grant> grants, OfCluster cluster) {
         NOTHING(0),
         /** See how it is. */
         VIEW(1),
+        /** Download a backup. */
+        BACKUP(3),
         /** Change who belongs to it, who leads, and who may do what. */
         OPERATE(2);
 
@@ -52,7 +55,10 @@ public record Role(String name, List<Grant> grants, OfCluster cluster) {
 
         /** Null: none has that number. */
         static @Nullable OfCluster numbered(int number) {
-            return number == 0 ? NOTHING : number == 1 ? VIEW : number == 2 ? OPERATE : null;
+            return Arrays.stream(values())
+                    .filter(right -> right.number == number)
+                    .findAny()
+                    .orElse(null);
         }
     }
 

@@ -59,6 +59,11 @@ record StoredLease(
         return new StoredLease(id, deadline, ttlMillis, 0, false, null, place, null);
     }
 
+    /** How many keys end with it. */
+    int allKeys() {
+        return keys + (ownKey == null ? 0 : 1);
+    }
+
     StoredLease until(long newDeadline) {
         return new StoredLease(id, newDeadline, ttlMillis, keys, isOfKeys, ownKey, place, owner);
     }

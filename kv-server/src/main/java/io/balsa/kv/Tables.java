@@ -14,6 +14,7 @@ import org.jspecify.annotations.Nullable;
  *   keys               01 | key, 1 to 480        createRevision:8 | modRevision:8 | version:8 | the client's bytes
  *                                                where the top bit of createRevision is set, lease:8 is behind version
  *   idempotency        02 | id, UTF-8, 1 to 128  sequence:8 | hash of the command:16 | outcome (OutcomeCodec)
+ *                      02 | user | ff | id       the same, for one user
  *   idempotency order  03 | sequence:8           bytes of the two records:4 | id
  *   meta               04 | 01                   revision:8
  *                      04 | 02                   oldest sequence:8 | next sequence:8 | bytes of all records:8
@@ -21,12 +22,15 @@ import org.jspecify.annotations.Nullable;
  *                      04 | 04                   index of the last entry:8 | StateHash of all other records behind it:8
  *                      04 | 05                   milliseconds that have passed for leases:8 | leases:8
  *                      04 | 06                   empty; there while access is limited
+ *                      04 | 07                   empty; there once the rules of command version 5 apply
+ *                      04 | 08                   empty; there while authentication is explicitly turned off
  *   leases             05 | lease:8              StoredLease
  *   keys of a lease    06 | lease:8 | key        empty
  *   locks              07 | name, 1 to 255       first lease of the queue, which holds it:8 | last:8
  *   access             08 | 01 | name            a role (AccessCodec)
  *                      08 | 02 | name            a user's roles: names (AccessCodec)
- *                      08 | 03 | SHA-256:32      a token: whose it is
+ *                      08 | 03 | SHA-256:32      a token: its user [ | 00 | details (AccessCodec) ]
+ *   revoked tokens     09 | SHA-256:32           empty; a deleted token of the user operator
  * </pre>
  */
 final class Tables {
@@ -45,6 +49,8 @@ final class Tables {
     static final byte[] STATE_HASH = {4, 4};
     static final byte[] LEASE_TIME = {4, 5};
     static final byte[] ACCESS_ON = {4, 6};
+    static final byte[] CORRECTED_RULES = {4, 7};
+    static final byte[] ACCESS_TURNED_OFF = {4, 8};
 
     static final byte ROLE = 1;
     static final byte USER = 2;
@@ -57,6 +63,10 @@ final class Tables {
     private static final byte KEYS_OF_A_LEASE = 6;
     private static final byte LOCKS = 7;
     private static final byte ACCESS = 8;
+    private static final byte REVOKED_TOKENS = 9;
+
+    /** Occurs in no UTF-8 text. */
+    private static final byte USER_SEPARATOR = (byte) 0xff;
 
     /** In a createRevision. */
     private static final long IS_LEASED = Long.MIN_VALUE;
@@ -135,8 +145,16 @@ final class Tables {
         return new KeyValue(key, value, version(record), createRevision(record), modRevision(record), lease(record));
     }
 
-    static byte[] idempotencyRecord(IdempotencyKey id) {
-        return idempotencyRecord(id.text().getBytes(StandardCharsets.UTF_8));
+    /** @param user null: the id is shared by all anonymous callers */
+    static byte[] idempotencyId(@Nullable String user, IdempotencyKey id) {
+        byte[] text = id.text().getBytes(StandardCharsets.UTF_8);
+        return user == null
+                ? text
+                : ByteBuffer.allocate(user.length() + 1 + text.length)
+                        .put(user.getBytes(StandardCharsets.US_ASCII))
+                        .put(USER_SEPARATOR)
+                        .put(text)
+                        .array();
     }
 
     static byte[] idempotencyRecord(byte[] id) {
@@ -168,6 +186,12 @@ final class Tables {
                 .putLong(lease)
                 .put(bytes)
                 .array();
+    }
+
+    /** Where a scan of the lease's keys continues after {@code range}. */
+    static byte[] keysOfLeaseAfter(long lease, KeyRange range) {
+        byte[] end = range.end();
+        return end == null ? keyOfLeaseRecord(lease + 1, null) : keyOfLeaseRecord(lease, Key.owning(end));
     }
 
     static Key keyOfLease(byte[] keyOfLeaseRecord) {
@@ -204,6 +228,10 @@ final class Tables {
 
     static byte[] accessTo() {
         return new byte[] {ACCESS + 1};
+    }
+
+    static byte[] revokedTokenRecord(Credential token) {
+        return prefixed(REVOKED_TOKENS, token.shared(), Credential.HASH_BYTES);
     }
 
     static byte[] numbers(long... numbers) {

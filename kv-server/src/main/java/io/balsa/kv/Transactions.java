@@ -32,6 +32,10 @@ final class Transactions {
                 return Objects.requireNonNull(draft.refusal);
             }
         }
+        Outcome overfull = keys.refusalOfAll(draft.changed);
+        if (overfull != null) {
+            return overfull;
+        }
         keys.setAll(draft.changed);
         return new Outcome.Transacted(revision.last(), succeeded, List.copyOf(draft.results));
     }

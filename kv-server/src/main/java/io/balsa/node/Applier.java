@@ -86,7 +86,8 @@ final class Applier {
             return null;
         }
         return entry.kind() == LogEntry.Kind.MEMBERSHIP
-                ? stateMachine.applyMembership(entry.index(), entry.command())
+                ? stateMachine.applyMembership(
+                        entry.index(), entry.command(), entry.membership().commandVersion())
                 : stateMachine.beginApply(entry.index(), entry.command());
     }
 

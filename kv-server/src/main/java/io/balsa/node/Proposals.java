@@ -1,6 +1,7 @@
 package io.balsa.node;
 
 import io.balsa.kv.CommandCodec;
+import io.balsa.kv.KvStateMachine;
 import io.balsa.raft.Member;
 import io.balsa.raft.Membership;
 import io.balsa.raft.MembershipChange;
@@ -18,11 +19,13 @@ final class Proposals {
     private final Raft raft;
     private final Transport transport;
     private final StoreTime time;
+    private final KvStateMachine stateMachine;
 
-    Proposals(Raft raft, Transport transport, StoreTime time) {
+    Proposals(Raft raft, Transport transport, StoreTime time, KvStateMachine stateMachine) {
         this.raft = raft;
         this.transport = transport;
         this.time = time;
+        this.stateMachine = stateMachine;
     }
 
     /** As {@link Raft#propose}; {@link Proposal.NotKnownToAll} while a member does not know the command's version. */
@@ -30,10 +33,22 @@ final class Proposals {
         int version = CommandCodec.version(command);
         if (version >= CommandCodec.FIRST_VERSION_WITH_LEASES) {
             time.beforeTtl();
+            if (startsCorrectedRules(command)) {
+                version = Math.max(version, CommandCodec.FIRST_VERSION_WITH_CORRECTED_RULES);
+            }
         }
         return version <= raft.membership().commandVersion() || !raft.isLeader()
                 ? raft.propose(command)
                 : proposeFirst(command, version);
+    }
+
+    /** Raising the version rules out a downgrade, so it waits for a command that needs it. In a mixed cluster the old rules apply. */
+    private boolean startsCorrectedRules(ByteBuffer command) {
+        int corrected = CommandCodec.FIRST_VERSION_WITH_CORRECTED_RULES;
+        return raft.membership().commandVersion() < corrected
+                && stateMachine.needsCorrectedRules(command)
+                && raft.membership().members().stream()
+                        .allMatch(member -> transport.commandVersionOf(member.id()) >= corrected);
     }
 
     private Proposal proposeFirst(ByteBuffer command, int version) {

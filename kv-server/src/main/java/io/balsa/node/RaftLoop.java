@@ -103,7 +103,7 @@ public final class RaftLoop implements OnceWrites.Decided {
         this.reconnectTicks = timeouts.electionMillisFloor() / Timeouts.TICK_MILLIS;
         this.heartbeatTicks = timeouts.heartbeatMillis() / Timeouts.TICK_MILLIS;
         this.time = new StoreTime(raft, stateMachine);
-        this.proposals = new Proposals(raft, transport, time);
+        this.proposals = new Proposals(raft, transport, time, stateMachine);
         this.writes = new PendingWrites(observer);
         this.heldWrites = new HeldWrites(proposals, timeouts.electionMillisMax() / Timeouts.TICK_MILLIS);
         this.onceWrites = new OnceWrites(proposals, timeouts.electionMillisMax() / Timeouts.TICK_MILLIS);

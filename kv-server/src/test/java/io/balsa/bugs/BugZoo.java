@@ -34,6 +34,7 @@ public final class BugZoo {
         bugs.addAll(TtlBugs.all());
         bugs.addAll(LockBugs.all());
         bugs.addAll(AccessBugs.all());
+        bugs.addAll(UpgradeBugs.all());
         bugs.addAll(ClientBugs.all());
         bugs.addAll(histories());
         return List.copyOf(bugs);
@@ -390,7 +391,7 @@ public final class BugZoo {
                 simulated("a retry is applied again", "22", "OutcomesFollowTheLog", "Linearizability")
                         .by(
                                 "kv/KvStateMachine.java",
-                                "return idempotency.once(once, bytes, this);",
+                                "return idempotency.once(once, bytes, user, this);",
                                 "return once.command().giveTo(this);"),
                 simulated(
                                 "a restart forgets which idempotency keys are the oldest",
@@ -460,7 +461,7 @@ public final class BugZoo {
                 seenByClients("(seen by clients) a retry is applied again", "22")
                         .by(
                                 "kv/KvStateMachine.java",
-                                "return idempotency.once(once, bytes, this);",
+                                "return idempotency.once(once, bytes, user, this);",
                                 "return once.command().giveTo(this);"),
                 seenByClients("(seen by clients) a repetition that comes too late is applied again", "22")
                         .within(500)

@@ -92,9 +92,9 @@ final class LockBugs {
                                 CONTRACT + "aRepetitionGoesOnWaitingWhereItWas")
                         .by(
                                 MACHINE,
-                                "return idempotency.once(once, bytes, this);",
+                                "return idempotency.once(once, bytes, user, this);",
                                 "return once.command() instanceof LeaseCommand.Acquire ? once.command().giveTo(this)"
-                                        + " : idempotency.once(once, bytes, this);"),
+                                        + " : idempotency.once(once, bytes, user, this);"),
                 tested("the fences of a free lock begin anew", "61", CONTRACT + "whoWaitsHoldsTheLockAsSoonAsItIsFree")
                         .by(
                                 "kv/Leases.java",

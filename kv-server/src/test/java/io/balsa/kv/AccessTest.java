@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.balsa.kv.Outcome.AccessChanged.Result;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -127,5 +128,81 @@ class AccessTest {
     void aCredentialTellsNothingOfItself() {
         assertThat(APP).hasToString("TOKEN");
         assertThat(Credential.ofCertificate("no name")).isEqualTo(Credential.NOBODY);
+    }
+
+    private void upgrade() {
+        machine.applyMembership(machine.lastApplied() + 1, ByteBuffer.allocate(0), 5);
+    }
+
+    private void appHas(Role... roles) {
+        for (Role role : roles) {
+            apply(OPERATOR, new AccessCommand.PutRole(role));
+        }
+        changes(
+                Result.REPLACED,
+                new AccessCommand.PutUser(
+                        "app", Arrays.stream(roles).map(Role::name).toList()));
+    }
+
+    @Test
+    void aLockCannotBeRenewedWithoutThePermissionSinceVersion5() {
+        limit();
+        appHas(role("locks", "a/", Role.Right.LOCK.bit));
+        long lease = apply(APP, new LeaseCommand.Acquire(Key.of("a/job"), 1_000, 0, ByteBuffer.allocate(0)))
+                .revision();
+        appHas(role("locks", "b/", Role.Right.LOCK.bit));
+        assertThat(apply(APP, new LeaseCommand.KeepAlive(lease, 0))).isInstanceOf(Outcome.Granted.class);
+        upgrade();
+        machine.reload();
+        assertThat(apply(APP, new LeaseCommand.KeepAlive(lease, 0))).isEqualTo(denied(true));
+        assertThat(apply(APP, new LeaseCommand.End(lease))).isEqualTo(denied(true));
+        assertThat(machine.query(new Query.By(APP, new Query.Place(lease)))).isInstanceOf(QueryResult.Denied.class);
+        assertThat(apply(OPERATOR, new LeaseCommand.End(lease))).isInstanceOf(Outcome.Ended.class);
+    }
+
+    @Test
+    void aLeaseNeedsThePermissionForEachOfItsKeysWithoutReadingAll() {
+        upgrade();
+        limit();
+        Role first = role("a", "a/", Role.Right.WRITE.bit);
+        Role last = role("c", "c/", Role.Right.WRITE.bit);
+        appHas(first, role("b", "a0", Role.Right.WRITE.bit), last);
+        long lease = apply(APP, new LeaseCommand.Grant(1_000)).revision();
+        for (int i = 0; i < 200; i++) {
+            for (String key : List.of("a/" + i, "a0", "c/" + i)) {
+                apply(APP, new Command.Attached(lease, 0, put(key, false)));
+            }
+        }
+        long work = machine.work();
+        assertThat(apply(APP, new LeaseCommand.KeepAlive(lease, 0))).isInstanceOf(Outcome.Granted.class);
+        assertThat(machine.work() - work).isLessThan(10_000);
+        appHas(first, last);
+        assertThat(apply(APP, new LeaseCommand.KeepAlive(lease, 0))).isEqualTo(denied(true));
+        assertThat(apply(APP, new LeaseCommand.End(lease))).isEqualTo(denied(true));
+        appHas();
+        assertThat(apply(APP, new LeaseCommand.Grant(1_000))).isEqualTo(denied(true));
+    }
+
+    @Test
+    void idempotencyKeysArePerUserAndRetriesSurviveTheUpgrade() {
+        Command anonymous = new Command.Once(new IdempotencyKey("anonymous"), put("a/1", false));
+        Outcome beforeAuthentication = apply(anonymous);
+        limit();
+        Command old = new Command.Once(new IdempotencyKey("old"), put("a/1", false));
+        Outcome beforeUpgrade = apply(APP, old);
+        upgrade();
+        assertThat(apply(APP, anonymous)).isEqualTo(beforeAuthentication);
+        assertThat(apply(APP, old)).isEqualTo(beforeUpgrade);
+
+        Command same = new Command.Once(new IdempotencyKey("nightly"), new LeaseCommand.Grant(1_000));
+        Outcome ofApp = apply(APP, same);
+        assertThat(machine.precedent(CommandCodec.encode(new Command.By(OPERATOR, same)), 0))
+                .isEqualTo(Precedent.NONE);
+        assertThat(apply(OPERATOR, same)).isInstanceOf(Outcome.Granted.class).isNotEqualTo(ofApp);
+        changes(Result.CREATED, new AccessCommand.PutToken(OTHER, "app"));
+        assertThat(apply(OTHER, same)).isEqualTo(ofApp);
+        assertThat(machine.precedent(CommandCodec.encode(new Command.By(OTHER, same)), 0)
+                        .outcome())
+                .isEqualTo(ofApp);
     }
 }

@@ -65,15 +65,22 @@ class KvModelTest {
             MemoryState state = new MemoryState();
             KvStateMachine machine = new KvStateMachine(state, ATTEMPTS_MAX, Long.MAX_VALUE);
             for (int index = 1; index <= 400; index++) {
+                if (index == 1 + 10 * round) {
+                    upgrade(machine, model);
+                    continue;
+                }
                 Command command = callers.next(model.revision());
                 Outcome outcome = machine.apply(index, CommandCodec.encode(command));
                 assertThat(outcome)
                         .as("round %d, entry %d: %s", round, index, command)
                         .isEqualTo(model.apply(command));
                 seen.add(outcome instanceof Outcome.AccessChanged changed ? changed.result() : outcome.getClass());
+                assertThat(machine.access().isTurnedOff()).isEqualTo(model.isTurnedOff());
                 if (index % 50 == 0) {
+                    Access before = machine.access();
                     machine = new KvStateMachine(
                             state, ATTEMPTS_MAX, Long.MAX_VALUE); // What a restart finds is the same.
+                    assertThat(machine.access().tokens()).isEqualTo(before.tokens());
                 }
             }
         }
@@ -82,6 +89,60 @@ class KvModelTest {
             assertThat(result == Outcome.AccessChanged.Result.FULL || seen.contains(result))
                     .as("%s", result)
                     .isTrue();
+        }
+    }
+
+    private static void upgrade(KvStateMachine machine, ModelStore model) {
+        machine.applyMembership(machine.lastApplied() + 1, ByteBuffer.allocate(0), 5);
+        model.require(5);
+    }
+
+    @Test
+    void leaseLimitsAreThoseOfTheModelBeforeAndAfterVersion5() {
+        long seed = RandomCommands.seed("KvModelTest.limits");
+        LeaseLimits limits = new LeaseLimits(4, 2);
+        Set<Integer> reached = new HashSet<>();
+        for (int round = 0; round < 40; round++) {
+            RandomCommands commands = new RandomCommands(new Random(seed + round));
+            ModelStore model = new ModelStore(ATTEMPTS_MAX, limits);
+            KvStateMachine machine =
+                    new KvStateMachine(new MemoryState(), ChangeListener.NONE, ATTEMPTS_MAX, Long.MAX_VALUE, limits);
+            for (int step = 0; step < 200; step++) {
+                if (step == 4 * round) {
+                    upgrade(machine, model);
+                }
+                Command command = commands.crowding(model.revision());
+                Outcome outcome = machine.apply(machine.lastApplied() + 1, CommandCodec.encode(command));
+                assertThat(outcome)
+                        .as("round %d, step %d: %s", round, step, command)
+                        .isEqualTo(model.apply(command));
+                assertThat(machine.leases()).isLessThanOrEqualTo(limits.leases());
+                if (outcome instanceof Outcome.LeasesFull full) {
+                    reached.add(full.max());
+                }
+            }
+        }
+        assertThat(reached).containsOnly(limits.leases(), limits.keys());
+    }
+
+    @Test
+    void version5ChangesNoCommandThatIsSaidNotToNeedIt() {
+        long seed = RandomCommands.seed("KvModelTest.needs");
+        LeaseLimits limits = new LeaseLimits(4, 2);
+        for (int round = 0; round < 40; round++) {
+            RandomCommands commands = new RandomCommands(new Random(seed + round));
+            ModelStore corrected = new ModelStore(ATTEMPTS_MAX, limits);
+            corrected.require(5);
+            KvStateMachine machine =
+                    new KvStateMachine(new MemoryState(), ChangeListener.NONE, ATTEMPTS_MAX, Long.MAX_VALUE, limits);
+            for (int step = 0; step < 50; step++) {
+                Command command = commands.crowding(corrected.revision());
+                if (machine.needsCorrectedRules(CommandCodec.encode(command))) {
+                    upgrade(machine, corrected);
+                }
+                assertThat(machine.apply(machine.lastApplied() + 1, CommandCodec.encode(command)))
+                        .isEqualTo(corrected.apply(command));
+            }
         }
     }
 

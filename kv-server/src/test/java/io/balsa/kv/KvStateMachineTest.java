@@ -27,8 +27,8 @@ class KvStateMachineTest {
         KvStateMachine recording = new KvStateMachine(state);
         assertThat(recording.membership()).isNull();
         recording.applyNoOp(1);
-        assertThat(recording.applyMembership(2, bytes("n1 n2"))).isEqualTo(new Outcome.MembershipRecorded(0));
-        assertThat(recording.applyMembership(3, bytes("n1"))).isEqualTo(new Outcome.MembershipRecorded(0));
+        assertThat(recording.applyMembership(2, bytes("n1 n2"), 1)).isEqualTo(new Outcome.MembershipRecorded(0));
+        assertThat(recording.applyMembership(3, bytes("n1"), 1)).isEqualTo(new Outcome.MembershipRecorded(0));
         state.checkpoint();
         assertThat(new KvStateMachine(state.crash()).membership())
                 .isEqualTo(new KvStateMachine.RecordedMembership(3, bytes("n1")));

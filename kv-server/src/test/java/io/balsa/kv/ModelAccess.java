@@ -3,10 +3,11 @@ package io.balsa.kv;
 import io.balsa.kv.Outcome.AccessChanged.Result;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
-import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
 /** Who may do what, once more and plainly: all that a command needs is listed, and each is looked for in every grant. */
@@ -18,7 +19,23 @@ final class ModelAccess {
     private final TreeMap<String, List<String>> users = new TreeMap<>();
     private final Map<Credential, String> tokens = new HashMap<>();
     private final Map<Long, String> owners = new HashMap<>();
+    private final Set<Credential> revoked = new HashSet<>();
     private boolean on;
+    private boolean version5;
+    private boolean turnedOff;
+
+    void upgrade() {
+        turnedOff = isTurnedOff();
+        version5 = true;
+    }
+
+    boolean isVersion5() {
+        return version5;
+    }
+
+    boolean isTurnedOff() {
+        return version5 ? turnedOff : !on && users.containsKey("operator");
+    }
 
     boolean isOn() {
         return on;
@@ -56,10 +73,10 @@ final class ModelAccess {
                 || rolesOf(user).stream().anyMatch(role -> role.cluster() == Role.OfCluster.OPERATE);
     }
 
-    /** Whether the user may do that; {@code exists} tells of a lease whether it is there: one that is gone is nobody's. */
-    boolean may(String user, Command command, LongPredicate exists) {
+    /** Whether the user may do that. A lease that is gone is nobody's. */
+    boolean may(String user, Command command, ModelLeases existing) {
         if (command instanceof Command.Once once) {
-            return may(user, once.command(), exists);
+            return may(user, once.command(), existing);
         }
         if (command instanceof AccessCommand || command instanceof LeaseCommand.Elapsed) {
             return isOperator(user);
@@ -67,12 +84,35 @@ final class ModelAccess {
         List<Need> needs = new ArrayList<>();
         List<Long> leases = new ArrayList<>();
         gather(command, needs, leases);
+        if (version5 && !isOperator(user) && !mayUse(user, command, leases, existing)) {
+            return false;
+        }
         boolean all = users.getOrDefault(user, List.of()).contains("operator");
         return (all || needs.stream().allMatch(need -> has(user, need)))
                 && leases.stream()
-                        .allMatch(lease -> !exists.test(lease)
+                        .allMatch(lease -> !existing.has(lease)
                                 || user.equals(owners.getOrDefault(lease, user))
                                 || isOperator(user));
+    }
+
+    private boolean mayUse(String user, Command command, List<Long> leases, ModelLeases existing) {
+        Command inner = command instanceof Command.Fenced fenced ? fenced.command() : command;
+        boolean writesOrLocks = rolesOf(user).stream()
+                .flatMap(role -> role.grants().stream())
+                .anyMatch(grant -> (grant.rights() & (Role.Right.WRITE.bit | Role.Right.LOCK.bit)) != 0);
+        boolean usesLease = inner instanceof LeaseCommand.Grant;
+        List<Need> needs = new ArrayList<>();
+        for (long lease : leases) {
+            if (existing.has(lease) && (inner instanceof LeaseCommand || !owners.containsKey(lease))) {
+                usesLease = true;
+                existing.keysOf(lease).forEach(key -> needs.add(need(KeyRange.of(key), Role.Right.WRITE)));
+                Key lock = existing.lockOf(lease);
+                if (lock != null) {
+                    needs.add(need(KeyRange.of(lock), Role.Right.LOCK));
+                }
+            }
+        }
+        return (!usesLease || writesOrLocks) && needs.stream().allMatch(need -> has(user, need));
     }
 
     private boolean has(String user, Need need) {
@@ -161,7 +201,11 @@ final class ModelAccess {
             if (turn.on() && turn.token().kind != Credential.Kind.TOKEN) {
                 return Result.NO_SUCH_USER;
             }
+            if (turn.on() && revoked.contains(turn.token())) {
+                return Result.REVOKED;
+            }
             on = turn.on();
+            turnedOff = !on;
             if (on) {
                 users.put("operator", List.of("operator"));
                 tokens.values().removeIf("operator"::equals);
@@ -195,12 +239,19 @@ final class ModelAccess {
             tokens.values().removeIf(delete.name()::equals);
             return deleted(users.remove(delete.name()) != null);
         }
+        return applyToTokens(command);
+    }
+
+    private Result applyToTokens(AccessCommand command) {
         if (command instanceof AccessCommand.PutToken put) {
             if (!users.containsKey(put.user())) {
                 return Result.NO_SUCH_USER;
             }
             if (tokens.containsKey(put.token())) {
                 return Result.NOTHING;
+            }
+            if (revoked.contains(put.token())) {
+                return Result.REVOKED;
             }
             long count = tokens.values().stream().filter(put.user()::equals).count();
             if (count >= AccessCommand.TOKENS_OF_USER_MAX) {
@@ -210,6 +261,11 @@ final class ModelAccess {
             return Result.CREATED;
         }
         long id = ((AccessCommand.DeleteToken) command).id();
+        tokens.forEach((token, user) -> {
+            if (version5 && token.id() == id && user.equals("operator")) {
+                revoked.add(token);
+            }
+        });
         return deleted(tokens.keySet().removeIf(token -> token.id() == id));
     }
 

@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Leases and locks for {@link ModelStore}, as plainly as they can be written: a key says which lease it has, and every question is
@@ -27,6 +28,7 @@ final class ModelLeases {
     private final Map<Key, KeyValue> keys;
     private final TreeMap<Long, Lease> leases = new TreeMap<>();
     private final Map<Key, List<Long>> queues = new HashMap<>();
+    private final Map<Long, Key> ownKeys = new HashMap<>();
     private long now;
 
     ModelLeases(Map<Key, KeyValue> keys) {
@@ -54,16 +56,38 @@ final class ModelLeases {
         return queues.containsKey(lock) ? queues.get(lock).get(0) : 0;
     }
 
+    @Nullable
+    Key lockOf(long lease) {
+        return queues.entrySet().stream()
+                .filter(queue -> queue.getValue().contains(lease))
+                .map(Map.Entry::getKey)
+                .findAny()
+                .orElse(null);
+    }
+
+    /** How many of {@code among} count towards the lease's limit: not the key that it was created for. */
+    long attached(long lease, Map<Key, KeyValue> among) {
+        return among.values().stream()
+                .filter(key -> key.lease() == lease && !Objects.equals(key.key(), ownKeys.get(lease)))
+                .count();
+    }
+
+    boolean endsWithItsOnlyKey(long lease) {
+        return has(lease) && known(lease).ofKey && keysOf(lease).size() == 1;
+    }
+
     void addOfKey(long revision, long ttl) {
+        ownKeys.put(revision, keysOf(revision).get(0));
         leases.put(revision, new Lease(revision, deadline(ttl), ttl, true, ByteBuffer.allocate(0)));
     }
 
     /** A lease that was made for a key ends when no key has it. */
     void keysHaveChanged() {
+        ownKeys.entrySet().removeIf(own -> !keysOf(own.getKey()).contains(own.getValue()));
         leases.values().removeIf(lease -> lease.ofKey && keysOf(lease.id).isEmpty());
     }
 
-    private List<Key> keysOf(long lease) {
+    List<Key> keysOf(long lease) {
         return keys.values().stream()
                 .filter(key -> key.lease() == lease)
                 .map(KeyValue::key)

@@ -14,18 +14,39 @@ import org.jspecify.annotations.Nullable;
 
 /** The state machine once more, as plainly as it can be written: no bytes, no tables, every query computed in full. */
 final class ModelStore {
+    private record Id(@Nullable String user, IdempotencyKey key) {}
+
+    private record Attempt(Command command, boolean hasCaller, Outcome outcome) {}
+
     private final TreeMap<Key, KeyValue> keys = new TreeMap<>();
-    private final LinkedHashMap<IdempotencyKey, Map.Entry<Command, Outcome>> attempts = new LinkedHashMap<>();
+    private final LinkedHashMap<Id, Attempt> attempts = new LinkedHashMap<>();
     private final ModelLeases leases = new ModelLeases(keys);
     private final ModelAccess access = new ModelAccess();
     private final int attemptsMax;
+    private final LeaseLimits limits;
     private long revision;
 
     /** Run behind each revision of a command that has several. */
     Runnable revisionEnds = () -> {};
 
     ModelStore(int attemptsMax) {
+        this(attemptsMax, LeaseLimits.DEFAULT);
+    }
+
+    ModelStore(int attemptsMax, LeaseLimits limits) {
         this.attemptsMax = attemptsMax;
+        this.limits = limits;
+    }
+
+    /** From here on the cluster requires this command version. */
+    void require(int version) {
+        if (version >= 5) {
+            access.upgrade();
+        }
+    }
+
+    boolean isTurnedOff() {
+        return access.isTurnedOff();
     }
 
     long revision() {
@@ -45,13 +66,13 @@ final class ModelStore {
         if (command instanceof Command.By by) {
             String user = access.userOf(by.caller());
             boolean limited = access.isOn();
-            if (limited && (user == null || !access.may(user, by.command(), leases::has))) {
+            if (limited && (user == null || !access.may(user, by.command(), leases))) {
                 return new Outcome.Denied(revision, user != null);
             }
             long before = revision;
             Outcome outcome = by.command() instanceof AccessCommand change
                     ? new Outcome.AccessChanged(revision, access.apply(change))
-                    : applyAllowed(by.command());
+                    : applyAllowed(by.command(), true, user);
             if (limited && user != null && revision > before && leases.has(revision)) {
                 access.owns(revision, user);
             }
@@ -63,23 +84,33 @@ final class ModelStore {
         }
         return command instanceof AccessCommand change
                 ? new Outcome.AccessChanged(revision, access.apply(change))
-                : applyAllowed(command);
+                : applyAllowed(command, false, null);
     }
 
-    private Outcome applyAllowed(Command command) {
+    private Outcome applyAllowed(Command command, boolean hasCaller, @Nullable String user) {
         if (command instanceof Command.Once once) {
-            Map.Entry<Command, Outcome> first = attempts.get(once.id());
-            if (first != null) {
-                return first.getKey().equals(once.command())
-                        ? first.getValue()
-                        : new Outcome.IdempotencyKeyReused(revision);
+            Id id = new Id(access.isVersion5() ? user : null, once.id());
+            Attempt first = attempts.getOrDefault(id, attempts.get(new Id(null, once.id())));
+            if (first != null
+                    && first.command().equals(once.command())
+                    && (access.isVersion5() || first.hasCaller() == hasCaller)) {
+                return first.outcome();
             }
-            Outcome outcome = applyAllowed(once.command());
-            attempts.put(once.id(), Map.entry(once.command(), outcome));
+            if (attempts.containsKey(id)) {
+                return new Outcome.IdempotencyKeyReused(revision);
+            }
+            Outcome outcome = applyAllowed(once.command(), hasCaller, user);
+            attempts.put(id, new Attempt(once.command(), hasCaller, outcome));
             if (attempts.size() > attemptsMax) {
                 attempts.remove(attempts.keySet().iterator().next());
             }
             return outcome;
+        }
+        boolean addsLease = command instanceof LeaseCommand.Grant
+                || (command instanceof LeaseCommand.Acquire acquire
+                        && (acquire.waitMillis() > 0 || leases.holder(acquire.name()) == 0));
+        if (addsLease && leases.size() >= limits.leases()) {
+            return new Outcome.LeasesFull(revision, limits.leases(), false);
         }
         Outcome outcome = command instanceof LeaseCommand aboutLeases
                 ? leases.apply(aboutLeases, revision, revisionEnds)
@@ -103,6 +134,14 @@ final class ModelStore {
         if (command instanceof Command.Attached attached) {
             if (attached.lease() != 0 && !leases.isAlive(attached.lease())) {
                 return new Outcome.LeaseNotFound(revision, attached.lease());
+            }
+            KeyValue old = attached.command() instanceof Command.Put put ? keys.get(put.key()) : null;
+            boolean freesOne = access.isVersion5() && old != null && leases.endsWithItsOnlyKey(old.lease());
+            if (attached.lease() == 0 && leases.size() >= limits.leases() && !freesOne) {
+                return new Outcome.LeasesFull(revision, limits.leases(), false);
+            }
+            if (hasNoRoom(attached.lease(), old, keys)) {
+                return new Outcome.LeasesFull(revision, limits.keys(), true);
             }
             long id = attached.lease() == 0 ? revision + 1 : attached.lease();
             Outcome outcome = applyToKeys(attached.command(), id);
@@ -177,6 +216,10 @@ final class ModelStore {
                     restore(before);
                     return new Outcome.LeaseNotFound(revision, put.lease());
                 }
+                if (hasNoRoom(put.lease(), old, before)) {
+                    restore(before);
+                    return new Outcome.LeasesFull(revision, limits.keys(), true);
+                }
                 KeyValue next = replace(old, key, put.value(), put.lease());
                 results.add(new TxnResult.Written(next.version(), next.createRevision()));
             } else if (operation instanceof TxnOperation.Increment increment) {
@@ -201,8 +244,23 @@ final class ModelStore {
                 return new Outcome.AnswerTooLarge(revision, Command.Txn.ANSWER_BYTES_MAX);
             }
         }
+        if (access.isVersion5() && overfillsALease(before)) {
+            restore(before);
+            return new Outcome.LeasesFull(revision, limits.keys(), true);
+        }
         revision += keys.equals(before) ? 0 : 1;
         return new Outcome.Transacted(revision, succeeded, results);
+    }
+
+    private boolean hasNoRoom(long lease, @Nullable KeyValue old, Map<Key, KeyValue> among) {
+        return lease != 0 && (old == null || old.lease() != lease) && leases.attached(lease, among) >= limits.keys();
+    }
+
+    private boolean overfillsALease(Map<Key, KeyValue> before) {
+        return keys.values().stream()
+                .map(KeyValue::lease)
+                .anyMatch(lease -> lease != 0
+                        && leases.attached(lease, keys) > Math.max(limits.keys(), leases.attached(lease, before)));
     }
 
     private void restore(Map<Key, KeyValue> before) {

@@ -11,6 +11,7 @@ final class RandomCallers {
 
     private final Random random;
     private final RandomCommands commands;
+    private Command retried = new LeaseCommand.Grant(1_000);
 
     RandomCallers(Random random) {
         this.random = random;
@@ -20,10 +21,27 @@ final class RandomCallers {
     Command next(long revision) {
         int kind = random.nextInt(20);
         if (kind == 0) {
-            return commands.next(revision); // Nobody says who he is.
+            return request(revision); // Nobody says who he is.
         }
-        Command command = kind < 8 ? aboutAccess() : commands.next(revision);
+        Command command = kind < 8 ? aboutAccess() : request(revision);
         return new Command.By(kind % 2 == 0 ? Credential.SERVER : caller(), command);
+    }
+
+    private Command request(long revision) {
+        Command next = switch (random.nextInt(6)) {
+            case 0 -> retried;
+            case 1 -> commands.aboutLeases(revision);
+            case 2 -> commands.crowding(revision);
+            default -> commands.next(revision);
+        };
+        retried = next instanceof Command.Once ? next : retried;
+        return next;
+    }
+
+    private TokenDetails details() {
+        return random.nextBoolean()
+                ? TokenDetails.NONE
+                : new TokenDetails("é".repeat(random.nextInt(33)), random.nextLong(), random.nextLong());
     }
 
     private Credential caller() {
@@ -50,15 +68,16 @@ final class RandomCallers {
 
     private AccessCommand aboutAccess() {
         return switch (random.nextInt(12)) {
-            case 0 -> new AccessCommand.Switch(random.nextInt(5) > 0, random.nextInt(4) == 0 ? caller() : token());
+            case 0 ->
+                new AccessCommand.Switch(random.nextInt(5) > 0, random.nextInt(4) == 0 ? caller() : token(), details());
             case 1 -> new AccessCommand.DeleteRole(role());
             case 2 -> new AccessCommand.DeleteUser(name());
             case 3 -> new AccessCommand.DeleteToken(token().id());
-            case 4, 5 -> new AccessCommand.PutToken(token(), name());
+            case 4, 5 -> new AccessCommand.PutToken(token(), name(), details());
             case 6, 7, 8 -> new AccessCommand.PutUser(name(), roles());
             default ->
                 new AccessCommand.PutRole(new Role(
-                        role(), grants(), random.nextInt(4) == 0 ? Role.OfCluster.OPERATE : Role.OfCluster.VIEW));
+                        role(), grants(), List.of(Role.OfCluster.values()).get(random.nextInt(4))));
         };
     }
 

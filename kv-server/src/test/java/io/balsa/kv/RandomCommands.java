@@ -34,6 +34,24 @@ final class RandomCommands {
         };
     }
 
+    /** Few keys on few leases, so that small {@link LeaseLimits} are reached. */
+    Command crowding(long revision) {
+        long lease = lease(revision);
+        Command put = new Command.Put(Key.of("n" + random.nextInt(6)), value(), Precondition.NONE, false);
+        List<TxnOperation> operations = new ArrayList<>();
+        for (int i = random.nextInt(3); i < 6; i += 1 + random.nextInt(2)) {
+            Key key = Key.of("n" + i);
+            operations.add(
+                    random.nextInt(4) == 0 ? new TxnOperation.Delete(key) : new TxnOperation.Put(key, value(), lease));
+        }
+        return switch (random.nextInt(4)) {
+            case 0 -> new Command.Attached(0, ttl(), put);
+            case 1 -> new Command.Attached(lease, 0, put);
+            case 2 -> new Command.Txn(List.of(), operations, List.of());
+            default -> aboutLeases(revision);
+        };
+    }
+
     private Command plain(long revision) {
         return switch (random.nextInt(8)) {
             case 0 -> aboutLeases(revision);
@@ -52,7 +70,7 @@ final class RandomCommands {
         };
     }
 
-    private Command aboutLeases(long revision) {
+    Command aboutLeases(long revision) {
         return switch (random.nextInt(8)) {
             case 0 -> new LeaseCommand.Grant(ttl());
             case 1 -> new LeaseCommand.KeepAlive(lease(revision), random.nextInt(3) * 500L);

@@ -29,6 +29,11 @@ public final class Reference {
         }
     }
 
+    /** From here on the cluster requires this command version. */
+    public void require(int version) {
+        model.require(version);
+    }
+
     public boolean hasLease(long lease) {
         return model.hasLease(lease);
     }

@@ -24,7 +24,9 @@ class StateHashTest {
             for (int index = 1; index <= 300; index++) {
                 switch (random.nextInt(15)) {
                     case 0 -> machine.applyNoOp(index);
-                    case 1 -> machine.applyMembership(index, bytes("m" + random.nextInt(3)));
+                    case 1 ->
+                        machine.applyMembership(
+                                index, bytes("m" + random.nextInt(3)), 1 + random.nextInt(CommandCodec.VERSION));
                     default -> machine.apply(index, CommandCodec.encode(commands.next(index / 2)));
                 }
                 assertThat(machine.stateHash())

@@ -3,8 +3,14 @@ package io.balsa.node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.balsa.kv.Command;
+import io.balsa.kv.CommandCodec;
+import io.balsa.kv.Credential;
+import io.balsa.kv.Key;
 import io.balsa.kv.KvStateMachine;
+import io.balsa.kv.LeaseCommand;
 import io.balsa.kv.MemoryState;
+import io.balsa.kv.TxnOperation;
 import io.balsa.raft.EntryId;
 import io.balsa.raft.Envelope;
 import io.balsa.raft.LogEntry;
@@ -123,5 +129,35 @@ final class ProposalsTest {
                 .isEqualTo((byte) 1);
         Membership requiring = new Membership(3, "home", 2, members);
         assertThat(MembershipCodec.decode(3, MembershipCodec.encode(requiring))).isEqualTo(requiring);
+    }
+
+    private int versionAfter(Command command) {
+        loop.turn(List.of(acknowledged(log.last().index())));
+        write(CommandCodec.encode(command));
+        assertThat(entries().get(entries().size() - 1).command()).isEqualTo(CommandCodec.encode(command));
+        return loop.status().membership().commandVersion();
+    }
+
+    @Test
+    void authenticatedWritesStartVersion5OnceAllMembersSupportIt() {
+        Command authenticated = new Command.By(Credential.SERVER, new LeaseCommand.End(1));
+        ownVersion = 5;
+        followersVersion = 4;
+        assertThat(versionAfter(authenticated)).isEqualTo(4);
+        followersVersion = 5;
+        assertThat(versionAfter(authenticated)).isEqualTo(5);
+    }
+
+    @Test
+    void aDowngradeStaysPossibleUntilACommandNeedsVersion5() {
+        ownVersion = 5;
+        followersVersion = 5;
+        TxnOperation a = new TxnOperation.Put(Key.of("a"), ByteBuffer.allocate(0), 1);
+        TxnOperation b = new TxnOperation.Put(Key.of("b"), ByteBuffer.allocate(0), 1);
+        assertThat(versionAfter(new LeaseCommand.Grant(1_000))).isEqualTo(3);
+        assertThat(versionAfter(new Command.Txn(List.of(), List.of(a), List.of(b))))
+                .isEqualTo(3);
+        assertThat(versionAfter(new Command.Txn(List.of(), List.of(), List.of(a, b))))
+                .isEqualTo(5);
     }
 }

@@ -98,6 +98,7 @@ final class CommittedLog {
         boolean change = entry.kind() == LogEntry.Kind.MEMBERSHIP;
         if (change) {
             changed(entry.membership());
+            reference.require(entry.membership().commandVersion());
         }
         Outcome outcome = change || entry.isNoOp() ? null : reference.apply(entry.command(), this::keepKeys);
         log.add(new Committed(entry, inTerm, outcome));

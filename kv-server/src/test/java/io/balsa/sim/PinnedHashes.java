@@ -9,9 +9,9 @@ import java.util.TreeMap;
  */
 final class PinnedHashes {
     static final Map<Long, String> OF_SEEDS = new TreeMap<>(Map.of(
-            1L, "7e2431aeb71fc7c7",
+            1L, "9b4b2053a86b3664",
             2L, "616db52432991b14",
-            3L, "3f99be740cdb2e9",
+            3L, "5253940dd60fd51d",
             5L, "27d43c96f6785e71",
             8L, "d611e1df63ab2bec",
             10L, "332b087778139311",

@@ -7,6 +7,7 @@ import io.balsa.kv.Command;
 import io.balsa.kv.Credential;
 import io.balsa.kv.IdempotencyKey;
 import io.balsa.kv.Key;
+import io.balsa.kv.LeaseCommand;
 import io.balsa.kv.Outcome;
 import io.balsa.kv.Precondition;
 import io.balsa.kv.Query;
@@ -43,6 +44,9 @@ final class SimulatedOffice {
     private @Nullable Boolean mayAct;
 
     private int attempts;
+
+    /** The last one that a guest was granted; 0: none. */
+    private long lease;
 
     /** In some worlds. */
     static @Nullable SimulatedOffice of(Simulation world, long seed) {
@@ -146,7 +150,9 @@ final class SimulatedOffice {
             later(this::visit);
         };
         Key key = world.known(Key.of(PREFIX + random.nextInt(KEYS)));
-        if (random.nextInt(3) == 0) {
+        if (world.seed >= UpgradedTransport.FIRST_SEED && random.nextBoolean()) {
+            useLease(key);
+        } else if (random.nextInt(3) == 0) {
             visitor.read(
                     new Query.By(token(), new Query.Get(key)),
                     result -> answered.accept(result instanceof QueryResult.Denied),
@@ -160,5 +166,28 @@ final class SimulatedOffice {
                     outcome -> answered.accept(outcome instanceof Outcome.Denied),
                     () -> later(this::visit));
         }
+    }
+
+    /** Guests share idempotency keys and keep using leases after losing their role. The model checks each outcome. */
+    private void useLease(Key key) {
+        Command command = switch (lease == 0 ? 0 : random.nextInt(5)) {
+            case 0 -> new Command.Once(new IdempotencyKey("lease" + random.nextInt(3)), new LeaseCommand.Grant(1_000));
+            case 1 ->
+                new Command.Attached(lease, 0, new Command.Put(key, ByteBuffer.allocate(1), Precondition.NONE, false));
+            case 2 -> new LeaseCommand.End(lease);
+            default -> new LeaseCommand.KeepAlive(lease, 0);
+        };
+        visitor.write(
+                new Command.By(token(), command),
+                outcome -> {
+                    if (outcome instanceof Outcome.Granted granted) {
+                        lease = granted.lease();
+                    } else if (outcome instanceof Outcome.Denied) {
+                        world.count("lease denied under version "
+                                + world.committed.membership().commandVersion());
+                    }
+                    later(this::visit);
+                },
+                () -> later(this::visit));
     }
 }

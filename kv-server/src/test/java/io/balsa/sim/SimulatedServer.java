@@ -175,7 +175,7 @@ final class SimulatedServer implements SimulatedDisk.Hooks {
                 snapshots,
                 new Compaction(world.faults.compaction),
                 VoterNotes.NONE,
-                this::send,
+                new UpgradedTransport(this::send, world.scheduler, world.seed),
                 new SimulatedObserver(world, this, journal, watched),
                 this::clockNanos,
                 world.faults.timeouts,

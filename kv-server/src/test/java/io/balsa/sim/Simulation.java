@@ -62,7 +62,7 @@ public final class Simulation {
     final History history;
     final Answers answers = new Answers();
 
-    private final long seed;
+    final long seed;
     private final SplittableRandom random;
     private final Membership first;
     private final Map<String, SimulatedDisk> disks = new TreeMap<>();

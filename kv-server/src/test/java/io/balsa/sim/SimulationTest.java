@@ -23,7 +23,13 @@ class SimulationTest {
     @Test
     @Tag("simulation")
     void soDoSeedsWhoseTurnsHaveATinyBudget() throws InterruptedException {
-        assertThat(run(10_001, 10_100)).containsKeys("write", "read", "lease ran out");
+        assertThat(run(10_001, 10_100))
+                .containsKeys(
+                        "write",
+                        "read",
+                        "lease ran out",
+                        "lease denied under version 4",
+                        "lease denied under version 5");
     }
 
     /** Its tag gives it a JVM with the optimizing compiler. */
