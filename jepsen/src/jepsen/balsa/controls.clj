@@ -41,8 +41,8 @@
   "Those that no other test looks for: by name, their patches as [file snippet replacement]."
   {"two clients may take the last permit"
    [["client/Semaphore.java"
-     "this.turn = client.lock(\"semaphores/\" + name)"
-     "this.turn = client.lock(\"semaphores/\" + name + \"/\" + System.nanoTime())"]]})
+     "this.turn = new DistributedLock(calls, path)"
+     "this.turn = new DistributedLock(calls, path + \"/\" + System.nanoTime())"]]})
 
 (defn- planted
   "All planted bugs, as own-bugs has them."

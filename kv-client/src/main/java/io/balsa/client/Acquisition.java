@@ -1,9 +1,9 @@
 package io.balsa.client;
 
 import java.time.Duration;
-import java.util.List;
-import java.util.Set;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -14,19 +14,16 @@ final class Acquisition {
     /** A server holds a request so long at most; it costs one question more. */
     private static final Duration WAIT_MAX = Duration.ofSeconds(20);
 
-    private static final Duration PAUSE_MAX = Duration.ofSeconds(2);
-
-    /** Failures of the moment: the next attempt may find another leader. */
-    private static final Set<String> PASSING =
-            Set.of("deadline", "no_answer", "unreachable", "leader_changed", "tls_failed");
-
     private final DistributedLock lock;
     private final Leases home;
-    private final Duration wait;
+    private final TimeLimit limit;
     private final LeaseLoss.Kind kind;
-    private final long beginNanos = System.nanoTime();
+    private final Runnable queued;
     private final CompletableFuture<Held> result = new CompletableFuture<>();
-    private final Backoff backoff = new Backoff(PAUSE_MAX.toNanos());
+    /** Set by the first of success and failure, so that a closing client never releases a lock that a caller has received. */
+    private final AtomicBoolean isDecided = new AtomicBoolean();
+
+    private final Backoff backoff = RecipeFailures.backoff();
 
     // Of the call under way: read by the next one.
     /** The same until it has brought a place: else one might wait behind oneself. */
@@ -34,41 +31,47 @@ final class Acquisition {
 
     private long askedAtNanos;
     private volatile @Nullable KeptLease place;
-    private volatile boolean clientCloses;
+    private volatile @Nullable CompletableFuture<Holder> poll;
     private String why = "";
 
     /** @param kind what it would be to lose it */
-    Acquisition(DistributedLock lock, Leases home, Duration wait, LeaseLoss.Kind kind) {
+    Acquisition(DistributedLock lock, Leases home, Duration wait, LeaseLoss.Kind kind, Runnable queued) {
         this.lock = lock;
         this.home = home;
-        this.wait = wait;
+        this.limit = new TimeLimit(wait);
         this.kind = kind;
+        this.queued = queued;
         this.once = home.newOnce();
     }
 
     CompletableFuture<Held> start() {
-        home.begins(this);
         // Whoever waits for the result may hear of it, and close the client, before this has run.
-        home.awaitWhenClosed(result.whenComplete((held, failure) -> {
+        CompletableFuture<Held> settled = result.whenComplete((held, failure) -> {
             if (failure != null) {
                 leave(); // Cancelled, or out of time.
+                cancelPoll();
             }
-            home.ended(this);
-        }));
-        askedAtNanos = beginNanos;
-        ask();
+        });
+        home.lifecycle().track(settled, this::clientClosed);
+        if (limit.isOver()) {
+            var unused = home.releases().pending(lock.name()).whenComplete((done, failure) -> askFirst());
+        } else {
+            askFirst();
+        }
         return result;
     }
 
-    /** Its client is being closed, and waits for the place to be given up. */
-    void closeClient() {
-        clientCloses = true;
-        leave();
-        giveUp("closed", "the client was closed");
+    private void askFirst() {
+        askedAtNanos = home.nowNanos();
+        ask();
+    }
+
+    private void clientClosed() {
+        fail(Lifecycle.closed("lock " + OneLine.of(lock.name())));
     }
 
     private boolean isOver() {
-        return clientCloses || result.isDone();
+        return isDecided.get() || result.isDone() || home.lifecycle().isClosed();
     }
 
     private void leave() {
@@ -78,8 +81,11 @@ final class Acquisition {
         }
     }
 
-    private Duration left() {
-        return wait.minusNanos(System.nanoTime() - beginNanos);
+    private void cancelPoll() {
+        CompletableFuture<Holder> running = poll;
+        if (running != null) {
+            running.cancel(false);
+        }
     }
 
     private void ask() {
@@ -89,20 +95,22 @@ final class Acquisition {
         // What comes after half of the ttl would be about to be lost.
         Duration inTime = lock.ttl().dividedBy(2);
         Duration deadline = once.deadline().compareTo(inTime) > 0 ? inTime : once.deadline();
-        home.awaitWhenClosed(home.start(LockCalls.acquire(
-                        lock.name(), lock.ttl(), lock.value(), true, once.with(CallOption.deadline(deadline))))
-                .whenComplete((placed, failure) -> {
-                    if (failure == null) {
-                        hasPlace(placed);
-                    } else {
-                        failed(failure, this::ask);
-                    }
-                }));
+        home.lifecycle()
+                .track(home.start(LockCalls.acquire(
+                                lock.name(), lock.ttl(), lock.value(), true, once.with(CallOption.deadline(deadline))))
+                        .whenComplete((placed, failure) -> {
+                            if (failure == null) {
+                                hasPlace(placed);
+                            } else {
+                                failed(failure, this::ask);
+                            }
+                        }));
     }
 
     private void hasPlace(LockCalls.Placed placed) {
-        KeptLease taken = home.keep(placed.lease(), askedAtNanos);
+        KeptLease taken = home.keep(placed.lease(), askedAtNanos).forLock(lock.name());
         place = taken;
+        queued.run();
         if (isOver()) {
             leave(); // It was cancelled meanwhile, and nobody else knows this place.
         } else if (!taken.isAlive()) {
@@ -110,6 +118,7 @@ final class Acquisition {
         } else if (placed.holds()) {
             hold(taken);
         } else {
+            var unused = taken.lost().thenRun(this::cancelPoll);
             await(taken);
         }
     }
@@ -119,57 +128,86 @@ final class Acquisition {
         leave();
         place = null;
         once = home.newOnce();
-        askedAtNanos = System.nanoTime();
-        ask();
+        askFirst();
     }
 
     private void await(KeptLease taken) {
         if (isOver()) {
             return;
         }
-        Duration left = left();
-        if (left.isNegative() || left.isZero()) {
+        Duration left = limit.left();
+        if (left.isZero()) {
             giveUp("lock_held", why);
             return;
         }
-        Duration next = left.compareTo(WAIT_MAX) > 0 ? WAIT_MAX : left;
-        var unused = home.startApart(LockCalls.await(lock.name(), taken.id(), next, once))
-                .whenComplete((holder, failure) -> {
-                    if (failure == null) {
-                        hold(taken);
-                    } else if (!taken.isAlive() || code(failure).equals("lease_not_found")) {
-                        askAnew();
-                    } else if (code(failure).equals("lock_held")) {
-                        why = String.valueOf(failure.getMessage());
-                        await(taken);
-                    } else {
-                        failed(failure, () -> await(taken));
-                    }
-                });
+        CompletableFuture<Holder> next =
+                home.startApart(LockCalls.await(lock.name(), taken.id(), TimeLimit.min(left, WAIT_MAX), once));
+        poll = next;
+        // The poll's own deadline is more than twice its wait, which in an outage is far beyond the caller's limit.
+        Runnable disarm = home.later(left.plus(once.deadline()), () -> next.cancel(false));
+        if (isOver() || !taken.isAlive()) {
+            next.cancel(false);
+        }
+        var unused = next.whenComplete((holder, failure) -> {
+            disarm.run();
+            polled(taken, failure);
+        });
     }
 
-    private void failed(Throwable failure, Runnable again) {
-        why = String.valueOf(failure.getMessage());
-        if (!PASSING.contains(code(failure))) {
-            home.tell(() -> result.completeExceptionally(failure));
-        } else if (left().isNegative()) {
-            giveUp("deadline", why);
+    private void polled(KeptLease taken, @Nullable Throwable failure) {
+        if (isOver()) {
+            return;
+        }
+        if (!taken.isAlive()) {
+            retry("its queue entry was lost: " + taken, this::askAnew);
+        } else if (failure == null) {
+            hold(taken);
+        } else if (failure instanceof CancellationException) {
+            retry("no server responded", () -> await(taken));
+        } else if (RecipeFailures.code(failure).equals("lock_held")) {
+            why = String.valueOf(failure.getMessage());
+            await(taken);
         } else {
-            var unused = home.later(Duration.ofNanos(backoff.nextNanos(Duration.ZERO)), again);
+            failed(failure, () -> await(taken));
         }
     }
 
-    private static String code(Throwable failure) {
-        return failure instanceof BalsaException known ? known.code() : "";
+    private void failed(Throwable failure, Runnable again) {
+        if (RecipeFailures.isEntryLost(failure)) {
+            retry(String.valueOf(failure.getMessage()), this::askAnew);
+        } else if (RecipeFailures.isTransient(failure)) {
+            retry(String.valueOf(failure.getMessage()), again);
+        } else {
+            fail(failure);
+        }
+    }
+
+    private void retry(String reason, Runnable again) {
+        why = reason;
+        if (limit.isOver()) {
+            giveUp("deadline", why);
+        } else {
+            home.later(TimeLimit.min(limit.left(), Duration.ofNanos(backoff.nextNanos(Duration.ZERO))), again);
+        }
     }
 
     private void giveUp(String code, String last) {
-        String message = "lock " + OneLine.of(lock.name()) + ": not held within " + wait.toMillis() + " ms"
+        String message = "lock " + OneLine.of(lock.name()) + ": not held within " + limit
                 + (last.isEmpty() ? "" : ": " + OneLine.of(last));
-        home.tell(() -> result.completeExceptionally(new NotAppliedException(code, message, List.of(), null)));
+        fail(new NotAppliedException(code, message));
+    }
+
+    private void fail(Throwable failure) {
+        if (isDecided.compareAndSet(false, true)) {
+            leave(); // Before the caller can try again.
+            home.tell(() -> result.completeExceptionally(failure));
+        }
     }
 
     private void hold(KeptLease taken) {
+        if (!isDecided.compareAndSet(false, true)) {
+            return;
+        }
         HeldLock held = new HeldLock(lock.name(), home.observed(kind, lock.name(), taken));
         home.tell(() -> {
             if (!result.complete(held)) {

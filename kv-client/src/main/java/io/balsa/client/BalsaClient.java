@@ -67,12 +67,22 @@ public final class BalsaClient extends KeysClient implements AutoCloseable {
      * <p>It goes on until {@link Watch#close}, or that of this client. Whatever ends a connection, it goes on at another server where it
      * was. What can no longer be told is never passed over in silence: see {@link WatchListener#reset}.
      *
+     * <p>The watch sees every write made after this method returns. To that end it waits until a server has started the watch, unless {@link
+     * Watched#from} gives the starting point. It returns earlier if all servers have failed, the client's deadline has passed, the thread is
+     * interrupted, or it is the client's I/O or timer thread. The watch then starts in the background, with {@code reset(0)}.
+     *
      * <pre>{@code
      * Watch watch = client.watch(Watched.prefix("app/"), changes -> System.out.println(changes));
      * }</pre>
      */
     public Watch watch(Watched what, WatchListener listener) {
-        return calls.watches().open(what, listener, () -> {});
+        Duration wait = calls.mustNotBlock() ? Duration.ZERO : calls.options().deadline();
+        return calls.watches().openAndWait(what, listener, wait);
+    }
+
+    /** Like {@link #watch}, without blocking: the future completes when that would return. Cancelling it closes the watch. */
+    public CompletableFuture<Watch> watchAsync(Watched what, WatchListener listener) {
+        return calls.watches().openAsync(what, listener, calls.options().deadline());
     }
 
     /**
@@ -80,11 +90,11 @@ public final class BalsaClient extends KeysClient implements AutoCloseable {
      * gives it within the deadline, {@link NotAppliedException}.
      */
     public CachedPrefix cached(String prefix, CallOption... options) {
-        return calls.await("cached", cachedAsync(prefix, options));
+        return calls.await("cached", () -> cachedAsync(prefix, options));
     }
 
     public CachedPrefix cached(Key prefix, CallOption... options) {
-        return calls.await("cached", cachedAsync(prefix, options));
+        return calls.await("cached", () -> cachedAsync(prefix, options));
     }
 
     public CompletableFuture<CachedPrefix> cachedAsync(String prefix, CallOption... options) {
@@ -156,14 +166,14 @@ public final class BalsaClient extends KeysClient implements AutoCloseable {
         return calls.start(LockCalls.holders(prefix, calls.options(options)));
     }
 
-    /** At most {@code permits} at once, of all who ask for this name with this number. Asks nothing yet. */
+    /** Returns a distributed semaphore. All its users must give the same number of permits. Sends no request. */
     public Semaphore semaphore(String name, int permits) {
-        return new Semaphore(this, name, permits);
+        return new Semaphore(calls, name, permits);
     }
 
     /** Where {@code parties} wait for each other, at most 100. Asks nothing yet. */
     public Barrier barrier(String name, int parties) {
-        return new Barrier(this, calls, name, parties);
+        return new Barrier(calls, name, parties);
     }
 
     /**
@@ -287,8 +297,11 @@ public final class BalsaClient extends KeysClient implements AutoCloseable {
     }
 
     /**
-     * Ends the calls under way, and frees threads and connections. Later calls fail with {@code closed}. Leases that were not closed before
-     * are lost, and end at the servers when their ttl is over.
+     * Ends all calls, waits, watches and elections, and frees threads and connections. Waiting and later calls fail with {@code closed}.
+     * Leases, locks and permits that are still held are reported as lost, and expire with their ttl.
+     *
+     * <p>Waits for queue entries and closed leases to be removed from the servers, even if the thread is interrupted: for at most a fifth of
+     * the client's deadline, within 1 to 5 s.
      */
     @Override
     public void close() {

@@ -24,7 +24,8 @@ public abstract sealed class BalsaException extends RuntimeException
 
     /**
      * The reason for a program: the server's {@code code} ({@code no_leader}, {@code too_large} …), or one of the
-     * client's own: {@code deadline}, {@code unreachable}, {@code tls_failed}, {@code bad_answer}, {@code interrupted}, {@code closed}, {@code lease_lost}.
+     * client's own: {@code deadline}, {@code unreachable}, {@code tls_failed}, {@code bad_answer}, {@code interrupted}, {@code closed}, {@code lease_lost},
+     * {@code barrier_closed}, {@code count_mismatch}.
      */
     public String code() {
         return code;

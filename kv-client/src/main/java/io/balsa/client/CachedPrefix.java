@@ -9,6 +9,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
 import org.jspecify.annotations.Nullable;
@@ -44,7 +45,7 @@ public final class CachedPrefix implements AutoCloseable {
             shown.put(item.key(), item);
             revision = Math.max(revision, item.modRevision());
         }
-        currentAtNanos = System.nanoTime();
+        currentAtNanos = SuspendAwareClock.SYSTEM.nanos();
         ready.complete(this);
     }
 
@@ -59,7 +60,12 @@ public final class CachedPrefix implements AutoCloseable {
 
     /** One that shows a state, or {@link NotAppliedException} when there is none within the deadline. */
     static CompletableFuture<CachedPrefix> open(Watches watches, Watched prefix, Duration deadline) {
-        CachedPrefix cached = new CachedPrefix(watches, prefix);
+        CachedPrefix cached;
+        try {
+            cached = new CachedPrefix(watches, prefix);
+        } catch (NotAppliedException clientClosed) {
+            return CompletableFuture.failedFuture(clientClosed);
+        }
         Runnable disarm = watches.guard(
                 deadline,
                 () -> cached.fail("deadline", "not there within " + deadline.toMillis() + " ms" + cached.trouble));
@@ -115,7 +121,6 @@ public final class CachedPrefix implements AutoCloseable {
             try {
                 if (next == null) {
                     isAt(last);
-                    currentAtNanos = System.nanoTime();
                 }
             } finally {
                 lock.writeLock().unlock();
@@ -159,6 +164,7 @@ public final class CachedPrefix implements AutoCloseable {
 
     private void isAt(long last) {
         revision = last;
+        currentAtNanos = SuspendAwareClock.SYSTEM.nanos();
         newer.signalAll();
     }
 
@@ -208,7 +214,7 @@ public final class CachedPrefix implements AutoCloseable {
      * @return false: it is not within {@code timeMax}, or this was closed
      */
     public boolean await(long wanted, Duration timeMax) throws InterruptedException {
-        long left = timeMax.toNanos();
+        long left = TimeUnit.NANOSECONDS.convert(timeMax);
         lock.writeLock().lockInterruptibly();
         try {
             while (revision < wanted && !isClosed && left > 0) {
@@ -221,13 +227,13 @@ public final class CachedPrefix implements AutoCloseable {
     }
 
     /**
-     * Since when a server has last said that this copy has everything. They say so every 20 seconds or sooner, so more than that means that
-     * none can be reached.
+     * Returns the time since a server last updated this copy or confirmed that it is current. That happens at least every 20 seconds, so a
+     * longer time means that no server is reachable, access was denied, or this cache is closed.
      */
     public Duration staleFor() {
         lock.readLock().lock();
         try {
-            return Duration.ofNanos(System.nanoTime() - currentAtNanos);
+            return Duration.ofNanos(SuspendAwareClock.SYSTEM.nanos() - currentAtNanos);
         } finally {
             lock.readLock().unlock();
         }

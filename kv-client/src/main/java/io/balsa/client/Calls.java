@@ -15,6 +15,7 @@ import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** The calls under way, and what they share. Thread-safe. */
@@ -24,6 +25,8 @@ final class Calls implements AutoCloseable {
      * so it may be blocked by one who broke the rule.
      */
     private static final long TIMER_GRACE_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
+
+    private static final String TIMER_THREAD = "balsa-client-timer";
 
     private final Endpoints endpoints;
     private final HttpTransport transport;
@@ -79,7 +82,7 @@ final class Calls implements AutoCloseable {
         this.observers = observers;
         this.inFlightMax = inFlightMax;
         this.free = new Semaphore(inFlightMax);
-        this.timer = new ScheduledThreadPoolExecutor(1, new DaemonThreads("balsa-client-timer"));
+        this.timer = new ScheduledThreadPoolExecutor(1, new DaemonThreads(TIMER_THREAD));
         timer.setRemoveOnCancelPolicy(true);
         timer.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
         this.sender = batching
@@ -89,7 +92,7 @@ final class Calls implements AutoCloseable {
         this.leaderSearch = new LeaderSearch(endpoints, transport, this::guard);
         this.leaderWatch = new LeaderWatch(endpoints, leaderSearch, underWay, this::guard);
         this.watches = new Watches(endpoints, transport, credentials, this::guard, watchSilenceMax);
-        this.leases = new Leases(this, this::guard, watches.threads, observers);
+        this.leases = new Leases(this, this::guard, watches.threads, observers, SuspendAwareClock.SYSTEM);
     }
 
     CallOptions options(CallOption... options) {
@@ -233,6 +236,11 @@ final class Calls implements AutoCloseable {
             Thread.currentThread().interrupt();
             invocation.end("interrupted", "the calling thread was interrupted");
         }
+        return join(result);
+    }
+
+    /** Returns the result of a completed future, or throws its failure with the caller's stack. */
+    static <T> T join(CompletableFuture<T> result) {
         try {
             return result.join();
         } catch (CompletionException failed) {
@@ -240,22 +248,31 @@ final class Calls implements AutoCloseable {
         }
     }
 
-    /** Waits for something that ends by itself. */
-    <T> T await(String name, CompletableFuture<T> result) {
+    /** Starts an operation that ends by itself and waits for it. An interrupt cancels it, unless its result is there already. */
+    <T> T await(String name, Supplier<CompletableFuture<T>> operation) {
         refuseToWait(name);
+        leases.lifecycle().check(name);
+        CompletableFuture<T> result = operation.get();
         try {
             return result.get();
         } catch (ExecutionException failed) {
             throw inCallersThread(failed.getCause());
         } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();
-            result.cancel(false);
-            throw new NotAppliedException(
-                    "interrupted", name + ": failed: the calling thread was interrupted", List.of(), interrupted);
+            if (result.cancel(false)) {
+                throw Lifecycle.interrupted(name);
+            }
+            return join(result);
         }
     }
 
-    private void refuseToWait(String name) {
+    /** Whether blocking this thread would stall the client's responses or timers. */
+    boolean mustNotBlock() {
+        Thread thread = Thread.currentThread();
+        return transport.answersOn(thread) || thread.getName().startsWith(TIMER_THREAD);
+    }
+
+    void refuseToWait(String name) {
         if (transport.answersOn(Thread.currentThread())) {
             throw new IllegalStateException(name
                     + ": not applied: a call that waits, on the thread that brings the answers. Use its form that answers with a"

@@ -45,7 +45,8 @@ public final class DistributedLock {
 
     /** This lock, with what its holder tells others of itself, like an address; at most 1,024 bytes. */
     public DistributedLock value(String newValue) {
-        return new DistributedLock(calls, name, ttl, Objects.requireNonNull(newValue, "value is null"));
+        byte[] unused = Utf8.encode(Objects.requireNonNull(newValue, "value is null"), "value");
+        return new DistributedLock(calls, name, ttl, newValue);
     }
 
     public String name() {
@@ -65,7 +66,7 @@ public final class DistributedLock {
      * holds it all the time. Who is interrupted leaves the queue.
      */
     public Held acquire(Duration wait) {
-        return calls.await("lock " + OneLine.of(name), acquireAsync(wait));
+        return calls.await("lock " + OneLine.of(name), () -> acquireAsync(wait));
     }
 
     /** The same; to cancel it is to leave the queue. */
@@ -73,12 +74,12 @@ public final class DistributedLock {
         if (Objects.requireNonNull(wait, "wait is null").isNegative()) {
             throw new IllegalArgumentException("nobody waits " + wait);
         }
-        return new Acquisition(this, calls.leases(), wait, LeaseLoss.Kind.LOCK).start();
+        return new Acquisition(this, calls.leases(), wait, LeaseLoss.Kind.LOCK, () -> {}).start();
     }
 
-    /** For an election. */
-    CompletableFuture<Held> lead(Duration wait) {
-        return new Acquisition(this, calls.leases(), wait, LeaseLoss.Kind.LEADERSHIP).start();
+    /** For an election. Runs {@code queued} whenever the servers have accepted the candidate. */
+    CompletableFuture<Held> lead(Runnable queued) {
+        return new Acquisition(this, calls.leases(), TimeLimit.FOREVER, LeaseLoss.Kind.LEADERSHIP, queued).start();
     }
 
     /** The lock, if nobody holds it. */
@@ -121,7 +122,7 @@ public final class DistributedLock {
      * Makes this program a candidate: {@code work} runs while it holds the lock, and so leads. See {@link LeaderElection}.
      */
     public LeaderElection elect(Leadership work) {
-        return new LeaderElection(this, Objects.requireNonNull(work, "work is null"));
+        return new LeaderElection(this, calls.leases().lifecycle(), Objects.requireNonNull(work, "work is null"));
     }
 
     /** For people, not for programs. */

@@ -10,6 +10,14 @@ import java.util.function.Function;
 final class Futures {
     private Futures() {}
 
+    /** Cancels a future. If it has already produced a lease, closes that. */
+    static void discard(CompletableFuture<?> future) {
+        future.cancel(false);
+        if (!future.isCompletedExceptionally() && future.join() instanceof Lease lease) {
+            lease.close();
+        }
+    }
+
     static <A, B> CompletableFuture<B> map(CompletableFuture<A> call, Function<A, B> result) {
         return map(call, result, failure -> {
             throw failure;

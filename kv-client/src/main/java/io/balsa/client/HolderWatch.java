@@ -8,6 +8,9 @@ import org.jspecify.annotations.Nullable;
 
 /** Asks who holds a lock as often as its watch says that there may be another holder. Its calls come one after the other. */
 final class HolderWatch implements WatchListener {
+    /** A stale read could return the holder from before the change. */
+    private static final CallOption LINEARIZABLE = CallOption.consistency(Consistency.LINEARIZABLE);
+
     private final DistributedLock lock;
     private final Consumer<Optional<Holder>> listener;
     /** The fence that was told last; null: nothing was. */
@@ -30,7 +33,7 @@ final class HolderWatch implements WatchListener {
     private void ask() {
         Optional<Holder> holder;
         try {
-            holder = lock.holder(); // If no server answers, the watch calls again.
+            holder = lock.holder(LINEARIZABLE); // If no server answers, the watch calls again.
         } catch (UnauthenticatedException | ForbiddenException denied) {
             refused(denied);
             var unused = own.thenAccept(Watch::close);

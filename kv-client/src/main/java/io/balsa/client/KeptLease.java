@@ -32,6 +32,7 @@ final class KeptLease implements Lease {
     private final Leases home;
     private final CompletableFuture<String> lost = new CompletableFuture<>();
     private volatile Consumer<String> beforeLost = why -> {};
+    private volatile @Nullable String lock;
 
     // Guarded by this.
     /** When the last successful renewal was sent. */
@@ -43,6 +44,7 @@ final class KeptLease implements Lease {
     /** Why it is not alive; null: it is. */
     private @Nullable String over;
 
+    private boolean isRenewing;
     private boolean isClosed;
     /** The servers have said so. */
     private boolean isGone;
@@ -63,10 +65,40 @@ final class KeptLease implements Lease {
 
     /** Begins to keep it alive. */
     synchronized void keep() {
-        renewIn(quarterNanos - (System.nanoTime() - renewedAtNanos));
+        renewIn(quarterNanos - (home.nowNanos() - renewedAtNanos));
+    }
+
+    /** Sets the timer again after the clock has jumped, or reports the loss. */
+    synchronized void reschedule() {
+        if (isAlive() && !isRenewing) {
+            keep();
+        }
+    }
+
+    /** Leaves it to expire, without reporting a loss. It can still be closed. */
+    void stopRenewing() {
+        synchronized (this) {
+            over = over == null ? "it was closed" : over;
+            disarm.run();
+        }
+        home.ended(this);
+    }
+
+    /** Associates it with a lock, for {@link Releases#pending}. */
+    KeptLease forLock(String name) {
+        lock = name;
+        return this;
+    }
+
+    private synchronized boolean beginRenewal() {
+        boolean wasIdle = !isRenewing;
+        isRenewing = true;
+        return wasIdle;
     }
 
     private synchronized void renewIn(long nanos) {
+        isRenewing = false;
+        disarm.run();
         if (over == null) {
             disarm = home.later(Duration.ofNanos(Math.max(0, nanos)), this::renew);
         }
@@ -74,8 +106,8 @@ final class KeptLease implements Lease {
 
     private void renew() {
         long left = remaining().toNanos();
-        if (left > 0) {
-            long sentAtNanos = System.nanoTime();
+        if (left > 0 && beginRenewal()) {
+            long sentAtNanos = home.nowNanos();
             Duration deadline = Duration.ofNanos(Math.min(left, Math.min(quarterNanos, CALL_NANOS_MAX)));
             var unused = home.renew(id, deadline).whenComplete((granted, failure) -> {
                 if (failure == null) {
@@ -122,7 +154,7 @@ final class KeptLease implements Lease {
     }
 
     private synchronized long leftNanos() {
-        return over == null ? aliveNanos - (System.nanoTime() - renewedAtNanos) : 0;
+        return over == null ? aliveNanos - (home.nowNanos() - renewedAtNanos) : 0;
     }
 
     /** From now on it is not alive, whatever comes. */
@@ -182,12 +214,10 @@ final class KeptLease implements Lease {
                 return;
             }
             isClosed = true;
-            over = over == null ? "it was closed" : over;
-            disarm.run();
         }
-        home.ended(this);
+        stopRenewing();
         if (!isGone()) {
-            home.end(id);
+            home.releases().release(id, Duration.ofNanos(4 * quarterNanos), lock);
         }
     }
 

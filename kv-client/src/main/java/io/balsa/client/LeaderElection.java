@@ -22,18 +22,17 @@ import org.jspecify.annotations.Nullable;
  * }</pre>
  *
  * <p>When {@link Leadership#lead} returns or throws, leadership is given up, never before: no other candidate leads while this one still works,
- * unless it works on after it was interrupted. Then it stands again, behind the others.
+ * unless it works on after it was interrupted. Then it stands again, behind the others. Closing the client closes its elections.
  */
 public final class LeaderElection implements AutoCloseable {
     private static final Logger LOG = Logger.getLogger(LeaderElection.class.getName());
-    /** As good as for ever. */
-    private static final Duration WAIT = Duration.ofDays(36_500);
-
     private static final Duration PAUSE_AFTER_FAILURE = Duration.ofSeconds(1);
 
     private final DistributedLock lock;
     private final Leadership work;
     private final Thread thread;
+    private final Lifecycle lifecycle;
+    private volatile @Nullable BalsaException rejection;
 
     // Guarded by this.
     private boolean isClosed;
@@ -42,39 +41,66 @@ public final class LeaderElection implements AutoCloseable {
     /** The thread is within {@link Leadership#lead}, and may be interrupted. */
     private boolean leads;
 
-    LeaderElection(DistributedLock lock, Leadership work) {
+    LeaderElection(DistributedLock lock, Lifecycle lifecycle, Leadership work) {
+        if (lifecycle.isClosed()) {
+            throw Lifecycle.closed("elect " + OneLine.of(lock.name()));
+        }
         this.lock = lock;
+        this.lifecycle = lifecycle;
         this.work = work;
-        this.thread = new DaemonThreads("balsa-leader-" + OneLine.of(lock.name())).newThread(this::stand);
+        CompletableFuture<Boolean> stopped = new CompletableFuture<>();
+        this.thread = new DaemonThreads("balsa-leader-" + OneLine.of(lock.name())).newThread(() -> {
+            try {
+                stand();
+            } finally {
+                stopped.complete(true);
+            }
+        });
+        lifecycle.track(stopped, this::clientClosed);
         thread.start();
+    }
+
+    /** Ends a pause. The client itself fails the acquisition, or reports the loss that interrupts the leader. */
+    private synchronized void clientClosed() {
+        notifyAll();
     }
 
     private void stand() {
         while (true) {
             CompletableFuture<Held> next;
             synchronized (this) {
-                if (isClosed) {
+                if (isClosed()) {
                     return;
                 }
-                next = lock.lead(WAIT);
+                next = lock.lead(() -> rejection = null);
                 coming = next;
             }
             try {
                 lead(next.get());
             } catch (InterruptedException closed) {
-                next.cancel(false);
+                Futures.discard(next);
             } catch (ExecutionException | RuntimeException failed) {
                 if (!isClosed()) {
-                    LOG.log(Level.WARNING, lock + ": this candidate cannot stand now", failed);
+                    report(failed);
                     pause();
                 }
             }
         }
     }
 
+    /** Logs a rejection once, however often it is repeated. */
+    private void report(Exception failed) {
+        BalsaException before = rejection;
+        BalsaException now = failed.getCause() instanceof BalsaException known ? known : null;
+        rejection = now;
+        if (now == null || before == null || !now.code().equals(before.code())) {
+            LOG.log(Level.WARNING, lock + ": cannot join the election; retrying every second", failed);
+        }
+    }
+
     private void lead(Held won) {
         synchronized (this) {
-            if (isClosed) {
+            if (isClosed()) {
                 won.close();
                 return;
             }
@@ -109,14 +135,14 @@ public final class LeaderElection implements AutoCloseable {
     }
 
     private synchronized boolean isClosed() {
-        return isClosed;
+        return isClosed || lifecycle.isClosed();
     }
 
     private synchronized void pause() {
         long end = System.nanoTime() + PAUSE_AFTER_FAILURE.toNanos();
         try {
             long left = PAUSE_AFTER_FAILURE.toMillis();
-            while (!isClosed && left > 0) {
+            while (!isClosed() && left > 0) {
                 wait(left);
                 left = (end - System.nanoTime()) / 1_000_000;
             }
@@ -132,6 +158,14 @@ public final class LeaderElection implements AutoCloseable {
             now = held;
         }
         return now != null && now.isAlive();
+    }
+
+    /**
+     * Returns why the servers reject this candidate, such as a {@link ForbiddenException}. It retries every second; the result is empty again
+     * once it is accepted. An outage is not a rejection.
+     */
+    public Optional<BalsaException> rejection() {
+        return Optional.ofNullable(rejection);
     }
 
     /** Who leads; asks a server. */

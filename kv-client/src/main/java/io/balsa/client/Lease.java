@@ -34,8 +34,8 @@ public interface Lease extends AutoCloseable {
     CompletableFuture<String> lost();
 
     /**
-     * Has the servers end it, with all its keys. This does not wait for them; {@link BalsaClient#close} does, for a second. Where they cannot
-     * be reached it ends when its ttl is over.
+     * Has the servers end it, with all its keys. This does not wait for them; {@link BalsaClient#close} does, briefly. If they are
+     * unreachable, the client retries for as long as the ttl; after that the lease is left to expire.
      */
     @Override
     void close();

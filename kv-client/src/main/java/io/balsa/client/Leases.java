@@ -1,93 +1,126 @@
 package io.balsa.client;
 
 import java.time.Duration;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BiFunction;
 import java.util.function.Consumer;
 
 /** The leases that a client keeps alive, and what they share. Thread-safe. */
 final class Leases implements AutoCloseable {
-    /** How long a client that is closed waits for its last calls; a lease that they do not end does so by itself. */
-    private static final Duration END_MAX = Duration.ofSeconds(1);
+    private static final Duration SUSPEND_CHECK = Duration.ofSeconds(1);
 
     private final Calls calls;
     private final Calls.Guard timer;
     private final Executor threads;
     private final Observers observers;
+    private final SuspendAwareClock clock;
+    private final Lifecycle lifecycle;
+    private final Releases releases;
     private final Set<KeptLease> kept = ConcurrentHashMap.newKeySet();
-    private final Set<Acquisition> acquisitions = ConcurrentHashMap.newKeySet();
-    /** Under way: they end leases, or bring one that may be unwanted by then. */
-    private final Map<Object, CompletableFuture<?>> lastCalls = new ConcurrentHashMap<>();
-
-    private volatile boolean closed;
+    private final AtomicBoolean checksForSuspend = new AtomicBoolean();
 
     /** @param threads run what callers attach, which may block */
-    Leases(Calls calls, Calls.Guard timer, Executor threads, Observers observers) {
+    Leases(Calls calls, Calls.Guard timer, Executor threads, Observers observers, SuspendAwareClock clock) {
         this.calls = calls;
         this.timer = timer;
         this.threads = threads;
         this.observers = observers;
+        this.clock = clock;
+        this.lifecycle = new Lifecycle(calls.options().deadline());
+        this.releases = new Releases(calls, timer, lifecycle);
+    }
+
+    Lifecycle lifecycle() {
+        return lifecycle;
+    }
+
+    Releases releases() {
+        return releases;
+    }
+
+    /** The time by which leases expire. */
+    long nowNanos() {
+        return clock.nanos();
     }
 
     Lease grant(Duration ttl, CallOptions options) {
-        return keep(LeaseCalls.grant(ttl, options));
+        return calls.await("lease", () -> grantAsync(ttl, options));
     }
 
     CompletableFuture<Lease> grantAsync(Duration ttl, CallOptions options) {
-        return keepAsync(LeaseCalls.grant(ttl, options), KeptLease::close);
+        return obtain(LeaseCalls.grant(ttl, options), this::keepObserved, Lease::close);
+    }
+
+    CompletableFuture<KeptLease> grantKept(Duration ttl) {
+        return obtain(LeaseCalls.grant(ttl, calls.options()), this::keepObserved, Lease::close);
     }
 
     /** Keeps one alive that exists. */
     Lease adopt(long lease, CallOptions options) {
-        return keep(LeaseCalls.keepAlive(lease, options));
-    }
-
-    private Lease keep(Calls.Call<LeaseCalls.Granted> call) {
-        long askedAtNanos = System.nanoTime();
-        return observed(LeaseLoss.Kind.LEASE, "", keep(calls.await(call), askedAtNanos));
+        return calls.await("keepAlive " + lease, () -> adoptAsync(lease, options));
     }
 
     CompletableFuture<Lease> adoptAsync(long lease, CallOptions options) {
         // It is another's to end.
-        return keepAsync(LeaseCalls.keepAlive(lease, options), unwanted -> unwanted.lose("nobody waited for it"));
+        return obtain(LeaseCalls.keepAlive(lease, options), this::keepObserved, KeptLease::stopRenewing);
     }
 
-    /** @param unwanted what becomes of a lease that comes when the caller has given up: nobody has it who could close it */
-    private CompletableFuture<Lease> keepAsync(Calls.Call<LeaseCalls.Granted> call, Consumer<KeptLease> unwanted) {
-        long askedAtNanos = System.nanoTime();
-        CompletableFuture<LeaseCalls.Granted> granting = calls.start(call);
-        CompletableFuture<Lease> result = new CompletableFuture<>();
-        var unused = granting.whenComplete((granted, failure) -> {
+    private KeptLease keepObserved(LeaseCalls.Granted granted, long askedAtNanos) {
+        return observed(LeaseLoss.Kind.LEASE, "", keep(granted, askedAtNanos));
+    }
+
+    /**
+     * Sends a request that yields a lease. Cancelling the result does not abort the request: only the response says which lease to release.
+     *
+     * @param keep takes the response and the time of the request
+     * @param unwanted disposes of a lease that arrives after a cancellation, or while the client closes
+     */
+    private <R, T, L extends T> CompletableFuture<T> obtain(
+            Calls.Call<R> call, BiFunction<R, Long, L> keep, Consumer<L> unwanted) {
+        String name = call.operation().name();
+        if (lifecycle.isClosed()) {
+            return CompletableFuture.failedFuture(Lifecycle.closed(name));
+        }
+        long askedAtNanos = nowNanos();
+        CompletableFuture<T> result = new CompletableFuture<>();
+        CompletableFuture<Boolean> settled = new CompletableFuture<>();
+        lifecycle.track(settled, () -> tell(() -> result.completeExceptionally(Lifecycle.closed(name))));
+        var unused = calls.start(call).whenComplete((response, failure) -> {
             if (failure != null) {
+                settled.complete(true);
                 result.completeExceptionally(failure);
                 return;
             }
-            KeptLease lease = observed(LeaseLoss.Kind.LEASE, "", keep(granted, askedAtNanos));
-            if (!result.complete(lease)) {
+            L lease = keep.apply(response, askedAtNanos);
+            if (lifecycle.isClosed() || !result.complete(lease)) {
                 unwanted.accept(lease);
+                result.completeExceptionally(Lifecycle.closed(name));
             }
+            settled.complete(true);
         });
-        var unusedToo = result.whenComplete((lease, failure) -> granting.cancel(false));
         return result;
     }
 
     /** The lock, if nobody holds it. */
     Optional<Held> tryAcquire(DistributedLock lock) {
-        CallOptions once = newOnce();
-        long askedAtNanos = System.nanoTime();
+        String name = lock.name();
+        String operation = "lock " + OneLine.of(name);
+        calls.await(operation, () -> releases.pending(name));
+        Calls.Call<LockCalls.Placed> call = LockCalls.acquire(name, lock.ttl(), lock.value(), false, newOnce());
+        BiFunction<LockCalls.Placed, Long, Held> hold = (placed, askedAtNanos) -> new HeldLock(
+                name,
+                observed(
+                        LeaseLoss.Kind.LOCK,
+                        name,
+                        keep(placed.lease(), askedAtNanos).forLock(name)));
         try {
-            LockCalls.Placed placed =
-                    calls.await(LockCalls.acquire(lock.name(), lock.ttl(), lock.value(), false, once));
-            KeptLease lease = keep(placed.lease(), askedAtNanos);
-            return Optional.of(new HeldLock(lock.name(), observed(LeaseLoss.Kind.LOCK, lock.name(), lease)));
+            return Optional.of(calls.<Held>await(operation, () -> obtain(call, hold, Held::close)));
         } catch (NotAppliedException refused) {
             if (refused.code().equals("lock_held")) {
                 return Optional.empty();
@@ -116,10 +149,22 @@ final class Leases implements AutoCloseable {
         KeptLease lease = new KeptLease(granted, askedAtNanos, this);
         kept.add(lease);
         lease.keep();
-        if (closed) {
+        if (lifecycle.isClosed()) {
             lose(lease);
         }
+        if (checksForSuspend.compareAndSet(false, true)) {
+            checkForSuspend(clock.suspendedNanos());
+        }
         return lease;
+    }
+
+    /** Timers stop while the machine is suspended, so renewals and losses may be overdue afterwards. */
+    private void checkForSuspend(long knownNanos) {
+        long suspendedNanos = clock.suspendedNanos();
+        if (suspendedNanos != knownNanos) {
+            kept.forEach(KeptLease::reschedule);
+        }
+        later(SUSPEND_CHECK, () -> checkForSuspend(suspendedNanos));
     }
 
     /**
@@ -130,7 +175,7 @@ final class Leases implements AutoCloseable {
     KeptLease observed(LeaseLoss.Kind kind, String name, KeptLease lease) {
         if (!observers.isEmpty()) {
             lease.beforeLost(why -> {
-                if (!closed) {
+                if (!lifecycle.isClosed()) {
                     observers.lost(new LeaseLoss(kind, name.isEmpty() ? String.valueOf(lease.id()) : name, why));
                 }
             });
@@ -162,46 +207,13 @@ final class Leases implements AutoCloseable {
         return calls.startOwn(LeaseCalls.keepAlive(lease, calls.options(CallOption.deadline(deadline))));
     }
 
-    void end(long lease) {
-        awaitWhenClosed(calls.startOwn(LeaseCalls.end(lease, calls.options())));
-    }
-
-    /** The client is not closed before this one is over, unless that takes long. */
-    void awaitWhenClosed(CompletableFuture<?> call) {
-        Object key = new Object();
-        lastCalls.put(key, call);
-        var unused = call.whenComplete((answer, failure) -> lastCalls.remove(key));
-    }
-
-    void begins(Acquisition acquisition) {
-        acquisitions.add(acquisition);
-    }
-
-    void ended(Acquisition acquisition) {
-        acquisitions.remove(acquisition);
-    }
-
-    /** Leases that were not closed live on for the rest of their ttl, like those of a program that was killed. */
+    /** Leases that were not closed live on for the rest of their ttl: their holders may still be working. */
     @Override
     public void close() {
-        closed = true;
-        acquisitions.forEach(Acquisition::closeClient);
+        lifecycle.cancelAll();
         kept.forEach(Leases::lose);
-        if (calls.answersOn(Thread.currentThread())) {
-            return;
-        }
-        long end = System.nanoTime() + END_MAX.toNanos();
-        try {
-            // One may lead to another.
-            while (!lastCalls.isEmpty()) {
-                CompletableFuture.allOf(lastCalls.values().toArray(CompletableFuture<?>[]::new))
-                        .handle((answers, failure) -> lastCalls)
-                        .get(end - System.nanoTime(), TimeUnit.NANOSECONDS);
-            }
-        } catch (InterruptedException interrupted) {
-            Thread.currentThread().interrupt();
-        } catch (ExecutionException | TimeoutException notEnded) {
-            // They end when their ttl is over.
+        if (!calls.answersOn(Thread.currentThread())) {
+            lifecycle.awaitCleanup();
         }
     }
 }

@@ -53,6 +53,9 @@ final class PatientListener implements WatchListener, AutoCloseable {
                 call.run();
                 return;
             } catch (Throwable failure) {
+                if (isClosed() && RecipeFailures.code(failure).equals("closed")) {
+                    return; // The client was closed while the listener was using it.
+                }
                 LOG.log(
                         Level.WARNING,
                         failure,

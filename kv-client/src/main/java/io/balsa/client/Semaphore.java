@@ -1,98 +1,135 @@
 package io.balsa.client;
 
 import java.time.Duration;
-import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * At most so many at once, of all clients of a cluster. Immutable, thread-safe, and asks nothing until it is acquired.
+ * Limits how many clients of a cluster hold a permit at a time. Immutable and thread-safe; sends no request until it is acquired.
  *
- * <p>A permit is a key that ends with its lease, so there are never more of them in the store than permits. Who wants one waits in the queue
- * of a lock; only the first one looks for a free permit. One that is paused may use its permit for a moment after it has ended: see {@link
- * Permit#key}.
+ * <p>A permit is a key below {@code semaphores/NAME/} that expires with its lease. Waiters queue for the lock {@code semaphores/NAME}, and
+ * only its holder may add a permit. A paused process may use its permit after it has expired: see {@link Permit#key}.
  */
 public final class Semaphore {
     private static final Duration TTL = Duration.ofSeconds(15);
-    /** Whatever the client's other reads are. */
-    private static final CallOption NOW = CallOption.consistency(Consistency.LINEARIZABLE);
+    private static final Duration QUEUE_POLL = Duration.ofMillis(250);
 
-    private final BalsaClient client;
+    private final Calls calls;
     private final String name;
-    private final int permits;
-    private final Duration ttl;
     private final DistributedLock turn;
-    private final String prefix;
+    private final Participants permits;
 
-    Semaphore(BalsaClient client, String name, int permits) {
-        this(client, name, permits, TTL);
+    Semaphore(Calls calls, String name, int permits) {
+        this(calls, name, permits, TTL);
     }
 
-    private Semaphore(BalsaClient client, String name, int permits, Duration ttl) {
+    private Semaphore(Calls calls, String name, int permits, Duration ttl) {
         if (permits < 1) {
             throw new IllegalArgumentException("a semaphore has at least one permit; got " + permits);
         }
-        this.client = client;
+        this.calls = calls;
         this.name = Objects.requireNonNull(name, "name is null");
-        this.permits = permits;
-        this.ttl = ttl;
-        this.turn = client.lock("semaphores/" + name).ttl(ttl);
-        this.prefix = "semaphores/" + name + "/";
+        String path = Key.of("semaphores/" + name).toString();
+        this.turn = new DistributedLock(calls, path).ttl(ttl);
+        this.permits = new Participants(toString(), path + "/", permits, "permits");
     }
 
     /** This semaphore, whose permits outlive a program that is killed for so long; 15 s at first. See {@link BalsaClient#lease}. */
     public Semaphore ttl(Duration newTtl) {
-        return new Semaphore(client, name, permits, newTtl);
+        return new Semaphore(calls, name, permits.count(), newTtl);
     }
 
     /**
-     * Waits for a permit. {@link NotAppliedException} with {@code lock_held} when none was free in time; who is interrupted leaves the
-     * queue.
+     * Waits for a permit, through any outage. A caller that fails leaves the queue.
+     *
+     * @param wait how long to wait for a permit to become free; zero takes one only if it is free now
+     * @throws NotAppliedException with {@code lock_held} if none was free in time, {@code count_mismatch} if the current holders use another
+     *     number of permits, {@code deadline} if the servers were unavailable, {@code interrupted} or {@code closed}
      */
     public Permit acquire(Duration wait) {
-        long begin = System.nanoTime();
-        while (true) {
-            Duration left = wait.minusNanos(System.nanoTime() - begin);
-            try (Held first = turn.acquire(left.isNegative() ? Duration.ZERO : left);
-                    PrefixSignal changes = new PrefixSignal(client, prefix)) {
-                Permit permit = acquire(first, changes, wait, begin);
+        try (Waiter waiter = new Waiter(calls, toString(), wait)) {
+            waiter.get(calls.leases().releases().pending(turn.name()));
+            while (true) {
+                Permit permit = queueOnce(waiter);
                 if (permit != null) {
                     return permit;
                 }
-            } catch (FenceLostException turnIsOver) {
-                // Back to the queue.
+                waiter.checkMayRejoin();
             }
         }
     }
 
-    /** Null when it is another one's turn. */
-    private @Nullable Permit acquire(Held first, PrefixSignal changes, Duration wait, long begin) {
-        while (first.isAlive()) {
-            if (client.count(ListQuery.prefix(prefix), NOW).keys() < permits) {
-                return take(first);
+    /** Returns null if a lease was lost on the way. */
+    private @Nullable Permit queueOnce(Waiter waiter) {
+        if (permits.areComplete(waiter) && waiter.limit().isOver()) {
+            throw exhausted(waiter);
+        }
+        CompletableFuture<Held> queued = turn.acquireAsync(TimeLimit.FOREVER);
+        try {
+            Held first = awaitTurn(waiter, queued);
+            waiter.wakeOn(first.lost());
+            while (first.isAlive()) {
+                if (!permits.areComplete(waiter)) {
+                    return take(waiter, first);
+                }
+                if (!waiter.awaitChange(permits.prefix(), first)) {
+                    throw exhausted(waiter);
+                }
             }
-            Duration left = wait.minusNanos(System.nanoTime() - begin);
-            if (left.isNegative() || !changes.await(toString(), left)) {
-                throw new NotAppliedException(
-                        "lock_held",
-                        this + ": all " + permits + " permits were in use for " + wait.toMillis() + " ms",
-                        List.of(),
-                        null);
+        } catch (BalsaException failure) {
+            if (!RecipeFailures.isEntryLost(failure)) {
+                throw failure;
             }
+        } finally {
+            Futures.discard(queued);
         }
         return null;
     }
 
-    private Permit take(Held first) {
-        Lease lease = client.lease(ttl);
-        try {
-            Key key = client.append(prefix, "", CallOption.lease(lease), CallOption.fence(first))
-                    .key();
-            return new HeldPermit(key, lease);
-        } catch (RuntimeException failure) {
-            lease.close();
-            throw failure;
+    /** The time limit is for permits, not for the queue: past it, the caller stays while permits are free and the queue moves. */
+    private Held awaitTurn(Waiter waiter, CompletableFuture<Held> queued) {
+        waiter.wakeOn(queued);
+        waiter.await(queued::isDone, waiter.limit().left());
+        long head = -1;
+        TimeLimit stalled = new TimeLimit(calls.options().deadline());
+        while (!queued.isDone()) {
+            if (permits.areComplete(waiter)) {
+                throw exhausted(waiter);
+            }
+            if (waiter.await(queued::isDone, QUEUE_POLL)) {
+                break;
+            }
+            long current = waiter.retry(turn::holderAsync).map(Holder::fence).orElse(0L);
+            if (current > head) {
+                head = current;
+                stalled = new TimeLimit(calls.options().deadline());
+            } else if (stalled.isOver()) {
+                throw new NotAppliedException(
+                        "lock_held",
+                        this + ": no permit within " + waiter.limit() + ": an earlier waiter blocks the queue");
+            }
         }
+        return waiter.get(queued);
+    }
+
+    private @Nullable Permit take(Waiter waiter, Held first) {
+        KeptLease lease = waiter.lease(turn.ttl()).forLock(turn.name());
+        Permit permit = null;
+        try {
+            Key key = permits.add(waiter, calls.options(CallOption.lease(lease), CallOption.fence(first)));
+            permit = lease.isAlive() ? new HeldPermit(key, lease) : null;
+            return permit;
+        } finally {
+            if (permit == null) {
+                lease.close();
+            }
+        }
+    }
+
+    private NotAppliedException exhausted(Waiter waiter) {
+        return new NotAppliedException(
+                "lock_held", this + ": all " + permits.count() + " permits were in use for " + waiter.limit());
     }
 
     private record HeldPermit(Key key, Lease lease) implements Permit, LeaseView {}

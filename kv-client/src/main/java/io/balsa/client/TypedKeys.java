@@ -112,6 +112,13 @@ public final class TypedKeys<T> {
         return client.watch(what, new DecodingListener<>(codec, Objects.requireNonNull(listener, "listener is null")));
     }
 
+    /** As {@link BalsaClient#watchAsync}. */
+    public CompletableFuture<Watch> watchAsync(Watched what, TypedListener<T> listener) {
+        Objects.requireNonNull(what, "what is null");
+        return client.watchAsync(
+                what, new DecodingListener<>(codec, Objects.requireNonNull(listener, "listener is null")));
+    }
+
     private TypedValue<T> decoded(KeyValue found) {
         return TypedValue.of(found, codec);
     }

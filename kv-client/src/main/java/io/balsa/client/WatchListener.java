@@ -19,6 +19,8 @@ public interface WatchListener {
      * Some changes will never be told: the servers no longer know them, or are those of another store. Whoever keeps a copy discards
      * it. With {@link Watched#initial} all present keys follow. Without it, what is changed from now on does: read the keys here.
      *
+     * <p>Also precedes the first change if {@link BalsaClient#watch} had to return before a server started the watch.
+     *
      * @param revision up to which everything had been told; 0: there is none
      */
     default void reset(long revision) {}

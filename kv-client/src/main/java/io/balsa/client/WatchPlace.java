@@ -47,6 +47,12 @@ final class WatchPlace {
         return next;
     }
 
+    /** Writes may have been missed before the first event, so the listener gets a reset, on this connection or a later one. */
+    void startedLate() {
+        isLost = true;
+        isPartial = true;
+    }
+
     /** IOException when the connection is of no more use. */
     void take(WatchEvent event) throws IOException {
         switch (event.type()) {

@@ -7,8 +7,8 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Which keys a watch is about, and where it begins: with what is changed once a server has answered, which {@link
- * WatchListener#progress} tells, unless {@link #initial} or {@link #from} says otherwise. Immutable: each method returns a changed copy.
+ * Which keys a watch is about, and where it begins: at the call of {@link BalsaClient#watch}, unless {@link #initial} or {@link #from} says
+ * otherwise. Immutable: each method returns a changed copy.
  */
 public final class Watched {
     /** Names and values of parameters in the request. */

@@ -1,13 +1,16 @@
 package io.balsa.client;
 
 import java.time.Duration;
-import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 
 /**
  * The watches of a client, and what they share. Their threads are neither the event loop's nor those that run what is attached to
@@ -42,15 +45,60 @@ final class Watches implements AutoCloseable {
         this.silenceMax = silenceMax;
     }
 
-    /** @param ended run when it is closed, perhaps twice */
+    /**
+     * Opens a watch whose listener reads the current state at the first event, and so needs no starting point.
+     *
+     * @param ended run when it is closed, perhaps twice
+     */
     Watch open(Watched what, WatchListener listener, Runnable ended) {
+        return open(what, listener, ended, CompletableFuture.completedFuture(true));
+    }
+
+    /** Opens a watch and waits for its starting point. */
+    Watch openAndWait(Watched what, WatchListener listener, Duration wait) {
+        CompletableFuture<Boolean> started = new CompletableFuture<>();
+        Watch watch = open(what, listener, () -> {}, started);
+        try {
+            started.get(wait.toNanos(), TimeUnit.NANOSECONDS);
+        } catch (InterruptedException interrupted) {
+            Thread.currentThread().interrupt();
+            started.complete(false);
+        } catch (ExecutionException | TimeoutException late) {
+            started.complete(false);
+        }
+        return watch;
+    }
+
+    CompletableFuture<Watch> openAsync(Watched what, WatchListener listener, Duration wait) {
+        CompletableFuture<Boolean> started = new CompletableFuture<>();
+        Watch watch;
+        try {
+            watch = open(what, listener, () -> {}, started);
+        } catch (NotAppliedException clientClosed) {
+            return CompletableFuture.failedFuture(clientClosed);
+        }
+        Runnable disarm = guard(wait, () -> started.complete(false));
+        CompletableFuture<Watch> result = started.thenApply(inTime -> watch);
+        var unused = result.whenComplete((opened, cancelled) -> {
+            disarm.run();
+            if (cancelled != null) {
+                watch.close();
+            }
+        });
+        return result;
+    }
+
+    private Watch open(Watched what, WatchListener listener, Runnable ended, CompletableFuture<Boolean> started) {
         Objects.requireNonNull(what, "what is null");
         Objects.requireNonNull(listener, "listener is null");
-        Watching watching = new Watching(what, listener, this, ended);
+        if (what.first() >= 0) {
+            started.complete(true);
+        }
+        Watching watching = new Watching(what, listener, this, ended, started);
         open.add(watching);
         if (closed) {
             watching.close();
-            throw new NotAppliedException("closed", "watch: failed: the client is closed", List.of(), null);
+            throw Lifecycle.closed("watch");
         }
         run(watching::connect);
         return watching;

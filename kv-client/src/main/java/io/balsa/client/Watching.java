@@ -27,6 +27,13 @@ final class Watching implements Watch {
     private final WatchPlace place;
     private final Watches home;
     private final Runnable ended;
+    /**
+     * Lets the caller of {@code watch()} continue: true if the starting point was fixed by then. Completed before any call of the listener,
+     * which may wait for that caller.
+     */
+    private final CompletableFuture<Boolean> started;
+
+    private boolean hasStartingPoint;
 
     private final Set<Endpoint> tried = new HashSet<>();
     private Backoff backoff = new Backoff(PAUSE_NANOS_MAX);
@@ -46,12 +53,13 @@ final class Watching implements Watch {
     private final ByteArrayOutputStream refusal = new ByteArrayOutputStream();
     private volatile HttpTransport.@Nullable Stream stream;
 
-    Watching(Watched what, WatchListener listener, Watches home, Runnable ended) {
+    Watching(Watched what, WatchListener listener, Watches home, Runnable ended, CompletableFuture<Boolean> started) {
         this.what = what;
         this.listener = new PatientListener(what, listener);
         this.place = new WatchPlace(what, this.listener);
         this.home = home;
         this.ended = ended;
+        this.started = started;
     }
 
     /** Asks the next server, or starts over after a pause when each was tried. */
@@ -62,6 +70,7 @@ final class Watching implements Watch {
         Endpoint chosen = home.endpoints.choose(false, tried);
         if (chosen == null) {
             tried.clear();
+            started.complete(false);
             if (!isHeardThisRound && !isDisconnected) {
                 isDisconnected = true;
                 listener.disconnected(lastFailure);
@@ -119,7 +128,15 @@ final class Watching implements Watch {
     }
 
     private void event(byte[] line) throws IOException {
-        place.take(WatchEvent.read(line));
+        WatchEvent event = WatchEvent.read(line);
+        if (!hasStartingPoint && (event.type() == WatchEvent.Type.PROGRESS || event.type() == WatchEvent.Type.CHANGE)) {
+            hasStartingPoint = true;
+            started.complete(true);
+            if (!started.join()) {
+                place.startedLate();
+            }
+        }
+        place.take(event);
         isHeard = true;
         isHeardThisRound = true;
         isDisconnected = false;
@@ -163,6 +180,7 @@ final class Watching implements Watch {
                 tried.clear();
                 connect();
             } else {
+                started.complete(false);
                 listener.refused(why);
                 close();
             }
@@ -191,6 +209,7 @@ final class Watching implements Watch {
         }
         home.isClosed(this);
         ended.run();
+        started.complete(false);
     }
 
     /** For people, not for programs. */

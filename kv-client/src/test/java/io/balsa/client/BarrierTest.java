@@ -22,16 +22,19 @@ final class BarrierTest {
             var closed = catchThrowableOfType(
                     NotAppliedException.class, () -> client.barrier("b", 2).await(Duration.ofMillis(500)));
             assertThat(closed.code()).isEqualTo("barrier_closed");
-            assertThat(server.seen().stream().map(Seen::body))
-                    .anyMatch(body -> body.contains(LEFT))
-                    .anyMatch(body -> body.contains("\"delete\":{\"key\":\"barriers/b/party/1\"}"));
+            assertThat(server.seen().stream().map(Seen::body)).anyMatch(body -> body.contains(LEFT));
+            assertThat(server.seen().stream()
+                            .map(seen -> seen.method() + " " + seen.target().replaceAll("\\?.*", "")))
+                    .as("it withdraws, and then checks that it was not counted")
+                    .containsSubsequence("DELETE /v1/leases/7", "GET /v1/kv/barriers%2Fb%2Fopen");
         }
     }
 
     private static Answer answer(Seen request) {
         String target = request.target();
         if (target.startsWith("/v1/leases")) {
-            return Answer.json(200, "{\"lease\":7,\"ttlMillis\":15000,\"deleted\":0,\"revision\":1}");
+            int lease = request.body().contains("86400s") ? 8 : 7;
+            return Answer.json(200, "{\"lease\":" + lease + ",\"ttlMillis\":15000,\"deleted\":0,\"revision\":1}");
         }
         if (target.startsWith("/v1/txn")) {
             return Answer.json(

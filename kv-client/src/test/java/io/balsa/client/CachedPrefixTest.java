@@ -143,6 +143,21 @@ final class CachedPrefixTest {
         assertThat(cached.snapshot()).isEmpty();
     }
 
+    @Test
+    void aChangeCountsAsFreshness() throws Exception {
+        CachedPrefix cached = cached((target, out) -> {
+            out.progress(57);
+            mayGoOn.await();
+            out.put(58, "app/a").hang();
+        });
+        Await.aWhile();
+        long beforeChange = System.nanoTime();
+        mayGoOn.countDown();
+        assertThat(cached.await(58, LONG)).isTrue();
+        Duration stale = cached.staleFor();
+        assertThat(stale).isLessThanOrEqualTo(Duration.ofNanos(System.nanoTime() - beforeChange));
+    }
+
     private CachedPrefix cached(FakeStream.Script script) throws Exception {
         FakeStream server = opened(new FakeStream(script));
         return opened(opened(BalsaClient.connect(server.url())).cached("app/"));

@@ -116,8 +116,7 @@ final class FormsOfCallsTest {
     /** Those that wait for something else than an answer, or ask nothing. */
     @Test
     void eachCallThatWaitsHasAFormThatDoesNot() {
-        Set<String> others =
-                Set.of("list", "backup", "watch", "typed", "counter", "lock", "semaphore", "barrier", "elect");
+        Set<String> others = Set.of("list", "backup", "typed", "counter", "lock", "semaphore", "barrier", "elect");
         List<Method> methods = Stream.of(BalsaClient.class, KeysClient.class)
                 .flatMap(type -> Arrays.stream(type.getDeclaredMethods()))
                 .filter(method -> Modifier.isPublic(method.getModifiers()) && !method.isSynthetic())

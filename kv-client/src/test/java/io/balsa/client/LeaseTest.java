@@ -282,7 +282,9 @@ final class LeaseTest {
     /** Also while others are under way: batches know no leases. */
     @Test
     void keysThatEndAreWrittenByRequestsOfTheirOwn() throws Exception {
-        FakeServer server = server(LeaseTest::good);
+        FakeServer server = server(request -> request.target().startsWith("/v1/leases")
+                ? Answer.json(201, "{\"lease\":1233,\"ttlMillis\":86400000}")
+                : good(request));
         BalsaClient client = client(server);
         Lease lease = client.lease(Duration.ofDays(1));
         List<CompletableFuture<PutResult>> puts = new ArrayList<>();

@@ -9,6 +9,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.AfterEach;
@@ -156,6 +157,66 @@ final class LockTest {
                         .skip(asked)
                         .filter(seen -> seen.method().equals("PUT")))
                 .isEmpty();
+    }
+
+    @Test
+    void retryWhoseEntryHasExpiredStartsAgainWithANewIdempotencyKey() {
+        server.script(request -> {
+            server.script(locks);
+            return Answer.problem(404, "lease_not_found", "not_applied", false);
+        });
+        assertThat(lock.acquire(LONG).fence()).isEqualTo(101);
+        assertThat(server.seen().get(1).header("Idempotency-Key"))
+                .isNotEqualTo(server.seen().get(0).header("Idempotency-Key"));
+    }
+
+    @Test
+    void tryAcquireThatIsInterruptedInFlightReleasesTheLock() {
+        Thread caller = Thread.currentThread();
+        CountDownLatch mayRespond = new CountDownLatch(1);
+        server.script(request -> {
+            server.script(locks);
+            Answer granted = locks.answer(request);
+            caller.interrupt();
+            mayRespond.await();
+            return granted;
+        });
+        assertThatThrownBy(lock::tryAcquire).hasMessageContaining("interrupted");
+        assertThat(Thread.interrupted()).isTrue();
+        mayRespond.countDown();
+        Await.until(() -> locks.queue().isEmpty());
+    }
+
+    @Test
+    void ownReleaseInFlightDoesNotMakeTheLockLookHeld() {
+        server.script(request -> {
+            if (request.method().equals("DELETE")) {
+                Await.aWhile();
+            }
+            return locks.answer(request);
+        });
+        lock.acquire(LONG).close();
+        lock.tryAcquire().orElseThrow().close();
+        assertThat(lock.acquire(Duration.ZERO).fence()).isEqualTo(103);
+    }
+
+    @Test
+    void acquireOnTheIoThreadIsRejectedBeforeItTakesTheLock() {
+        CountDownLatch attached = new CountDownLatch(1);
+        server.script(request -> {
+            attached.await();
+            return locks.answer(request);
+        });
+        try (BalsaClient direct = BalsaClient.builder()
+                .endpoints(server.url())
+                .callbackExecutor(Runnable::run)
+                .build()) {
+            DistributedLock job = direct.lock("job");
+            CompletableFuture<Held> held = job.holderAsync().thenApply(nobody -> job.acquire(LONG));
+            attached.countDown();
+            assertThatThrownBy(held::join).hasCauseInstanceOf(IllegalStateException.class);
+        }
+        assertThat(server.seen()).noneMatch(request -> request.method().equals("POST"));
     }
 
     @Test

@@ -9,6 +9,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
@@ -116,7 +117,7 @@ final class WatchTest {
         Await.until(() -> server.seen().size() >= 4);
         assertThat(heard.all()).isEmpty();
         server.script(request -> Answer.json(200, "{\"type\":\"progress\",\"revision\":57}\n"));
-        heard.expect("progress 57");
+        heard.expect("reset 0", "progress 57");
     }
 
     @Test
@@ -244,6 +245,75 @@ final class WatchTest {
         Await.aWhile();
         assertThat(server.seen()).hasSize(1);
         assertThat(heard.all()).isEmpty();
+    }
+
+    @Test
+    void watchAsyncCompletesOnceAServerHasStartedTheWatch() throws Exception {
+        CountDownLatch mayStart = new CountDownLatch(1);
+        FakeStream server = startingAfter(mayStart);
+        BalsaClient client = opened(BalsaClient.builder()
+                .endpoints(server.url())
+                .deadline(Duration.ofHours(1))
+                .build());
+        Heard cancelled = new Heard();
+        client.watchAsync(Watched.key("a"), cancelled).cancel(false);
+        CompletableFuture<Watch> watch = client.watchAsync(Watched.key("b"), heard);
+        Await.until(() -> server.seen().contains("/v1/watch?key=b"));
+        assertThat(watch).isNotDone();
+        mayStart.countDown();
+        heard.expect("progress 57", "58 +a");
+        assertThat(watch).isCompleted();
+        assertThat(cancelled.all()).isEmpty();
+    }
+
+    @Test
+    void watchThatStartsAfterTheDeadlineBeginsWithAResetUnlessItHasARevision() throws Exception {
+        CountDownLatch mayStart = new CountDownLatch(1);
+        BalsaClient client = opened(BalsaClient.builder()
+                .endpoints(startingAfter(mayStart).url())
+                .deadline(Duration.ofMillis(50))
+                .build());
+        Heard async = new Heard();
+        Heard resumed = new Heard();
+        client.watch(Watched.key("a"), heard);
+        client.watchAsync(Watched.key("a"), async).get();
+        client.watch(Watched.key("a").from(58), resumed);
+        mayStart.countDown();
+        heard.expect("reset 0", "progress 57", "58 +a");
+        async.expect("reset 0", "progress 57", "58 +a");
+        resumed.expect("progress 57", "58 +a");
+    }
+
+    @Test
+    void watchBlocksNeitherTheIoThreadNorTheTimer() throws Exception {
+        CountDownLatch attached = new CountDownLatch(1);
+        CountDownLatch mayStart = new CountDownLatch(1);
+        FakeServer server = opened(new FakeServer(request -> {
+            boolean isWatch = request.target().startsWith("/v1/watch");
+            (isWatch ? mayStart : attached).await();
+            return isWatch ? Answer.json(200, "{\"type\":\"progress\",\"revision\":57}\n") : Answer.found("k", "v", 57);
+        }));
+        BalsaClient client = opened(BalsaClient.builder()
+                .endpoints(server.url())
+                .deadline(Duration.ofHours(1))
+                .callbackExecutor(Runnable::run)
+                .build());
+        Heard onTimer = new Heard();
+        CompletableFuture<Watch> first = client.getAsync("k").thenApply(found -> client.watch(Watched.key("a"), heard));
+        CompletableFuture<Watch> second = new CompletableFuture<>();
+        client.calls.watches().guard(Duration.ZERO, () -> second.complete(client.watch(Watched.key("a"), onTimer)));
+        attached.countDown();
+        CompletableFuture.allOf(first, second).get();
+        mayStart.countDown();
+        heard.expect("reset 0", "progress 57");
+        onTimer.expect("reset 0", "progress 57");
+    }
+
+    private FakeStream startingAfter(CountDownLatch mayStart) throws Exception {
+        return server((target, out) -> {
+            mayStart.await();
+            out.progress(57).put(58, "a").hang();
+        });
     }
 
     private String refusing(Answer answer) throws Exception {

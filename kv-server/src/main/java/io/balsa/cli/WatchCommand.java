@@ -116,7 +116,9 @@ final class WatchCommand implements Callable<Integer> {
                     json.writeNumberField("revision", revision);
                 });
             } else {
-                err.println("balsa: changes behind revision " + revision + " were lost"
+                err.println((revision == 0
+                                ? "balsa: earlier changes may have been missed"
+                                : "balsa: changes behind revision " + revision + " were lost")
                         + (initial ? "; all keys follow" : ""));
             }
             endIfReaderIsGone();

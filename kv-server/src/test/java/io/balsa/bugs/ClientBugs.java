@@ -52,7 +52,10 @@ final class ClientBugs {
                                 "a barrier is opened without another look at who is there",
                                 "70",
                                 "client.BarrierTest.itStaysClosedWhenAPartyLeavesAtTheLastMoment")
-                        .by("client/Barrier.java", "present.forEach(party -> all.add(Txn.present(party.key())));", ""),
+                        .by(
+                                "client/BarrierParty.java",
+                                "present.forEach(party -> all.add(Txn.present(party.key())));",
+                                ""),
                 tested("only the shell of a command is ended", "68", COMMAND_TEST + "commandIsGoneWithTheLock")
                         .by(
                                 new Bug.Patch("cli/Child.java", "ending.descendants().forEach(family::add);", ""),

@@ -1,0 +1,153 @@
+package io.balsa.client;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * One party at a {@link Barrier}, for the life of one lease. A party that sees all others writes the key {@code open}, in a transaction that
+ * checks that they are still there. A party that withdraws revokes its lease first and reads that key afterwards, so it never fails at a
+ * barrier that counted it.
+ */
+final class BarrierParty {
+    private static final Duration TTL = Duration.ofSeconds(15);
+    private static final Duration OPEN_TTL = Duration.ofDays(1);
+
+    /** A way to send a request and wait for its result. */
+    private interface Requests {
+        <T> T call(Calls.Call<T> call);
+    }
+
+    private final Calls calls;
+    private final Waiter waiter;
+    private final String prefix;
+    private final Participants parties;
+    private final Key open;
+    /** The lease for {@link #open}, while the outcome of the transaction that uses it is unknown; else 0. */
+    private long openingLease;
+
+    BarrierParty(Calls calls, Waiter waiter, String prefix, Participants parties) {
+        this.calls = calls;
+        this.waiter = waiter;
+        this.prefix = prefix;
+        this.parties = parties;
+        this.open = Key.of(prefix + "open");
+    }
+
+    /** Returns false if its lease was lost. Its key is gone then, so it can join again without being counted twice. */
+    boolean pass() {
+        if (isOpen(waiter::call)) {
+            return true;
+        }
+        parties.checkCount(parties.list(waiter));
+        try (Lease lease = waiter.lease(TTL)) {
+            try {
+                return joinAndWait(lease) || withdraw(lease, waiter::call);
+            } catch (BalsaException failure) {
+                if (withdrawAfter(failure, lease)) {
+                    return true;
+                }
+                throw failure;
+            }
+        }
+    }
+
+    private boolean joinAndWait(Lease lease) {
+        try {
+            Key own = parties.add(waiter, calls.options(CallOption.lease(lease)));
+            while (lease.isAlive()) {
+                if (isOpen(waiter::call) || tryOpen(own)) {
+                    return true;
+                }
+                if (!waiter.awaitChange(prefix, lease)) {
+                    throw new NotAppliedException(
+                            "barrier_closed",
+                            parties.recipe() + ": not all " + parties.count() + " parties came within "
+                                    + waiter.limit());
+                }
+            }
+        } catch (BalsaException failure) {
+            if (!RecipeFailures.isEntryLost(failure)) {
+                throw failure;
+            }
+        }
+        return false;
+    }
+
+    private boolean isOpen(Requests requests) {
+        Optional<KeyValue> found = requests.call(KeyCalls.get(open, waiter.linearizable()));
+        parties.checkCount(found.stream().toList());
+        return found.isPresent();
+    }
+
+    private boolean tryOpen(Key own) {
+        List<KeyValue> arrived = parties.list(waiter);
+        parties.checkCount(arrived);
+        List<KeyValue> present =
+                arrived.stream().filter(parties::agrees).limit(parties.count()).toList();
+        if (present.size() < parties.count()) {
+            return false;
+        }
+        // With its own key among the conditions, a delayed transaction cannot succeed after a withdrawal.
+        List<TxnCondition> all = new ArrayList<>(List.of(Txn.absent(open), Txn.present(own)));
+        present.forEach(party -> all.add(Txn.present(party.key())));
+        KeptLease lease = waiter.lease(OPEN_TTL);
+        lease.stopRenewing();
+        openingLease = lease.id();
+        Txn txn = Txn.when(all.toArray(TxnCondition[]::new)).then(Txn.put(open, parties.value(), openingLease));
+        boolean opened = waiter.call(TxnCalls.commit(txn, calls.options())).succeeded();
+        openingLease = 0;
+        if (!opened) {
+            lease.close(); // Another party was first, or one has left.
+        }
+        return opened;
+    }
+
+    /** Returns whether the barrier is open nevertheless. */
+    private boolean withdraw(Lease lease, Requests requests) {
+        try {
+            requests.call(LeaseCalls.end(lease.id(), calls.options()));
+        } catch (BalsaException failure) {
+            if (!failure.code().equals("lease_not_found")) {
+                throw failure;
+            }
+        }
+        if (openingLease != 0) {
+            calls.leases().releases().releaseIfUnused(openingLease, OPEN_TTL);
+            openingLease = 0;
+        }
+        return isOpen(requests);
+    }
+
+    /** Withdraws within a short time, even if the thread is interrupted or the client is closing. */
+    private boolean withdrawAfter(BalsaException failure, Lease lease) {
+        boolean timedOut = failure.code().equals("barrier_closed");
+        TimeLimit limit = new TimeLimit(
+                timedOut
+                        ? calls.options().deadline()
+                        : calls.leases().lifecycle().cleanupTime());
+        try {
+            return withdraw(lease, new Requests() {
+                @Override
+                public <T> T call(Calls.Call<T> call) {
+                    CompletableFuture<T> response = calls.startOwn(call);
+                    if (!limit.awaitUninterruptibly(response) && response.cancel(false)) {
+                        throw new NotAppliedException("deadline", "no response within " + limit);
+                    }
+                    return Calls.join(response);
+                }
+            });
+        } catch (BalsaException unconfirmed) {
+            if (Problem.isDenial(unconfirmed.code()) || unconfirmed.code().equals("count_mismatch")) {
+                throw unconfirmed;
+            }
+            throw new UnknownOutcomeException(
+                    timedOut ? "deadline" : failure.code(),
+                    failure.getMessage() + "; the other parties may still count this one: " + unconfirmed.getMessage(),
+                    unconfirmed.attempts(),
+                    failure);
+        }
+    }
+}

@@ -1,0 +1,79 @@
+package io.balsa.client;
+
+import java.time.Duration;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+
+/** Tracks the recipe operations of one client, so that closing the client cancels them and waits for their cleanup. Thread-safe. */
+final class Lifecycle {
+    private static final Duration CLEANUP_MIN = Duration.ofSeconds(1);
+    private static final Duration CLEANUP_MAX = Duration.ofSeconds(5);
+
+    private record Task(CompletableFuture<?> done, Runnable cancel) {}
+
+    private final Set<Task> tasks = ConcurrentHashMap.newKeySet();
+    private final Duration cleanupTime;
+    private volatile boolean closed;
+
+    /** @param deadline of the client's calls; a long one indicates a slow network */
+    Lifecycle(Duration deadline) {
+        Duration share = deadline.dividedBy(5);
+        cleanupTime = share.compareTo(CLEANUP_MIN) < 0 ? CLEANUP_MIN : TimeLimit.min(share, CLEANUP_MAX);
+    }
+
+    static NotAppliedException closed(String operation) {
+        return new NotAppliedException("closed", operation + ": failed: the client is closed");
+    }
+
+    static NotAppliedException interrupted(String operation) {
+        return new NotAppliedException("interrupted", operation + ": failed: the calling thread was interrupted");
+    }
+
+    /** How long an interrupt or a close may be delayed by removing entries from the servers. */
+    Duration cleanupTime() {
+        return cleanupTime;
+    }
+
+    boolean isClosed() {
+        return closed;
+    }
+
+    /** Throws if the client is closed or the current thread is interrupted. Leaves the interrupt flag set. */
+    void check(String operation) {
+        if (closed) {
+            throw closed(operation);
+        }
+        if (Thread.currentThread().isInterrupted()) {
+            throw interrupted(operation);
+        }
+    }
+
+    /** Makes {@link #awaitCleanup} wait for {@code done}. */
+    void track(CompletableFuture<?> done) {
+        track(done, () -> {});
+    }
+
+    /** Also runs {@code cancel} when the client closes, or now if it is closed. It may run twice, and must not block. */
+    void track(CompletableFuture<?> done, Runnable cancel) {
+        Task task = new Task(done, cancel);
+        tasks.add(task);
+        var unused = done.whenComplete((result, failure) -> tasks.remove(task));
+        if (closed) {
+            cancel.run();
+        }
+    }
+
+    void cancelAll() {
+        closed = true;
+        tasks.forEach(task -> task.cancel.run());
+    }
+
+    /** Waits for all tasks, including those they start, even on an interrupted thread. Entries left behind expire with their ttl. */
+    void awaitCleanup() {
+        TimeLimit limit = new TimeLimit(cleanupTime);
+        while (!tasks.isEmpty() && !limit.isOver()) {
+            tasks.removeIf(task -> limit.awaitUninterruptibly(task.done));
+        }
+    }
+}

@@ -1,0 +1,78 @@
+package io.balsa.client;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The keys that stand for a semaphore's permits or a barrier's parties: a prefix followed by a zero-padded revision. Each value is the count
+ * that its writer was configured with; clients of release 3fc103a leave it empty.
+ *
+ * @param recipe for messages
+ * @param unit what is counted, for messages
+ */
+record Participants(String recipe, String prefix, int count, String unit) {
+    private static final int PAGE_SIZE_MAX = 1_000;
+
+    /** Returns all of them, oldest first. */
+    List<KeyValue> list(Waiter waiter) {
+        List<KeyValue> all = new ArrayList<>();
+        String cursor = null;
+        do {
+            Page page = page(waiter, query().withPageSize(PAGE_SIZE_MAX).from(cursor));
+            all.addAll(page.items());
+            cursor = page.cursor();
+        } while (cursor != null);
+        return all;
+    }
+
+    /** Returns whether there are at least {@code count}, after {@link #checkCount}. */
+    boolean areComplete(Waiter waiter) {
+        Page first = page(waiter, query());
+        checkCount(first.items());
+        if (!first.more()) {
+            return first.items().size() >= count;
+        }
+        // Counting is cheaper than listing, but may include keys of nested names.
+        KeyCount atMost = waiter.call(KeyCalls.count(query(), waiter.linearizable()));
+        return (atMost.capped() || atMost.keys() >= count) && list(waiter).size() >= count;
+    }
+
+    /** The padding excludes nearly all keys of nested names. */
+    private ListQuery query() {
+        return ListQuery.prefix(prefix + "0");
+    }
+
+    private Page page(Waiter waiter, ListQuery query) {
+        Page page = waiter.call(KeyCalls.page(query, waiter.linearizable()));
+        return new Page(page.items().stream().filter(this::isParticipant).toList(), page.cursor());
+    }
+
+    private boolean isParticipant(KeyValue item) {
+        return item.key().toString().chars().skip(prefix.length()).allMatch(c -> c >= '0' && c <= '9');
+    }
+
+    Key add(Waiter waiter, CallOptions options) {
+        return waiter.call(TxnCalls.append(Key.of(prefix), value(), options)).key();
+    }
+
+    byte[] value() {
+        return Utf8.encode(String.valueOf(count), "count");
+    }
+
+    boolean agrees(KeyValue item) {
+        return item.valueText().isEmpty() || item.valueText().equals(String.valueOf(count));
+    }
+
+    /** Throws if the oldest key that states a count states a different one. Of two clients that disagree, only the later one fails. */
+    void checkCount(List<KeyValue> items) {
+        Optional<KeyValue> oldest =
+                items.stream().filter(item -> item.value().hasRemaining()).findFirst();
+        if (oldest.isPresent() && !agrees(oldest.get())) {
+            throw new NotAppliedException(
+                    "count_mismatch",
+                    recipe + ": the number of " + unit + " is " + count + " in this call, but it is in use with "
+                            + OneLine.of(oldest.get().valueText()));
+        }
+    }
+}

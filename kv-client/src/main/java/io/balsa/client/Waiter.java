@@ -1,0 +1,173 @@
+package io.balsa.client;
+
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One thread's blocking call of a recipe that takes several requests. Each step survives outages until the time limit, and throws when the
+ * thread is interrupted or the client is closed. A closing client waits for {@link #close}, so cleanup belongs before that.
+ */
+final class Waiter implements AutoCloseable {
+    private final Calls calls;
+    private final Lifecycle lifecycle;
+    private final String name;
+    private final TimeLimit limit;
+    private final CompletableFuture<Boolean> done = new CompletableFuture<>();
+    private final Semaphore wakeUps = new Semaphore(0);
+    private final AtomicBoolean hasChanged = new AtomicBoolean();
+    private volatile @Nullable NotAppliedException denial;
+    private @Nullable Watch watch;
+
+    Waiter(Calls calls, String name, Duration wait) {
+        this.calls = calls;
+        this.lifecycle = calls.leases().lifecycle();
+        this.name = name;
+        this.limit = new TimeLimit(wait);
+        calls.refuseToWait(name);
+        lifecycle.check(name);
+        lifecycle.track(done, wakeUps::release);
+    }
+
+    TimeLimit limit() {
+        return limit;
+    }
+
+    /** Options for a read that is linearizable, whatever the client's default is. */
+    CallOptions linearizable() {
+        return calls.options(CallOption.consistency(Consistency.LINEARIZABLE));
+    }
+
+    /** Sends a request until it has a result. A write keeps its idempotency key. */
+    <T> T call(Calls.Call<T> call) {
+        return retry(() -> calls.start(call));
+    }
+
+    /** Grants a lease, which the caller must close. */
+    KeptLease lease(Duration ttl) {
+        KeptLease lease = retry(() -> calls.leases().grantKept(ttl));
+        wakeOn(lease.lost());
+        return lease;
+    }
+
+    <T> T retry(Supplier<CompletableFuture<T>> request) {
+        Backoff backoff = RecipeFailures.backoff();
+        while (true) {
+            lifecycle.check(name);
+            try {
+                return get(request.get());
+            } catch (BalsaException failure) {
+                if (!RecipeFailures.isTransient(failure)) {
+                    throw failure;
+                }
+                if (limit.isOver()) {
+                    String message = name + ": no success within " + limit + ": " + failure.getMessage();
+                    throw new NotAppliedException("deadline", message, failure.attempts(), failure);
+                }
+            }
+            await(() -> false, TimeLimit.min(limit.left(), Duration.ofNanos(backoff.nextNanos(Duration.ZERO))));
+        }
+    }
+
+    /** Waits for a future that has its own deadline. */
+    <T> T get(CompletableFuture<T> future) {
+        wakeOn(future);
+        try {
+            await(future::isDone, TimeLimit.FOREVER);
+        } catch (NotAppliedException aborted) {
+            Futures.discard(future);
+            throw aborted;
+        }
+        return Calls.join(future);
+    }
+
+    /** Makes {@link #await} test its condition again when the future completes. */
+    void wakeOn(CompletableFuture<?> event) {
+        var unused = event.whenComplete((result, failure) -> wakeUps.release());
+    }
+
+    /** Returns whether the condition became true in time. */
+    boolean await(BooleanSupplier condition, Duration timeMax) {
+        TimeLimit step = new TimeLimit(timeMax);
+        while (true) {
+            wakeUps.drainPermits();
+            lifecycle.check(name);
+            if (condition.getAsBoolean()) {
+                return true;
+            }
+            if (step.isOver()) {
+                return false;
+            }
+            try {
+                var unused = wakeUps.tryAcquire(step.left().toNanos(), TimeUnit.NANOSECONDS);
+            } catch (InterruptedException interrupted) {
+                Thread.currentThread().interrupt();
+            }
+        }
+    }
+
+    /**
+     * Waits until keys may have changed or {@code entry} is lost. Returns false at the time limit.
+     *
+     * @param prefix the same in each call
+     */
+    boolean awaitChange(String prefix, Lease entry) {
+        if (limit.isOver()) {
+            return false;
+        }
+        if (watch == null) {
+            watch = calls.watches().open(Watched.prefix(prefix), new Signal(), () -> {});
+        }
+        boolean inTime = await(() -> hasChanged.getAndSet(false) || denial != null || !entry.isAlive(), limit.left());
+        NotAppliedException denied = denial;
+        if (denied != null) {
+            throw denied.inCallersThread();
+        }
+        return inTime;
+    }
+
+    /** Throws unless there is time left to replace an entry that was lost. */
+    void checkMayRejoin() {
+        lifecycle.check(name);
+        if (limit.isOver()) {
+            throw new NotAppliedException("deadline", name + ": no success within " + limit + ": its lease was lost");
+        }
+    }
+
+    @Override
+    public void close() {
+        if (watch != null) {
+            watch.close();
+        }
+        done.complete(true);
+    }
+
+    private final class Signal implements WatchListener {
+        @Override
+        public void changed(Changes changes) {
+            signal();
+        }
+
+        /** Also follows the start of the watch and each reset, which covers the changes that it did not see. */
+        @Override
+        public void progress(long revision) {
+            signal();
+        }
+
+        @Override
+        public void refused(NotAppliedException reason) {
+            denial = reason;
+            signal();
+        }
+
+        private void signal() {
+            hasChanged.set(true);
+            wakeUps.release();
+        }
+    }
+}

@@ -1,0 +1,64 @@
+package io.balsa.client;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.balsa.client.FakeServer.Answer;
+import java.time.Duration;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/** Leases on a machine that is suspended: the wall clock jumps, while the monotonic clock and the timers do not. */
+@Timeout(60)
+final class SuspendTest {
+    private final AtomicLong jumpMillis = new AtomicLong();
+    private final FakeServer server =
+            new FakeServer(request -> Answer.json(200, "{\"lease\":7,\"ttlMillis\":3600000}"));
+    private final BalsaClient client = BalsaClient.connect(server.url());
+    private final Lease lease;
+
+    SuspendTest() throws Exception {
+        SuspendAwareClock clock = new SuspendAwareClock(() -> System.currentTimeMillis() + jumpMillis.get());
+        Leases leases = new Leases(client.calls, client.calls.watches()::guard, Runnable::run, Observers.NONE, clock);
+        lease = leases.keep(new LeaseCalls.Granted(7, Duration.ofHours(1)), clock.nanos());
+    }
+
+    @AfterEach
+    void close() {
+        client.close();
+        server.close();
+    }
+
+    private void jump(long minutes) {
+        jumpMillis.addAndGet(TimeUnit.MINUTES.toMillis(minutes));
+    }
+
+    @Test
+    void leaseIsNotAliveAfterALongSuspend() {
+        jump(41);
+        assertThat(lease.isAlive()).isFalse();
+    }
+
+    @Test
+    void lossIsReportedWithoutWaitingForTheNextRenewal() throws Exception {
+        jump(41);
+        assertThat(lease.lost().get()).startsWith("not renewed within");
+    }
+
+    @Test
+    void overdueRenewalIsSentAfterAShortSuspend() {
+        jump(30);
+        Await.until(() -> lease.remaining().toMinutes() > 35);
+        assertThat(server.seen()).isNotEmpty();
+    }
+
+    @Test
+    void settingTheClockBackNeitherExtendsALeaseNorHidesASuspend() {
+        jump(-600);
+        assertThat(lease.remaining()).isBetween(Duration.ofMinutes(35), Duration.ofMinutes(40));
+        jump(41);
+        assertThat(lease.isAlive()).isFalse();
+    }
+}
