@@ -11,6 +11,7 @@ import io.balsa.http.Utf8;
 import io.balsa.kv.Key;
 import io.balsa.kv.LeaseCommand;
 import io.balsa.kv.Outcome;
+import io.balsa.kv.QueryResult;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
@@ -75,17 +76,24 @@ final class LockRequest {
             answer(202, "lease", waiting.lease(), waiting.ttlMillis());
         } else if (outcome instanceof Outcome.Waiting waiting) {
             await(waiting.lease(), isNamed);
-        } else if (outcome instanceof Outcome.Granted granted && (queues || !isNamed)) {
-            answer(201, "fence", granted.lease(), granted.ttlMillis());
         } else {
-            await(((Outcome.Granted) outcome).lease(), true); // It may have been granted long ago, and be over.
+            Outcome.Granted granted = (Outcome.Granted) outcome;
+            answer(201, "fence", granted.lease(), granted.ttlMillis());
         }
     }
 
     private void await(long lease, boolean isNamed) {
         PlaceWait.Place place = isNamed ? PlaceWait.Place.OF_AN_IDEMPOTENCY_KEY : PlaceWait.Place.OF_THIS_REQUEST;
-        new PlaceWait(answers, exchange, name, lease, place, found -> answer(201, "fence", lease, found.ttlMillis()))
-                .start(waitMillis);
+        new PlaceWait(answers, exchange, name, lease, place, this::acquired).start(waitMillis);
+    }
+
+    private void acquired(QueryResult.Place place) {
+        Runnable respond = () -> answer(201, "fence", place.lease(), place.ttlMillis());
+        if (place.remainingMillis() < place.ttlMillis()) {
+            FullTtl.renew(answers, exchange, place.lease(), respond); // The wait of a retry has used part of the TTL.
+        } else {
+            respond.run();
+        }
     }
 
     private void answer(int status, String what, long lease, long ttlMillis) {

@@ -3,9 +3,13 @@ package io.balsa.api;
 import io.balsa.http.Exchange;
 import io.balsa.http.Problem;
 import io.balsa.kv.CommandCodec;
+import io.balsa.kv.Holder;
 import io.balsa.kv.Key;
 import io.balsa.kv.LeaseCommand;
+import io.balsa.kv.Query;
 import io.balsa.kv.QueryResult;
+import io.balsa.node.Consistency;
+import io.balsa.node.Node;
 import io.balsa.node.ReadResult;
 import io.balsa.node.Refusal;
 import io.balsa.node.Uncertainty;
@@ -48,8 +52,28 @@ final class PlaceWait {
 
     void start(long waitMillis) {
         exchange.mayWaitLong(this::giveUp);
-        answers.node(exchange)
-                .awaitLock(lease, place == Place.OF_AN_IDEMPOTENCY_KEY, waitMillis, exchange.then(this::answer));
+        Node node = answers.node(exchange);
+        Consumer<ReadResult> reply = exchange.then(this::answer);
+        if (place != Place.OF_ITS_OWNER) {
+            node.awaitLock(lease, place == Place.OF_AN_IDEMPOTENCY_KEY, waitMillis, reply);
+            return;
+        }
+        // The client chose the lease. A lease never moves to another lock, so a stale read can reject it without a
+        // wait.
+        node.read(new Query.Place(lease), Consistency.STALE, Common.TIMEOUT_MILLIS_DEFAULT, result -> {
+            if (result instanceof ReadResult.Served served
+                    && served.result() instanceof QueryResult.Place found
+                    && isOfAnotherLock(found)) {
+                reply.accept(result);
+            } else {
+                node.awaitLock(lease, false, waitMillis, reply);
+            }
+        });
+    }
+
+    private boolean isOfAnotherLock(QueryResult.Place found) {
+        Holder holder = found.holder();
+        return holder != null && !holder.name().equals(name);
     }
 
     private void answer(ReadResult result) {
@@ -65,7 +89,9 @@ final class PlaceWait {
         QueryResult.Place found = (QueryResult.Place) served.result();
         answers.raftHeaders(exchange, served.leader(), served.term());
         answers.revisionHeader(exchange, found.revision());
-        if (found.holds()) {
+        if (isOfAnotherLock(found)) {
+            exchange.send(Problems.leaseNotFound(lease));
+        } else if (found.holds()) {
             holds.accept(found);
         } else if (found.waits()) {
             leave();

@@ -171,7 +171,12 @@ final class Write implements Consumer<WriteResult>, Runnable {
             } else if (!triesAgain(applied.outcome())) {
                 answers.raftHeaders(exchange, leader(), applied.term());
                 answers.revisionHeader(exchange, applied.outcome().revision());
-                answer(applied.outcome());
+                long replayed = FullTtl.replayedLease(exchange, applied);
+                if (replayed == 0) {
+                    answer(applied.outcome());
+                } else {
+                    FullTtl.renew(answers, exchange, replayed, () -> answer(applied.outcome()));
+                }
             }
         } else if (reply instanceof WriteResult.NotApplied refused) {
             answers.refused(exchange, refused.reason(), refused.leader(), refused.term());

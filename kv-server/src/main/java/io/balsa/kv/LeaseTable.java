@@ -76,6 +76,11 @@ final class LeaseTable {
         return now + ttlMillis + SLACK_MILLIS;
     }
 
+    /** The time that a live lease has left, as reported to clients: without the slack, which may have passed already. */
+    long remainingMillis(StoredLease lease) {
+        return Math.max(1, lease.deadline() - now - SLACK_MILLIS);
+    }
+
     boolean isFull() {
         return count >= limits.leases();
     }

@@ -56,7 +56,7 @@ final class LockTable {
                         lease.id(),
                         placeOf(lease).value(),
                         lease.ttlMillis(),
-                        lease.deadline() - leases.now(),
+                        leases.remainingMillis(lease),
                         queueBehind(lease, queueMax));
     }
 
@@ -68,8 +68,8 @@ final class LockTable {
         StoredLease next = inQueue(placeOf(holder).next());
         for (int seen = 0; next != null && seen < max; seen++) {
             if (!leases.isOver(next)) {
-                queue.add(new Waiting(
-                        next.id(), placeOf(next).value(), next.ttlMillis(), next.deadline() - leases.now()));
+                queue.add(
+                        new Waiting(next.id(), placeOf(next).value(), next.ttlMillis(), leases.remainingMillis(next)));
             }
             next = inQueue(placeOf(next).next());
         }

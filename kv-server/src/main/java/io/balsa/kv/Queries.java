@@ -62,7 +62,7 @@ final class Queries implements Query.Handler<QueryResult> {
         return lease == null
                 ? new QueryResult.Lease(revision.last(), 0, 0, 0)
                 : new QueryResult.Lease(
-                        revision.last(), lease.ttlMillis(), lease.deadline() - leases.now(), lease.allKeys());
+                        revision.last(), lease.ttlMillis(), leases.remainingMillis(lease), lease.allKeys());
     }
 
     @Override
@@ -88,7 +88,7 @@ final class Queries implements Query.Handler<QueryResult> {
         return new QueryResult.Leases.Item(
                 lease.id(),
                 lease.ttlMillis(),
-                lease.deadline() - leases.now(),
+                leases.remainingMillis(lease),
                 lease.allKeys(),
                 lease.owner(),
                 place == null ? null : place.name());

@@ -36,7 +36,7 @@ class LeaseContractTest {
                 "/v1/txn",
                 utf8("{\"then\":[{\"put\":{\"key\":\"l/b\",\"value\":\"\",\"lease\":" + lease + "}}]}"));
         assertThat(server.get(uri).json().path("keys").asInt()).isEqualTo(2);
-        assertThat(server.get(uri).json().path("remainingMillis").asLong()).isBetween(1L, 30_010L);
+        assertThat(server.get(uri).json().path("remainingMillis").asLong()).isBetween(1L, 30_000L);
         assertThat(server.send("POST", uri + "/keepalive", null).text()).isEqualTo(granted.text());
         assertThat(server.delete(uri).json().path("deleted").asInt()).isEqualTo(2);
         assertThat(server.get("/v1/kv/l/a").status()).isEqualTo(404);

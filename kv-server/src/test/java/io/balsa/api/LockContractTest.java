@@ -52,7 +52,7 @@ class LockContractTest {
         assertThat(holder.path("name").asText()).isEqualTo("seen/a b");
         assertThat(holder.path("fence").asLong()).isEqualTo(fence);
         assertThat(holder.path("value").asText()).isEqualTo("10.0.0.7:80");
-        assertThat(holder.path("remainingMillis").asLong()).isBetween(1L, 15_010L);
+        assertThat(holder.path("remainingMillis").asLong()).isBetween(1L, 15_000L);
         Answer refused = acquire("seen/a%20b");
         assertThat(refused.code()).isEqualTo("lock_held");
         assertThat(refused.json().path("holder").asLong()).isEqualTo(fence);
