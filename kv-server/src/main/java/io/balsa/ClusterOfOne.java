@@ -1,14 +1,20 @@
 package io.balsa;
 
 import io.balsa.kv.CommandCodec;
+import io.balsa.kv.KvStateMachine;
+import io.balsa.kv.Outcome;
+import io.balsa.raft.EntryId;
+import io.balsa.raft.HardState;
 import io.balsa.raft.LogEntry;
 import io.balsa.raft.Member;
 import io.balsa.raft.Membership;
 import io.balsa.raft.MembershipCodec;
 import io.balsa.raft.NodeId;
 import io.balsa.storage.DataDirectory;
+import io.balsa.storage.Store;
 import io.vertx.core.net.HostAndPort;
 import java.io.PrintWriter;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.HexFormat;
@@ -42,20 +48,46 @@ record ClusterOfOne(String id, String raft) {
         return HexFormat.of().formatHex(random);
     }
 
+    /** Describes a failure; the JDK gives only the path when permission is denied. */
+    static String describe(Exception failure) {
+        return failure.getMessage() + (failure instanceof AccessDeniedException ? ": permission denied" : "");
+    }
+
     static boolean isAddress(@Nullable String raft) {
         HostAndPort address = raft == null ? null : HostAndPort.parseAuthority(raft, -1);
         return address != null && address.port() > 0;
     }
 
+    /**
+     * Makes the store the first of this cluster. The log is cut after the change to the state, so joining servers receive the result
+     * as a snapshot and never replay the old history. Not atomic, but repeatable: the caller keeps servers out until it returns.
+     *
+     * @param machine has applied the store's whole log
+     */
+    void begin(Store store, KvStateMachine machine, long firstRevision, long term) {
+        long index = machine.lastApplied() + 1;
+        LogEntry membership = membership(store.directory(), index + 1, term);
+        machine.beginAnew(index, firstRevision);
+        Outcome unused = machine.applyMembership(membership.index(), membership.command(), CommandCodec.VERSION);
+        store.checkpoint();
+        store.log().write(new HardState(term, null), List.of());
+        store.log().reset(new EntryId(index, term));
+        store.log().write(null, List.of(membership));
+        store.directory().rename(id);
+    }
+
     /** The entry by which the directory's server is the only one. */
-    LogEntry membership(DataDirectory directory, long index, long term) {
+    private LogEntry membership(DataDirectory directory, long index, long term) {
         Member self = new Member(directory.node(), Member.Standing.VOTER, directory.id(), raft);
         Membership alone = new Membership(0, id, CommandCodec.VERSION, List.of(self));
         return new LogEntry(index, term, LogEntry.Kind.MEMBERSHIP, MembershipCodec.encode(alone));
     }
 
     void tellHowToStart(PrintWriter out, NodeId node, Path dataDirectory) {
-        out.println("It is a cluster of one now, " + id + ". Start it:");
+        out.println("To add a server, start it with --join on an empty directory, then run 'balsa member add'.");
+        out.println("On every server, remove the old peers and cluster-id settings. Setting the new id is optional.");
+        out.println("It is a cluster of one now, " + id
+                + ". Start it with its usual --config, or add its HTTP and TLS options to:");
         out.println("  "
                 + ShellWords.command(
                         "balsa",

@@ -65,13 +65,25 @@ final class Peers implements Room {
         transport = new TcpTransport(vertx, transportConfig(), new Here(store.space(), answers), tls);
         transport.membership(membership); // Before the first hello: it says by which directory a peer is known.
         boolean founds = membership.isEmpty() && !config.cluster().join() && !directory.isReplacement();
+        if (config.cluster().join()
+                && config.cluster().id() == null
+                && membership.isEmpty()
+                && store.log().last().index() == 0
+                && !directory.isReplacement()) {
+            transport.adoptClusterId(this::adopted);
+        }
         formation = founds ? formation() : null;
+    }
+
+    private void adopted(String clusterId) {
+        directory.adopt(clusterId);
+        LOG.info("{} joins cluster {}", config.id(), clusterId);
     }
 
     private TransportConfig transportConfig() {
         return new TransportConfig(
                 config.id(),
-                config.cluster().id(),
+                directory.clusterId(),
                 directory.id(),
                 doors.raftAddress().toString(),
                 doors.httpUrl(),
@@ -93,17 +105,13 @@ final class Peers implements Room {
     private Formation formation() {
         return new Formation(
                 config.id(),
-                config.cluster().id(),
+                directory.clusterId(),
                 directory.id(),
                 doors.raftAddress().toString(),
                 config.cluster().peers().keySet(),
                 first -> {
                     directory.form(first); // Durably, before this server votes or acknowledges anything.
-                    LOG.info(
-                            "{} begins the cluster {} with {}",
-                            config.id(),
-                            config.cluster().id(),
-                            first);
+                    LOG.info("{} begins the cluster {} with {}", config.id(), directory.clusterId(), first);
                     node.get().form(first);
                 });
     }

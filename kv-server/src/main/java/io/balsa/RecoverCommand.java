@@ -2,18 +2,22 @@ package io.balsa;
 
 import io.balsa.cli.Typed;
 import io.balsa.kv.KvStateMachine;
+import io.balsa.kv.Outcome;
 import io.balsa.kv.State;
 import io.balsa.node.Storage;
 import io.balsa.node.StorageException;
-import io.balsa.raft.HardState;
+import io.balsa.raft.LogEntry;
 import io.balsa.storage.DataDirectory;
+import io.balsa.storage.IncompleteMarker;
 import io.balsa.storage.Store;
+import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
-import java.util.List;
+import java.time.Instant;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
@@ -30,20 +34,21 @@ import picocli.CommandLine.Spec;
             "Make a data directory the beginning of a new cluster of one server, when most of the old cluster is lost for good.",
             "The server must be stopped. What this directory does not hold is lost; what it holds and was never confirmed"
                     + " counts from now on. Choose the directory of the server that was furthest ('lastLogIndex' in its last"
-                    + " status). The new cluster has a new id, so what is left of the old one can never mix with it."
+                    + " status). The new cluster has a new id, so what is left of the old one can never mix with it.",
+            "Locks, leases and keys with a TTL are removed, and revisions jump ahead so that none is issued twice."
         },
         footer = {
             "",
             "Example:",
             "  balsa recover --data-dir data/n2 --raft 127.0.0.1:9082 --yes",
-            "  balsa server --id n2 --data-dir data/n2 --raft 127.0.0.1:9082 \\",
-            "    --cluster-id THE-NEW-ID",
+            "  balsa server --id n2 --data-dir data/n2 --raft 127.0.0.1:9082",
             "Then take other servers in, with empty directories, by balsa member add.",
             "",
-            "Exit codes: 0 it worked, 2 wrong usage, 4 the directory cannot be used, and nothing was changed."
+            "Exit codes: 0 it worked, 2 wrong usage, 4 the directory cannot be used."
         })
 final class RecoverCommand implements Callable<Integer> {
     private static final int EXIT_UNUSABLE = 4;
+    private static final long READ_BYTES = 1 << 20;
 
     @Spec
     @SuppressWarnings("NullAway.Init") // Set by picocli.
@@ -70,6 +75,9 @@ final class RecoverCommand implements Callable<Integer> {
     @Option(names = "--yes", description = "Really do it; without it, only say what would be done.")
     private boolean yes;
 
+    @Mixin
+    private RevisionOptions revisions = new RevisionOptions();
+
     @Override
     public Integer call() {
         if (!ClusterOfOne.isAddress(raft)) {
@@ -80,31 +88,56 @@ final class RecoverCommand implements Callable<Integer> {
         try (Store store = Store.openExisting(dataDirectory)) {
             recover(store, ClusterOfOne.of(store.directory().clusterId(), newClusterId, raft, spec), out);
             return 0;
-        } catch (StorageException failure) {
-            spec.commandLine().getErr().println("balsa: " + failure.getMessage());
+        } catch (IOException | StorageException failure) {
+            spec.commandLine().getErr().println("balsa: " + ClusterOfOne.describe(failure));
             return EXIT_UNUSABLE;
         }
     }
 
-    private void recover(Store store, ClusterOfOne cluster, PrintWriter out) {
+    private void recover(Store store, ClusterOfOne cluster, PrintWriter out) throws IOException {
         DataDirectory directory = store.directory();
         Storage log = store.log();
         State state = store.state();
+        KvStateMachine machine = new KvStateMachine(state);
         out.println(directory.node() + " of cluster " + directory.clusterId() + " in " + directory.path());
-        out.println("  its state holds revision " + new KvStateMachine(state).revision() + ", as of log entry "
-                + state.lastApplied());
+        out.println("  its state holds revision " + machine.revision() + ", as of log entry " + state.lastApplied());
         out.println("  its log ends with entry " + log.last().index() + ", of term "
                 + log.last().term() + ": all of it counts from now on");
+        // Before any change, so that a dry run also reports a wrong clock or minimum.
+        long unused = revisions.firstRevision(machine.revision(), Instant.EPOCH, Instant.now());
         if (!yes) {
             out.println("Nothing was changed. With --yes it becomes a cluster of one, " + cluster.id());
             return;
         }
-        // The new name comes first: a cluster of one under the old name might meet the old one.
-        directory.rename(cluster.id());
+        IncompleteMarker.RECOVER.set(directory.path());
+        store.finishInstall();
+        applyLog(store, machine);
+        long firstRevision = revisions.firstRevision(machine.revision(), Instant.EPOCH, Instant.now());
         long term = Math.max(log.hardState().currentTerm(), log.last().term()) + 1;
-        log.write(
-                new HardState(term, null),
-                List.of(cluster.membership(directory, log.last().index() + 1, term)));
+        cluster.begin(store, machine, firstRevision, term);
+        IncompleteMarker.RECOVER.clear(directory.path());
+        RevisionOptions.report(out, firstRevision);
         cluster.tellHowToStart(out, directory.node(), dataDirectory);
+    }
+
+    private static void applyLog(Store store, KvStateMachine machine) {
+        long last = store.log().last().index();
+        while (machine.lastApplied() < last) {
+            for (LogEntry entry : store.log().read(machine.lastApplied() + 1, last, READ_BYTES)) {
+                if (!machine.hasRoom()) {
+                    store.checkpoint();
+                }
+                if (entry.isNoOp()) {
+                    machine.applyNoOp(entry.index());
+                } else {
+                    Outcome unused = entry.kind() == LogEntry.Kind.MEMBERSHIP
+                            ? machine.applyMembership(
+                                    entry.index(),
+                                    entry.command(),
+                                    entry.membership().commandVersion())
+                            : machine.apply(entry.index(), entry.command());
+                }
+            }
+        }
     }
 }

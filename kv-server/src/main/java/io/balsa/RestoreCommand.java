@@ -7,20 +7,18 @@ import io.balsa.kv.KvStateMachine;
 import io.balsa.node.SnapshotDecoder;
 import io.balsa.node.StorageException;
 import io.balsa.raft.EntryId;
-import io.balsa.raft.HardState;
-import io.balsa.raft.LogEntry;
 import io.balsa.raft.NodeId;
+import io.balsa.storage.RestoreTarget;
 import io.balsa.storage.Store;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.ByteBuffer;
-import java.nio.file.DirectoryNotEmptyException;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
+import java.time.Instant;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
@@ -33,7 +31,8 @@ import picocli.CommandLine.Spec;
         mixinStandardHelpOptions = true,
         description = {
             "Make a new data directory of a backup, for a new cluster of one server; others join it.",
-            "Users and roles are as they were. Locks, leases and the keys of leases are gone, as their time is over."
+            "Users, roles and tokens are restored. Locks, leases and keys with a TTL are not, and revisions jump ahead"
+                    + " so that none is issued twice."
         },
         footer = {
             "",
@@ -78,6 +77,9 @@ final class RestoreCommand implements Callable<Integer> {
             description = "Default: that of the backup with a random suffix, so that the two clusters never mix.")
     private @Nullable String newClusterId;
 
+    @Mixin
+    private RevisionOptions revisions = new RevisionOptions();
+
     @Override
     public Integer call() {
         PrintWriter out = spec.commandLine().getOut();
@@ -94,7 +96,7 @@ final class RestoreCommand implements Callable<Integer> {
             restore(out);
             return 0;
         } catch (IOException | SnapshotDecoder.RefusedException | StorageException failure) {
-            spec.commandLine().getErr().println("balsa: " + file + ": " + failure.getMessage());
+            spec.commandLine().getErr().println("balsa: " + file + ": " + ClusterOfOne.describe(failure));
             return EXIT_UNUSABLE;
         }
     }
@@ -110,24 +112,22 @@ final class RestoreCommand implements Callable<Integer> {
         } catch (IllegalArgumentException wrong) {
             throw new ParameterException(spec.commandLine(), "--id: " + wrong.getMessage(), wrong);
         }
-        Path target = dataDirectory.toAbsolutePath().normalize();
-        try {
-            Files.deleteIfExists(target); // An empty one.
-        } catch (DirectoryNotEmptyException used) {
-            throw new IOException(dataDirectory + " is not empty, and nothing in it is replaced", used);
-        }
-        Path made = target.resolveSibling(target.getFileName() + ".restoring");
         ClusterOfOne cluster;
+        long firstRevision;
         try (BackupReader backup = BackupReader.open(Typed.file(file))) {
             BackupHead head = backup.head();
             cluster = ClusterOfOne.of(head.cluster(), newClusterId, raft, spec);
-            Store.discard(made); // Left by one that was broken off.
-            try (Store store = Store.openNew(made, cluster.id(), node)) {
-                fill(store, backup);
-                begin(store, cluster, head.index() + 1);
+            try (RestoreTarget target = RestoreTarget.claim(dataDirectory)) {
+                try (Store store = Store.openNew(dataDirectory, cluster.id(), node)) {
+                    fill(store, backup);
+                    KvStateMachine machine = new KvStateMachine(store.state());
+                    firstRevision = revisions.firstRevision(machine.revision(), head.time(), Instant.now());
+                    cluster.begin(store, machine, firstRevision, TERM);
+                }
+                target.commit();
             }
         }
-        Store.move(made, target);
+        RevisionOptions.report(out, firstRevision);
         cluster.tellHowToStart(out, node, dataDirectory);
     }
 
@@ -147,17 +147,5 @@ final class RestoreCommand implements Callable<Integer> {
                 return backup.isLast();
             }
         });
-    }
-
-    /** Its first two entries: one that the state has applied already, by beginning anew, and the membership. */
-    private static void begin(Store store, ClusterOfOne cluster, long index) {
-        new KvStateMachine(store.state()).beginAnew(index);
-        store.directory().rename(cluster.id());
-        store.log()
-                .write(
-                        new HardState(TERM, null),
-                        List.of(
-                                new LogEntry(index, TERM, ByteBuffer.allocate(0)),
-                                cluster.membership(store.directory(), index + 1, TERM)));
     }
 }

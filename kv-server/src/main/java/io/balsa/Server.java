@@ -196,7 +196,7 @@ public final class Server implements AutoCloseable {
     private Api api() {
         Node node = new SpaceGuard(raftThread, spaceWatch, telemetry);
         return new Api(
-                new Api.Cluster(config.cluster().id(), node, peers::httpUrlOf, peers::removedBy),
+                new Api.Cluster(store.directory()::clusterId, node, peers::httpUrlOf, peers::removedBy),
                 new Api.Store(this::storeSizes, spaceWatch)
                         .withQuotaBytes(config.store().space().quotaBytes())
                         .withMinFreeBytes(config.store().space().minFreeBytes()),
@@ -256,7 +256,7 @@ public final class Server implements AutoCloseable {
                 "{} {} of cluster {} serves HTTP{} on {}:{}, peers{} on port {}, data in {}, sockets by {}",
                 config.id(),
                 version(),
-                config.cluster().id(),
+                store.directory().clusterId(),
                 Encryption.words(encryption.http()),
                 doors.http().host(),
                 httpPort,

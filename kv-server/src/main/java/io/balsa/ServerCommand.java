@@ -123,10 +123,10 @@ final class ServerCommand implements Callable<Integer> {
 
     @Option(
             names = "--cluster-id",
-            defaultValue = "balsa",
             paramLabel = "NAME",
-            description = "The cluster's name; servers of another one are refused. Default: ${DEFAULT-VALUE}")
-    private String clusterId = "";
+            description = "The cluster's name; servers of another cluster are rejected. Default: that of the data"
+                    + " directory; with --join, that of the cluster that adds this server; otherwise balsa.")
+    private @Nullable String clusterId;
 
     @Option(
             names = "--preset",

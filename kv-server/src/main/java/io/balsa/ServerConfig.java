@@ -44,11 +44,11 @@ public record ServerConfig(
     /**
      * The cluster that it belongs to.
      *
-     * @param id the name that all its servers share, so that two clusters never mix
+     * @param id the name that all its servers share, so that two clusters never mix; null: not configured
      * @param join the cluster exists already: wait until its leader makes contact
      * @param peers where every server of a new cluster, this one included, listens for the others
      */
-    public record Cluster(String id, boolean join, SortedMap<NodeId, HostAndPort> peers) {
+    public record Cluster(@Nullable String id, boolean join, SortedMap<NodeId, HostAndPort> peers) {
         public Cluster {
             peers = Collections.unmodifiableSortedMap(new TreeMap<>(peers));
         }

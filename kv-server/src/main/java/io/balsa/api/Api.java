@@ -46,7 +46,24 @@ public record Api(
      * @param removedBy who says that this server was removed from the cluster; null: nobody does
      */
     public record Cluster(
-            String id, Node node, Function<NodeId, @Nullable String> httpUrl, Supplier<@Nullable NodeId> removedBy) {}
+            Supplier<String> currentId,
+            Node node,
+            Function<NodeId, @Nullable String> httpUrl,
+            Supplier<@Nullable NodeId> removedBy) {
+        /** A cluster with a fixed id. */
+        public Cluster(
+                String id,
+                Node node,
+                Function<NodeId, @Nullable String> httpUrl,
+                Supplier<@Nullable NodeId> removedBy) {
+            this(() -> id, node, httpUrl, removedBy);
+        }
+
+        /** Returns the cluster id. Do not cache it: a joining server learns it after its start. */
+        public String id() {
+            return currentId.get();
+        }
+    }
 
     /**
      * The data directory, and how much more fits in.
@@ -104,7 +121,7 @@ public record Api(
                 new WatchService(answers, watches, gate),
                 new LimitService(store),
                 new AccessService(answers, gate),
-                new BackupService(answers, gate, backups, cluster.id(), metrics.snapshots()),
+                new BackupService(answers, gate, backups, cluster::id, metrics.snapshots()),
                 new MetricsService(metrics),
                 new DocumentService(),
                 new UiService());

@@ -18,6 +18,7 @@ import io.balsa.node.ReadResult;
 import java.nio.ByteBuffer;
 import java.time.Instant;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -34,10 +35,10 @@ final class BackupService implements Service {
     private final Answers answers;
     private final Gate gate;
     private final Backups backups;
-    private final String clusterId;
+    private final Supplier<String> clusterId;
     private final SnapshotMeters meters;
 
-    BackupService(Answers answers, Gate gate, Backups backups, String clusterId, SnapshotMeters meters) {
+    BackupService(Answers answers, Gate gate, Backups backups, Supplier<String> clusterId, SnapshotMeters meters) {
         this.answers = answers;
         this.gate = gate;
         this.backups = backups;
@@ -111,7 +112,7 @@ final class BackupService implements Service {
         public void proceed(ResponseStream stream) {
             if (!begun) {
                 begun = true;
-                stream.write(new BackupHead(clusterId, reading.index(), Instant.now()).line());
+                stream.write(new BackupHead(clusterId.get(), reading.index(), Instant.now()).line());
             }
             if (!reads) {
                 reads = true;

@@ -22,6 +22,7 @@ import io.balsa.raft.Proposal;
 import java.nio.ByteBuffer;
 import java.util.Objects;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /** {@code /v1/cluster} and its {@code members}: who belongs to the cluster, and how operators change that. */
 final class MemberService implements Service {
@@ -31,14 +32,14 @@ final class MemberService implements Service {
     private static final long PROBE_MILLIS_MAX = 3_000;
 
     private final Answers answers;
-    private final String clusterId;
+    private final Supplier<String> clusterId;
     private final MemberProbe memberProbe;
     private final Gate gate;
 
     MemberService(Answers answers, Api.Cluster cluster, MemberProbe memberProbe, Gate gate) {
         this.gate = gate;
         this.answers = answers;
-        this.clusterId = cluster.id();
+        this.clusterId = cluster::id;
         this.memberProbe = memberProbe;
     }
 
@@ -73,7 +74,7 @@ final class MemberService implements Service {
         exchange.header(Headers.ETAG, EntityTags.ofJson(membership.revision()));
         JsonBuffer json = exchange.json();
         json.beginObject();
-        json.field("clusterId", clusterId);
+        json.field("clusterId", clusterId.get());
         answers.leaderFields(json, status);
         json.field("term", status.term());
         json.field("membershipRevision", membership.revision());

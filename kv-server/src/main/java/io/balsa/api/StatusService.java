@@ -5,18 +5,19 @@ import io.balsa.http.JsonBuffer;
 import io.balsa.http.Routes;
 import io.balsa.http.Service;
 import io.balsa.node.NodeStatus;
+import java.util.function.Supplier;
 
 /** {@code /v1/status} and {@code /version}: how this server is, and what it runs. */
 final class StatusService implements Service {
     private final Answers answers;
     private final ServerJson own;
-    private final String clusterId;
+    private final Supplier<String> clusterId;
     private final String version;
 
     StatusService(Answers answers, ServerJson own, Api.Cluster cluster, String version) {
         this.answers = answers;
         this.own = own;
-        this.clusterId = cluster.id();
+        this.clusterId = cluster::id;
         this.version = version;
     }
 
@@ -41,7 +42,7 @@ final class StatusService implements Service {
         JsonBuffer json = exchange.json();
         json.beginObject();
         json.field("version", version);
-        json.field("clusterId", clusterId);
+        json.field("clusterId", clusterId.get());
         json.field("java", Runtime.version().toString());
         json.endObject();
         exchange.send(200, json);

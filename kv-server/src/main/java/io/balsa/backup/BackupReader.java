@@ -7,6 +7,7 @@ import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -19,7 +20,6 @@ public final class BackupReader implements AutoCloseable {
     private final DataInputStream in;
     private final BackupHead head;
     private int nextLength;
-    private long bytes;
 
     BackupReader(InputStream stream) throws IOException {
         in = new DataInputStream(new BufferedInputStream(stream));
@@ -33,6 +33,8 @@ public final class BackupReader implements AutoCloseable {
             stream = Files.newInputStream(file);
         } catch (NoSuchFileException none) {
             throw new IOException("it does not exist", none);
+        } catch (AccessDeniedException denied) {
+            throw new IOException("permission denied", denied);
         }
         try {
             return new BackupReader(stream);
@@ -44,11 +46,6 @@ public final class BackupReader implements AutoCloseable {
 
     public BackupHead head() {
         return head;
-    }
-
-    /** Of the chunks that were read. */
-    public long bytes() {
-        return bytes;
     }
 
     /** Null behind the last. */
@@ -65,7 +62,6 @@ public final class BackupReader implements AutoCloseable {
         } catch (EOFException cut) {
             throw cut(cut);
         }
-        bytes += chunk.length;
         nextLength = length();
         return ByteBuffer.wrap(chunk).asReadOnlyBuffer();
     }
@@ -79,7 +75,7 @@ public final class BackupReader implements AutoCloseable {
         try {
             int length = in.readInt();
             if (length < 0 || length > CHUNK_BYTES_MAX) {
-                throw new IOException("it is damaged behind " + bytes + " bytes");
+                throw new IOException("it is damaged: a chunk has the invalid length " + length);
             }
             return length;
         } catch (EOFException cut) {
@@ -87,8 +83,8 @@ public final class BackupReader implements AutoCloseable {
         }
     }
 
-    private IOException cut(EOFException cause) {
-        return new IOException("it was cut off behind " + bytes + " bytes", cause);
+    private static IOException cut(EOFException cause) {
+        return new IOException("it is truncated: the file ends before the backup does", cause);
     }
 
     /** Reads all of a file; returns how many records it has. */

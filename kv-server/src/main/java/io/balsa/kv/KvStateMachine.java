@@ -21,9 +21,6 @@ public final class KvStateMachine {
     /** The oldest idempotency records go when all of them measure more, keys included. */
     public static final long IDEMPOTENCY_BYTES_MAX = 64L << 20;
 
-    /** More than a life has: half a year of 65,000 a second. */
-    private static final long LIFE_REVISIONS = 1_000_000_000_000L;
-
     private final MeteredState state;
     private final Records records;
     private final Revision revision;
@@ -211,11 +208,12 @@ public final class KvStateMachine {
     public record RecordedMembership(long index, ByteBuffer command) {}
 
     /**
-     * The state is that of a backup, and begins another life as of the log's entry {@code index}: whoever has known it must not take it for
-     * the one that went on. What lived by time is over: leases, locks and the keys of leases. And the revision makes a leap beyond all
-     * that the old life can have had, so that old watches, fences and leases fit nothing here.
+     * Turns a restored or recovered state into that of a new cluster, as log entry {@code index}. Removes all leases, locks and leased
+     * keys: their holders may have been replaced in the history that was lost.
+     *
+     * @param firstRevision greater than any revision that the old cluster can have issued
      */
-    public void beginAnew(long index) {
+    public void beginAnew(long index, long firstRevision) {
         checkNext(index);
         List<byte[]> over = new ArrayList<>();
         state.scan(Tables.keysFrom(new byte[0]), Tables.keysTo(null), false, (key, record) -> {
@@ -227,7 +225,7 @@ public final class KvStateMachine {
         state.scan(Tables.leasesFrom(), Tables.locksTo(null), false, (key, record) -> over.add(key));
         over.forEach(records::remove);
         records.put(Tables.LEASE_TIME, Tables.numbers(leaseTable.now(), 0));
-        revision.leap(LIFE_REVISIONS);
+        revision.leap(firstRevision - revision.last());
         records.applied(index);
         reload();
     }

@@ -42,6 +42,8 @@ public final class DataDirectory implements AutoCloseable {
      */
     private static final Set<Path> OPEN_HERE = ConcurrentHashMap.newKeySet();
 
+    private static final String DEFAULT_CLUSTER_ID = "balsa";
+
     private final Path path;
     private final FileChannel lockFile;
     private volatile Identity identity;
@@ -55,10 +57,11 @@ public final class DataDirectory implements AutoCloseable {
     /**
      * Opens {@code directory} for a server of a cluster, and creates it at the first start.
      *
+     * @param clusterId null: accept the stored id, or use the default for a new directory
      * @throws StorageException when another server has it open, when it belongs to another node or cluster, or when it
      *     cannot be read or written
      */
-    public static DataDirectory open(Path directory, String clusterId, NodeId node) {
+    public static DataDirectory open(Path directory, @Nullable String clusterId, NodeId node) {
         return open(directory, path -> identify(path, clusterId, node));
     }
 
@@ -146,7 +149,7 @@ public final class DataDirectory implements AutoCloseable {
         }
     }
 
-    private static Identity identify(Path path, String clusterId, NodeId node) throws IOException {
+    private static Identity identify(Path path, @Nullable String clusterId, NodeId node) throws IOException {
         Path file = path.resolve("identity");
         if (!Files.exists(file)) {
             for (String part : new String[] {"log", "state"}) {
@@ -155,14 +158,15 @@ public final class DataDirectory implements AutoCloseable {
                             + " Restore it from a copy of the directory, or start with an empty directory.");
                 }
             }
-            Identity created = Identity.create(clusterId, node);
+            Identity created = Identity.create(clusterId == null ? DEFAULT_CLUSTER_ID : clusterId, node);
             created.writeTo(file);
             return created;
         }
         Identity stored = Identity.readFrom(file);
-        if (!stored.clusterId().equals(clusterId)) {
+        if (clusterId != null && !stored.clusterId().equals(clusterId)) {
             throw new StorageException("the data directory " + path + " belongs to cluster '" + stored.clusterId()
-                    + "', but this server was started for cluster '" + clusterId + "'.");
+                    + "', but this server was started for cluster '" + clusterId + "'."
+                    + " If this is the right directory, for example after a restore, remove the cluster-id setting.");
         }
         if (!stored.node().equals(node)) {
             throw new StorageException("the data directory " + path + " belongs to node " + stored.node()
@@ -257,6 +261,11 @@ public final class DataDirectory implements AutoCloseable {
     /** Makes it the directory of another cluster, which its server begins. */
     public synchronized void rename(String newClusterId) {
         change(identity.of(newClusterId));
+    }
+
+    /** Stores the id of the cluster that this empty directory joins. */
+    public synchronized void adopt(String clusterId) {
+        change(identity.withClusterId(clusterId));
     }
 
     /** Whether {@link #noteVoters} has something to write. */

@@ -74,6 +74,10 @@ record Identity(
         return new Identity(newClusterId, node, directoryId, pledgeMillis, null, List.of(node), null, null);
     }
 
+    Identity withClusterId(String adopted) {
+        return new Identity(adopted, node, directoryId, pledgeMillis, members, voters, replaces, moving);
+    }
+
     Identity withVoters(List<NodeId> newVoters) {
         return new Identity(clusterId, node, directoryId, pledgeMillis, members, newVoters, replaces, moving);
     }

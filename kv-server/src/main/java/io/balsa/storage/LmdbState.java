@@ -213,6 +213,19 @@ public final class LmdbState implements State, AutoCloseable {
         }
     }
 
+    /** Blocks until everything applied is durable, however slow the disk is. */
+    void checkpoint() {
+        checkOpen();
+        Check.that(!inTheMiddle, "no checkpoint amid an entry");
+        disk.waitNoMore();
+        while (flush != null || lastApplied > flushedIndex) {
+            if (await(flush == null ? startFlush() : flush, Long.MAX_VALUE) == null) {
+                throw new StorageException("interrupted while waiting for a checkpoint");
+            }
+            collect();
+        }
+    }
+
     private Future<IndexChanges> startFlush() {
         flushing = active;
         active = new MemTable();

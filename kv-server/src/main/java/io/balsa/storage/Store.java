@@ -10,16 +10,12 @@ import io.balsa.raft.Message;
 import io.balsa.raft.NodeId;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.time.Instant;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -79,38 +75,21 @@ public final class Store implements AutoCloseable {
      * @throws io.balsa.node.DamagedStoreException when what is stored is not what was written; {@link #setAside} is for that
      * @throws io.balsa.node.StorageException when it is in use, or belongs to another server, or the disk fails
      */
-    public static Store open(Path path, String clusterId, NodeId node, Config config, StoreObserver observer) {
+    public static Store open(
+            Path path, @Nullable String clusterId, NodeId node, Config config, StoreObserver observer) {
+        IncompleteMarker.check(path);
         return open(DataDirectory.open(path, clusterId, node), config, observer);
     }
 
     /** Opens one that a server has used, whatever its cluster and node are; else as {@link #open}. */
     public static Store openExisting(Path path) {
+        IncompleteMarker.RESTORE.checkAbsent(path);
         return open(DataDirectory.openExisting(path), AS_IT_IS, StoreObserver.NONE);
     }
 
     /** Makes one that no server has used. */
     public static Store openNew(Path path, String clusterId, NodeId node) {
         return open(DataDirectory.open(path, clusterId, node), AS_IT_IS, StoreObserver.NONE);
-    }
-
-    /** Deletes a store that nobody uses, with all that is in its directory. */
-    public static void discard(Path path) throws IOException {
-        if (!Files.exists(path)) {
-            return;
-        }
-        List<Path> all;
-        try (Stream<Path> walk = Files.walk(path)) {
-            all = walk.sorted(Comparator.reverseOrder()).toList();
-        }
-        for (Path each : all) {
-            Files.delete(each);
-        }
-    }
-
-    /** Gives a closed store another name in the same directory, durably; it has one of the two at any moment. */
-    public static void move(Path from, Path to) throws IOException {
-        Files.move(from, to, StandardCopyOption.ATOMIC_MOVE);
-        Directories.flush(Objects.requireNonNull(to.toAbsolutePath().getParent()));
     }
 
     private static Store open(DataDirectory directory, Config config, StoreObserver observer) {
@@ -145,7 +124,7 @@ public final class Store implements AutoCloseable {
      * Moves the damaged store in {@code path} out of the way, for an empty one, as {@link DataDirectory#setAside} tells. Nobody
      * may have it open.
      */
-    public static SetAsides setAside(Path path, String clusterId, NodeId node, String reason, Instant now) {
+    public static SetAsides setAside(Path path, @Nullable String clusterId, NodeId node, String reason, Instant now) {
         try (DataDirectory directory = DataDirectory.open(path, clusterId, node)) {
             directory.setAside(reason, now);
             return new SetAsides(directory.path(), directory.setAsides());
@@ -195,7 +174,7 @@ public final class Store implements AutoCloseable {
      */
     public Snapshots openSnapshots(
             Supplier<Snapshots.Outcomes> outcomes, Consumer<Throwable> onFailure, SnapshotObserver observer) {
-        log.finishInstall(state.installed());
+        finishInstall();
         LmdbSnapshots opened = new LmdbSnapshots(
                 state,
                 directory,
@@ -242,7 +221,17 @@ public final class Store implements AutoCloseable {
                 writer.close();
             }
         }
+        finishInstall();
+    }
+
+    /** Aligns the log with a snapshot that has replaced the state, in case a crash came between the two. */
+    public void finishInstall() {
         log.finishInstall(state.installed());
+    }
+
+    /** Blocks until everything applied is durable. For offline tools. */
+    public void checkpoint() {
+        state.checkpoint();
     }
 
     /** What a snapshot comes in. */

@@ -42,6 +42,9 @@ final class Acceptor {
 
     /** Told what happens on accepted connections. */
     interface Listener extends AcceptedConnection.Receiver, PeerConnection.Acquaintances {
+        /** A hello has arrived and is about to be checked. */
+        void dialledBy(Hello hello);
+
         /** The peer has opened a connection and proved who it is. */
         void connected(Hello hello);
 
@@ -96,6 +99,7 @@ final class Acceptor {
     /** Judges a hello; null: welcome, from now on this is the peer's connection. */
     @Nullable
     String judge(AcceptedConnection connection, Hello hello) {
+        listener.dialledBy(hello);
         String reason = listener.objection(hello);
         if (reason == null && hello.from().equals(self)) {
             reason = "this server is " + self + " itself";
@@ -177,12 +181,22 @@ final class Acceptor {
         }
     }
 
+    boolean hasPeers() {
+        return !established.isEmpty();
+    }
+
+    /** Closes the established connections without reporting them as lost. */
+    void disconnectPeers() {
+        List<AcceptedConnection> all = List.copyOf(established.values());
+        established.clear();
+        all.forEach(AcceptedConnection::close);
+    }
+
     void close() {
         closed = true;
         List<AcceptedConnection> all = new ArrayList<>(greeting);
-        all.addAll(established.values());
         greeting.clear();
-        established.clear();
+        disconnectPeers();
         all.forEach(AcceptedConnection::close);
     }
 }

@@ -30,6 +30,7 @@ import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.ScheduledExecutorService;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -56,6 +57,7 @@ public final class TcpTransport implements Transport {
     private final Vertx vertx;
     private final TransportConfig config;
     private final LocalServer local;
+    private final ClusterId clusterId;
     private final QuietLog log = new QuietLog(LOG);
     private final Counters counters = new Counters();
     private final Map<NodeId, Hello> hellos = new ConcurrentHashMap<>();
@@ -94,6 +96,7 @@ public final class TcpTransport implements Transport {
         this.vertx = vertx;
         this.config = config;
         this.local = local;
+        this.clusterId = new ClusterId(config);
         this.context = vertx.getOrCreateContext();
         this.server = vertx.createNetServer(new NetServerOptions()
                 .setHost(config.bind().host())
@@ -108,6 +111,15 @@ public final class TcpTransport implements Transport {
         this.dialler = new Dialler(client, context, tls, log);
         this.acceptor =
                 new Acceptor(vertx, config.self(), this::answerTo, local::shortage, arrivals, counters, log, tls);
+    }
+
+    /**
+     * Lets an empty server take the id of the cluster that adds it. Call before {@link #start}.
+     *
+     * @param persist stores the id durably; called once, before the first message from a leader is delivered
+     */
+    public void adoptClusterId(Consumer<String> persist) {
+        clusterId.allowAdoption(persist);
     }
 
     /** This server's hello to {@code peer}, which it dials. */
@@ -127,7 +139,7 @@ public final class TcpTransport implements Transport {
         return new Hello(
                 config.self(),
                 peer,
-                config.clusterId(),
+                clusterId.get(),
                 config.dataDirectoryId(),
                 config.raftAddress(),
                 config.httpUrl(),
@@ -365,6 +377,16 @@ public final class TcpTransport implements Transport {
     /** What comes in by accepted connections, and who may. */
     private final class Arrivals implements Acceptor.Listener {
         @Override
+        public void dialledBy(Hello hello) {
+            if (clusterId.offer(hello, acceptor.hasPeers())) {
+                acceptor.disconnectPeers();
+                visitors.clear();
+                hellos.clear();
+                connectToPeers();
+            }
+        }
+
+        @Override
         public @Nullable String objection(Hello hello) {
             String mismatch = answerTo(hello.from()).mismatch(hello);
             int required = membership.commandVersion();
@@ -411,6 +433,7 @@ public final class TcpTransport implements Transport {
 
         @Override
         public void receive(List<Envelope> envelopes) {
+            clusterId.beforeDelivery(envelopes);
             local.receive(envelopes);
         }
 

@@ -1,0 +1,67 @@
+package io.balsa.transport;
+
+import io.balsa.raft.Envelope;
+import io.balsa.raft.Message;
+import java.util.List;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The cluster id that this server presents to its peers. An empty joining server may adopt it from a peer. That choice is provisional
+ * until the first message from a leader, because after a disaster the survivors of the old cluster may still dial the same address.
+ * Owned by the event loop once the transport has started.
+ */
+final class ClusterId {
+    private final TransportConfig config;
+    private String id;
+    /** Null once the id is final. */
+    private @Nullable Consumer<String> persist;
+
+    ClusterId(TransportConfig config) {
+        this.config = config;
+        this.id = config.clusterId();
+    }
+
+    String get() {
+        return id;
+    }
+
+    void allowAdoption(Consumer<String> persistId) {
+        persist = persistId;
+    }
+
+    /**
+     * Provisionally adopts the id of a dialling peer. A cluster that adds this directory takes precedence over one that only remembers
+     * an earlier disk of this server.
+     *
+     * @param hasPeers whether any peer is connected under the current id
+     * @return whether the id changed, in which case all existing connections must be closed
+     */
+    boolean offer(Hello hello, boolean hasPeers) {
+        if (persist == null
+                || hello.clusterId().equals(id)
+                || !hello.to().equals(config.self())
+                || hello.lastLogIndex() == 0) {
+            return false;
+        }
+        boolean addsThisDirectory = hello.expects().isEmpty() || hello.expects().equals(config.dataDirectoryId());
+        if (hasPeers && !addsThisDirectory) {
+            return false;
+        }
+        id = hello.clusterId();
+        return true;
+    }
+
+    /** Makes the id final and durable before Raft can store anything from a leader. */
+    void beforeDelivery(List<Envelope> envelopes) {
+        if (persist != null && envelopes.stream().anyMatch(ClusterId::isFromLeader)) {
+            persist.accept(id);
+            persist = null;
+        }
+    }
+
+    private static boolean isFromLeader(Envelope envelope) {
+        return envelope.message() instanceof Message.AppendEntries
+                || envelope.message() instanceof Message.InstallSnapshot;
+    }
+}
