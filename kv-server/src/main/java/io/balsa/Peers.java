@@ -64,7 +64,10 @@ final class Peers implements Room {
         this.node = node;
         transport = new TcpTransport(vertx, transportConfig(), new Here(store.space(), answers), tls);
         transport.membership(membership); // Before the first hello: it says by which directory a peer is known.
-        boolean founds = membership.isEmpty() && !config.cluster().join() && !directory.isReplacement();
+        // A server that has just joined has no membership in its state yet, but must not found a cluster.
+        boolean hasJoined = directory.knowsMembers()
+                || (store.log().last().index() > 0 && config.cluster().peers().size() == 1);
+        boolean founds = membership.isEmpty() && !hasJoined && !config.cluster().join() && !directory.isReplacement();
         if (config.cluster().join()
                 && config.cluster().id() == null
                 && membership.isEmpty()

@@ -265,7 +265,7 @@ public final class RaftLoop implements OnceWrites.Decided {
             proposals.checkKnown(now);
             membership = now;
             transport.membership(now);
-            voterNotes.note(now.voters());
+            voterNotes.note(now);
             observer.membership(now);
         }
     }

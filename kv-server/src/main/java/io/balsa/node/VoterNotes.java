@@ -1,7 +1,6 @@
 package io.balsa.node;
 
-import io.balsa.raft.NodeId;
-import java.util.List;
+import io.balsa.raft.Membership;
 
 /**
  * Keeps who votes where it can be read when log and state are damaged: only a server without which the other voters are a
@@ -11,14 +10,14 @@ public interface VoterNotes {
     /** Keeps nothing. */
     VoterNotes NONE = new VoterNotes() {
         @Override
-        public void note(List<NodeId> voters) {}
+        public void note(Membership membership) {}
 
         @Override
         public void awaitNoted() {}
     };
 
     /** Begins to write them down; returns at once. */
-    void note(List<NodeId> voters);
+    void note(Membership membership);
 
     /**
      * Returns once the last note is durable, or has failed. Before that this server must acknowledge no entry: a change of the

@@ -73,6 +73,42 @@ public final class DataDirectory implements AutoCloseable {
         return open(directory, path -> Identity.readFrom(path.resolve("identity")));
     }
 
+    /**
+     * Checks the identity as {@link #open} does, without locking or changing the directory. A server may be running on it.
+     *
+     * @throws StorageException when it belongs to another node or cluster, or cannot be read
+     */
+    public static DirectorySummary inspect(Path directory, @Nullable String clusterId, NodeId node) {
+        IncompleteMarker.check(directory);
+        try {
+            Identity identity = stored(directory, clusterId, node);
+            if (identity == null) {
+                return DirectorySummary.NEW;
+            }
+            Membership first = identity.members();
+            return new DirectorySummary(first == null ? List.of() : first.voters(), identity.known());
+        } catch (IOException failure) {
+            throw new StorageException("the data directory " + directory + " cannot be opened: " + failure, failure);
+        }
+    }
+
+    /** Returns whether a server has {@code directory} open. If none has, this holds the lock for a moment. */
+    public static boolean isInUse(Path directory) {
+        try {
+            Path path = directory.toRealPath();
+            if (!OPEN_HERE.add(path)) {
+                return true;
+            }
+            try (FileChannel channel = FileChannel.open(path.resolve("lock"), StandardOpenOption.READ)) {
+                return channel.tryLock(0, Long.MAX_VALUE, true) == null;
+            } finally {
+                OPEN_HERE.remove(path);
+            }
+        } catch (IOException noLockFile) {
+            return false;
+        }
+    }
+
     private interface Identification {
         Identity of(Path path) throws IOException;
     }
@@ -150,6 +186,16 @@ public final class DataDirectory implements AutoCloseable {
     }
 
     private static Identity identify(Path path, @Nullable String clusterId, NodeId node) throws IOException {
+        Identity identity = stored(path, clusterId, node);
+        if (identity == null) {
+            identity = Identity.create(clusterId == null ? DEFAULT_CLUSTER_ID : clusterId, node);
+            identity.writeTo(path.resolve("identity"));
+        }
+        return identity;
+    }
+
+    /** Returns null for a new directory. Writes nothing. */
+    private static @Nullable Identity stored(Path path, @Nullable String clusterId, NodeId node) throws IOException {
         Path file = path.resolve("identity");
         if (!Files.exists(file)) {
             for (String part : new String[] {"log", "state"}) {
@@ -158,9 +204,7 @@ public final class DataDirectory implements AutoCloseable {
                             + " Restore it from a copy of the directory, or start with an empty directory.");
                 }
             }
-            Identity created = Identity.create(clusterId == null ? DEFAULT_CLUSTER_ID : clusterId, node);
-            created.writeTo(file);
-            return created;
+            return null;
         }
         Identity stored = Identity.readFrom(file);
         if (clusterId != null && !stored.clusterId().equals(clusterId)) {
@@ -170,7 +214,8 @@ public final class DataDirectory implements AutoCloseable {
         }
         if (!stored.node().equals(node)) {
             throw new StorageException("the data directory " + path + " belongs to node " + stored.node()
-                    + ", but this server was started as " + node + ".");
+                    + ", but this server was started as " + node + ". Use --id " + stored.node()
+                    + ", or an empty data directory.");
         }
         return stored;
     }
@@ -269,15 +314,20 @@ public final class DataDirectory implements AutoCloseable {
     }
 
     /** Whether {@link #noteVoters} has something to write. */
-    boolean mustNote(List<NodeId> voters) {
-        return !voters.isEmpty() && !voters.equals(identity.voters());
+    boolean mustNote(Membership newest) {
+        return !newest.voters().isEmpty() && !identity.known().after(newest).equals(identity.known());
     }
 
     /** Remembers who votes, as far as this server knows: {@link #setAside} asks for that when nothing else can be read. */
-    public synchronized void noteVoters(List<NodeId> voters) {
-        if (mustNote(voters)) {
-            change(identity.withVoters(voters));
+    public synchronized void noteVoters(Membership newest) {
+        if (mustNote(newest)) {
+            change(identity.knowing(newest));
         }
+    }
+
+    /** Returns whether this directory has ever been part of a cluster. */
+    public boolean knowsMembers() {
+        return !identity.known().voters().isEmpty();
     }
 
     /** Whether it stands in for one whose store was set aside: a member of a cluster already, under another id. */
@@ -304,7 +354,7 @@ public final class DataDirectory implements AutoCloseable {
      *     something acknowledged; when {@value SetAside#STORES_MAX} stores were set aside already; when the disk fails
      */
     public synchronized void setAside(String reason, Instant now) {
-        List<NodeId> voters = identity.voters();
+        List<NodeId> voters = identity.known().voters();
         long others = voters.stream().filter(voter -> !voter.equals(node())).count();
         if (others < voters.size() / 2 + 1) {
             throw new StorageException(reason + " The store is not set aside: of the cluster's voters " + voters

@@ -37,7 +37,7 @@ import org.jspecify.annotations.Nullable;
  * @param directoryId 32 hexadecimal digits, drawn once: tells a wiped disk from the one that a vote was cast on
  * @param pledgeMillis the longest pledge (see {@code raft.ReadLeases}) that any process may have given on it; 0: none, and not in the file
  * @param members the cluster's first membership, with each one's address and directory; null: not formed, or not from here
- * @param voters the newest known, for a server that can no longer read its log; empty: never known
+ * @param known the newest members, for use when the log cannot be read
  * @param replaces the id of the directory whose store was set aside here last; null: none
  * @param moving where that store is being moved to; null: it is there
  */
@@ -47,7 +47,7 @@ record Identity(
         String directoryId,
         long pledgeMillis,
         @Nullable Membership members,
-        List<NodeId> voters,
+        KnownMembers known,
         @Nullable String replaces,
         @Nullable String moving) {
     private static final int FORMAT = 1;
@@ -57,39 +57,47 @@ record Identity(
     static Identity create(String clusterId, NodeId node) {
         byte[] random = new byte[ID_BYTES];
         new SecureRandom().nextBytes(random);
-        return new Identity(clusterId, node, HexFormat.of().formatHex(random), 0, null, List.of(), null, null);
+        return new Identity(clusterId, node, HexFormat.of().formatHex(random), 0, null, KnownMembers.NONE, null, null);
     }
 
     Identity formed(Membership first) {
-        return new Identity(clusterId, node, directoryId, pledgeMillis, first, first.voters(), replaces, moving);
+        return new Identity(clusterId, node, directoryId, pledgeMillis, first, known.after(first), replaces, moving);
     }
 
     Identity pledged(long millis) {
         long longest = Math.max(pledgeMillis, millis);
-        return new Identity(clusterId, node, directoryId, longest, members, voters, replaces, moving);
+        return new Identity(clusterId, node, directoryId, longest, members, known, replaces, moving);
     }
 
     /** The same directory, as the beginning of another cluster, of this server alone. */
     Identity of(String newClusterId) {
-        return new Identity(newClusterId, node, directoryId, pledgeMillis, null, List.of(node), null, null);
+        return new Identity(
+                newClusterId,
+                node,
+                directoryId,
+                pledgeMillis,
+                null,
+                KnownMembers.NONE.after(Membership.of(node)),
+                null,
+                null);
     }
 
     Identity withClusterId(String adopted) {
-        return new Identity(adopted, node, directoryId, pledgeMillis, members, voters, replaces, moving);
+        return new Identity(adopted, node, directoryId, pledgeMillis, members, known, replaces, moving);
     }
 
-    Identity withVoters(List<NodeId> newVoters) {
-        return new Identity(clusterId, node, directoryId, pledgeMillis, members, newVoters, replaces, moving);
+    Identity knowing(Membership newest) {
+        return new Identity(clusterId, node, directoryId, pledgeMillis, members, known.after(newest), replaces, moving);
     }
 
     /** Another directory of the same server, while this one's store is moved. */
     Identity replacedBy(String whereItGoes) {
         String created = create(clusterId, node).directoryId;
-        return new Identity(clusterId, node, created, pledgeMillis, null, voters, directoryId, whereItGoes);
+        return new Identity(clusterId, node, created, pledgeMillis, null, known, directoryId, whereItGoes);
     }
 
     Identity moved() {
-        return new Identity(clusterId, node, directoryId, pledgeMillis, members, voters, replaces, null);
+        return new Identity(clusterId, node, directoryId, pledgeMillis, members, known, replaces, null);
     }
 
     private static String text(Membership members) {
@@ -149,10 +157,9 @@ record Identity(
             if (members != null) {
                 json.writeStringField("members", text(members));
             }
-            if (!voters.isEmpty()) {
-                json.writeStringField(
-                        "voters", voters.stream().map(NodeId::toString).collect(Collectors.joining(",")));
-            }
+            writeIds(json, "voters", known.voters());
+            writeIds(json, "learners", known.learners());
+            writeIds(json, "former", known.former());
             if (replaces != null) {
                 json.writeStringField("replaces", replaces);
             }
@@ -162,6 +169,12 @@ record Identity(
             json.writeEndObject();
         }
         return text.toString();
+    }
+
+    private static void writeIds(JsonGenerator json, String field, List<NodeId> ids) throws IOException {
+        if (!ids.isEmpty()) {
+            json.writeStringField(field, ids.stream().map(NodeId::toString).collect(Collectors.joining(",")));
+        }
     }
 
     /** Reads what {@link #writeTo} wrote; refuses anything else with a {@link StorageException}. */
@@ -198,7 +211,7 @@ record Identity(
                     directory,
                     pledgeMillis,
                     first,
-                    voters(fields.get("voters"), first),
+                    known(fields, first),
                     fields.get("replaces"),
                     moving(fields.get("moving")));
         } catch (IllegalArgumentException wrong) {
@@ -206,11 +219,18 @@ record Identity(
         }
     }
 
-    private static List<NodeId> voters(@Nullable String text, @Nullable Membership first) {
-        if (text == null) {
-            return first == null ? List.of() : first.voters();
-        }
-        return Stream.of(text.split(",", -1)).map(NodeId::parse).toList();
+    private static KnownMembers known(Map<String, String> fields, @Nullable Membership first) {
+        List<NodeId> voters = ids(fields.get("voters"));
+        return new KnownMembers(
+                voters.isEmpty() && first != null ? first.voters() : voters,
+                ids(fields.get("learners")),
+                ids(fields.get("former")));
+    }
+
+    private static List<NodeId> ids(@Nullable String text) {
+        return text == null
+                ? List.of()
+                : Stream.of(text.split(",", -1)).map(NodeId::parse).toList();
     }
 
     private static @Nullable String moving(@Nullable String name) {

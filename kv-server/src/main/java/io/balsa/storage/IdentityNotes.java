@@ -2,8 +2,7 @@ package io.balsa.storage;
 
 import io.balsa.node.StorageException;
 import io.balsa.node.VoterNotes;
-import io.balsa.raft.NodeId;
-import java.util.List;
+import io.balsa.raft.Membership;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -26,10 +25,10 @@ final class IdentityNotes implements VoterNotes {
     }
 
     @Override
-    public void note(List<NodeId> voters) {
+    public void note(Membership membership) {
         awaitNoted(); // The last one must be the last on the disk.
-        if (directory.mustNote(voters)) {
-            writing = CompletableFuture.runAsync(() -> write(voters), IdentityNotes::start);
+        if (directory.mustNote(membership)) {
+            writing = CompletableFuture.runAsync(() -> write(membership), IdentityNotes::start);
         }
     }
 
@@ -39,9 +38,9 @@ final class IdentityNotes implements VoterNotes {
         thread.start();
     }
 
-    private void write(List<NodeId> voters) {
+    private void write(Membership membership) {
         try {
-            directory.noteVoters(voters);
+            directory.noteVoters(membership);
         } catch (StorageException failure) {
             onFailure.accept(failure);
         }

@@ -15,6 +15,7 @@ import io.balsa.raft.EntryId;
 import io.balsa.raft.Envelope;
 import io.balsa.raft.HardState;
 import io.balsa.raft.LogEntry;
+import io.balsa.raft.Membership;
 import io.balsa.raft.Message;
 import io.balsa.raft.NodeId;
 import java.nio.ByteBuffer;
@@ -94,9 +95,9 @@ final class RaftLoopTest {
             private boolean writing;
 
             @Override
-            public void note(List<NodeId> voters) {
+            public void note(Membership membership) {
                 writing = true;
-                RaftLoopTest.this.note("begins to note " + voters);
+                RaftLoopTest.this.note("begins to note " + membership.voters());
             }
 
             @Override

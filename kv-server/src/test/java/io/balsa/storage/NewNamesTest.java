@@ -2,6 +2,7 @@ package io.balsa.storage;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.raft.Membership;
 import io.balsa.raft.NodeId;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -95,7 +96,7 @@ final class NewNamesTest {
             NodeId node = new NodeId(1);
             try (DataDirectory directory = DataDirectory.open(Path.of(args[0]), "kon-tiki", node)) {
                 start(directory);
-                directory.noteVoters(List.of(node, new NodeId(2), new NodeId(3)));
+                directory.noteVoters(Membership.of(node, new NodeId(2), new NodeId(3)));
                 directory.setAside("damaged", Instant.now());
                 start(directory);
             }

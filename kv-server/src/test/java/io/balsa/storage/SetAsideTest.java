@@ -160,7 +160,7 @@ final class SetAsideTest {
                 assertThat(directory.id()).isEqualTo(id);
                 assertThat(lastOf(directory)).isEqualTo(new EntryId(1, 3));
                 // Others have come since.
-                directory.noteVoters(membership(4).voters());
+                directory.noteVoters(membership(4));
             }
             try (DataDirectory directory = DataDirectory.open(parent.resolve("voters" + voters), "kon-tiki", N1)) {
                 directory.setAside("damage", NOW);
@@ -179,7 +179,7 @@ final class SetAsideTest {
     @Test
     void aLearnersStoreIsNobodysOnlyCopy() {
         try (DataDirectory directory = DataDirectory.open(parent, "kon-tiki", new NodeId(5))) {
-            directory.noteVoters(List.of(N1));
+            directory.noteVoters(Membership.of(N1));
             directory.setAside("damage", NOW);
             assertThat(directory.setAsides()).hasSize(1);
         }

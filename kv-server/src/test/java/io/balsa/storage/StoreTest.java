@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.balsa.node.StorageException;
 import io.balsa.raft.HardState;
 import io.balsa.raft.LogEntry;
+import io.balsa.raft.Member;
+import io.balsa.raft.Membership;
 import io.balsa.raft.NodeId;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
@@ -55,18 +57,47 @@ final class StoreTest {
     @Test
     void whoVotesIsNotedOnceThatIsWaitedFor() throws Exception {
         try (Store store = open()) {
-            store.voterNotes().note(THREE.subList(0, 2));
-            store.voterNotes().note(THREE);
+            store.voterNotes().note(Membership.of(THREE.subList(0, 2)));
+            store.voterNotes().note(Membership.of(THREE));
             store.voterNotes().awaitNoted();
             assertThat(directory.resolve("identity")).content().contains("\"voters\":\"n1,n2,n3\"");
         }
+    }
+
+    @Test
+    void learnersAndFormerMembersCanBeReadWhileTheStoreIsOpen() {
+        NodeId learner = new NodeId(4);
+        try (Store store = open()) {
+            store.voterNotes().note(Membership.of(THREE));
+            store.voterNotes()
+                    .note(new Membership(
+                            2,
+                            "kon-tiki",
+                            List.of(
+                                    new Member(SELF, Member.Standing.VOTER, "d1", "h:1"),
+                                    new Member(learner, Member.Standing.JOINING, "d4", "h:4"))));
+            store.voterNotes().awaitNoted();
+            assertThat(DataDirectory.inspect(directory, "kon-tiki", SELF).members())
+                    .isEqualTo(new KnownMembers(List.of(SELF), List.of(learner), THREE.subList(1, 3)));
+            assertThat(DataDirectory.isInUse(directory)).isTrue();
+        }
+        assertThat(DataDirectory.isInUse(directory)).isFalse();
+    }
+
+    @Test
+    void onlyTheMostRecentFormerMembersAreKept() {
+        KnownMembers known = KnownMembers.NONE;
+        for (int id = 2; id <= 500; id++) {
+            known = known.after(Membership.of(SELF, new NodeId(id)));
+        }
+        assertThat(known.former()).hasSize(KnownMembers.FORMER_MAX).startsWith(new NodeId(499));
     }
 
     /** A server whose store is damaged closes it at any moment, and what is written then must not be written over. */
     @Test
     void noNoteIsWrittenBehindTheClosing() {
         Store store = open();
-        store.voterNotes().note(THREE);
+        store.voterNotes().note(Membership.of(THREE));
         store.abandon();
         store.close();
         Store.SetAsides setAsides = Store.setAside(directory, "kon-tiki", SELF, "a test.", Instant.EPOCH);
