@@ -110,6 +110,9 @@ public final class Cases {
                                 1_024,
                                 i -> "{\"op\":\"put\",\"key\":\"batch/" + i + "\",\"value\":\"" + "v".repeat(1_400)
                                         + "\"}")),
+                Case.of("POST /v1/batch", "1,024 failing conditions", "/v1/batch")
+                        .withBody(batch(
+                                1_024, i -> "{\"op\":\"delete\",\"key\":\"" + large(i) + "\",\"ifMatch\":999999999}")),
                 Case.of("POST /v1/txn", "get", "/v1/txn").withBody(txnOfGets(1)).as(LARGE_RESPONSE),
                 Case.of("POST /v1/txn", "128 conditions", "/v1/txn")
                         .withBody("{\"if\":" + array(128, i -> "{\"key\":\"" + large(i) + "\",\"exists\":true}")
@@ -204,6 +207,10 @@ public final class Cases {
         return List.of(
                 Case.of("DELETE " + KEY, "with prev", client -> "/v1/kv/" + large(client % 50) + "?prev")
                         .expecting("200|404 .*"),
+                Case.of("POST /v1/txn", "128 conditions and deletes", "/v1/txn")
+                        .withBody("{\"if\":" + array(128, i -> "{\"key\":\"" + large(172 + i) + "\",\"exists\":true}")
+                                + ",\"then\":" + array(128, i -> "{\"delete\":{\"key\":\"" + large(50 + i) + "\"}}")
+                                + "}"),
                 Case.of("DELETE /v1/kv", "large values", "/v1/kv?prefix=large/"),
                 Case.of("DELETE /v1/leases/{id}", "10,000 keys", "/v1/leases/" + lease)
                         .expecting("200|404 .*"),

@@ -59,7 +59,7 @@ public final class LimitsSuite {
     private void run(Pattern filter, List<Crowd.Pace> paces) throws Exception {
         long lease = fill();
         System.out.println(
-                "| request | readers | outcomes | elections | longest turn, ms | bystander's longest wait, ms | peak MiB |");
+                "| request | readers | outcomes | elections | longest turn, CPU ms | bystander's longest wait, ms | peak MiB |");
         System.out.println("|---|---|---|---|---|---|---|");
         Bystander bystander = new Bystander(cluster.connect());
         try {
@@ -145,7 +145,7 @@ public final class LimitsSuite {
 
     /** Returns the upper bound of the highest histogram bucket that has grown. */
     private static double longestTurn(Map<Double, Long> before, Map<Double, Long> after) {
-        double longest = 0;
+        double longest = 5; // Faster turns are not recorded.
         long below = 0;
         for (Map.Entry<Double, Long> bucket : after.entrySet()) {
             long added = bucket.getValue() - before.getOrDefault(bucket.getKey(), 0L);

@@ -1,6 +1,7 @@
 package io.balsa.limits;
 
 import io.balsa.client.BalsaClient;
+import io.balsa.client.ClientBuilder;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -19,9 +20,9 @@ import java.util.stream.IntStream;
 
 /** The three servers that {@code deploy/local/cluster} has started in a directory, as seen from outside. */
 final class LocalCluster {
-    private static final int SIZE = 3;
+    static final int SIZE = 3;
     private static final Pattern TURN_BUCKET =
-            Pattern.compile("balsa_raft_turn_seconds_bucket\\{le=\"([0-9.]+)\"} (\\d+)");
+            Pattern.compile("balsa_raft_slow_turn_cpu_seconds_bucket\\{le=\"([0-9.]+|\\+Inf)\"} (\\d+)");
 
     private final Path directory;
     private final int basePort;
@@ -36,12 +37,15 @@ final class LocalCluster {
     }
 
     BalsaClient connect() {
+        return clientBuilder().build();
+    }
+
+    ClientBuilder clientBuilder() {
         return BalsaClient.builder()
                 .endpoints(IntStream.range(0, SIZE)
                         .mapToObj(i -> "http://127.0.0.1:" + (basePort + i))
                         .toList())
-                .deadline(Duration.ofSeconds(60))
-                .build();
+                .deadline(Duration.ofSeconds(60));
     }
 
     /** Returns the response's body. */
@@ -77,14 +81,15 @@ final class LocalCluster {
         return number(request(leaderPort(), "GET", "/v1/status", ""), "\"term\":");
     }
 
-    /** Returns how many turns of that server took at most so many milliseconds. */
+    /** Returns how many slow turns of that server took at most so many milliseconds of CPU time. */
     NavigableMap<Double, Long> turns(int port) throws IOException, InterruptedException {
         TreeMap<Double, Long> buckets = new TreeMap<>();
         TURN_BUCKET
                 .matcher(request(port, "GET", "/metrics", ""))
                 .results()
-                .forEach(bucket ->
-                        buckets.put(1_000 * Double.parseDouble(bucket.group(1)), Long.parseLong(bucket.group(2))));
+                .forEach(bucket -> buckets.put(
+                        1_000 * Double.parseDouble(bucket.group(1).replace("Inf", "Infinity")),
+                        Long.parseLong(bucket.group(2))));
         return buckets;
     }
 
@@ -93,12 +98,30 @@ final class LocalCluster {
         long largest = 0;
         for (int i = 1; i <= SIZE; i++) {
             try {
-                long pid = number(Files.readString(directory.resolve("n" + i + "/pid")), "");
-                largest = Math.max(largest, number(Files.readString(Path.of("/proc/" + pid + "/status")), "RssAnon:"));
+                largest = Math.max(largest, number(Files.readString(process(i).resolve("status")), "RssAnon:"));
             } catch (IOException | IllegalStateException gone) {
                 throw new IllegalStateException("n" + i + " has exited", gone);
             }
         }
         return largest >> 10;
+    }
+
+    /** Returns the server's directory in {@code /proc}. */
+    Path process(int server) throws IOException {
+        return Path.of("/proc/" + number(Files.readString(directory(server).resolve("pid")), ""));
+    }
+
+    Path directory(int server) {
+        return directory.resolve("n" + server);
+    }
+
+    /** Reads a server's metrics, as Prometheus does. */
+    void scrape(int server, String token) throws IOException, InterruptedException {
+        HttpRequest request = HttpRequest.newBuilder(
+                        URI.create("http://127.0.0.1:" + (basePort + server - 1) + "/metrics"))
+                .header("Authorization", "Bearer " + token)
+                .timeout(Duration.ofSeconds(60))
+                .build();
+        http.send(request, HttpResponse.BodyHandlers.discarding());
     }
 }
