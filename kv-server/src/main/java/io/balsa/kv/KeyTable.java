@@ -195,6 +195,22 @@ final class KeyTable {
         return record == null ? null : Tables.keyValue(key, record, true);
     }
 
+    /** Like {@link #find}, with an empty value. */
+    @Nullable
+    KeyValue findMetadata(Key key) {
+        byte[] head = records.getHead(Tables.keyRecord(key));
+        return head == null ? null : Tables.keyValue(key, head, false);
+    }
+
+    boolean satisfies(TxnCondition condition) {
+        Key key = condition.key();
+        return condition instanceof TxnCondition.ValueIs value
+                ? records.mayHaveValueBytes(
+                                Tables.keyRecord(key), value.expected().remaining())
+                        && value.holds(find(key))
+                : condition.holds(findMetadata(key));
+    }
+
     /** What {@code before} (null: nothing) becomes when its value is replaced at {@code modRevision}. */
     static KeyValue next(Key key, @Nullable KeyValue before, ByteBuffer value, long modRevision, long lease) {
         return before == null
@@ -249,7 +265,7 @@ final class KeyTable {
     private byte @Nullable [] replace(Key key, @Nullable KeyValue next) {
         long changedAt = revision.ofChange();
         byte[] record = Tables.keyRecord(key);
-        byte[] before = records.get(record);
+        byte[] before = records.getHead(record);
         byte[] keyValue = next == null
                 ? null
                 : Tables.keyValueRecord(next.createRevision(), changedAt, next.version(), next.lease(), next.value());

@@ -31,6 +31,7 @@ public final class KvStateMachine {
     private final KeyTable keys;
     private final Leases leases;
     private final Transactions transactions;
+    private final TxnReadAhead readAhead;
     private final IdempotencyTable idempotency;
     private final AccessTable access;
     private final ChangeListener changes;
@@ -72,6 +73,7 @@ public final class KvStateMachine {
         this.keys = new KeyTable(records, revision, queries, leaseTable, changes, rules);
         this.leases = new Leases(leaseTable, locks, keys, revision);
         this.transactions = new Transactions(keys, revision);
+        this.readAhead = new TxnReadAhead(state, records);
         this.idempotency = new IdempotencyTable(records, revision, rules, idempotencyRecordsMax, idempotencyBytesMax);
         reload();
     }
@@ -126,6 +128,15 @@ public final class KvStateMachine {
             records.applied(index);
         }
         return outcome;
+    }
+
+    /**
+     * Does about {@code workMax} of the reading that the next entry's command needs. Optional; queries may run between calls.
+     *
+     * @return whether {@link #beginApply} is now quick
+     */
+    public boolean prepare(ByteBuffer command, long workMax) {
+        return readAhead.proceed(command, workMax);
     }
 
     /** Whether an entry is applied in part. Until it is complete, no key may be queried and no other entry applied. */

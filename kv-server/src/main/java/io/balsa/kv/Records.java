@@ -9,6 +9,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class Records {
     private final State state;
+    private final RecordSummaries summaries = new RecordSummaries();
     private long hash;
 
     Records(State state) {
@@ -19,6 +20,7 @@ final class Records {
      * The state's content is another one. Where a version without hashes has applied its last entry, all of it is read, once.
      */
     void reload() {
+        summaries.clear();
         hash = StateHash.recorded(state).orElseGet(() -> StateHash.of(state));
     }
 
@@ -28,6 +30,26 @@ final class Records {
 
     byte @Nullable [] get(byte[] key) {
         return state.get(key);
+    }
+
+    /** Reads a client key's record now, so that the next entry can do without its value. */
+    void summarize(byte[] key) {
+        byte[] record = state.get(key);
+        if (record != null) {
+            summaries.add(key, record);
+        }
+    }
+
+    /** Like {@link #get} for a client key's record, but possibly without the value. The result can be passed as {@code before}. */
+    byte @Nullable [] getHead(byte[] key) {
+        RecordSummaries.Summary summary = summaries.find(key);
+        return summary == null ? state.get(key) : summary.head();
+    }
+
+    /** Returns false if a client key's value is known to have another length. */
+    boolean mayHaveValueBytes(byte[] key, int length) {
+        RecordSummaries.Summary summary = summaries.find(key);
+        return summary == null || summary.valueBytes() == length;
     }
 
     /** @param before what the state holds there now, as just read from it: what is not so shows in the hash */
@@ -52,13 +74,17 @@ final class Records {
     }
 
     private void forget(byte[] key, byte @Nullable [] before) {
-        if (before != null) {
+        RecordSummaries.Summary summary = summaries.remove(key);
+        if (summary != null) {
+            hash -= summary.hash();
+        } else if (before != null) {
             hash -= StateHash.ofRecord(key, before);
         }
     }
 
     /** All changes since the last call are those of entry {@code index}. */
     void applied(long index) {
+        summaries.clear();
         state.put(Tables.STATE_HASH, Tables.numbers(index, hash));
         state.applied(index);
     }

@@ -24,7 +24,7 @@ final class Transactions {
     Outcome commit(Command.Txn txn) {
         boolean succeeded = true;
         for (TxnCondition condition : txn.conditions()) {
-            succeeded &= condition.holds(keys.find(condition.key()));
+            succeeded &= keys.satisfies(condition);
         }
         Draft draft = new Draft();
         for (TxnOperation operation : succeeded ? txn.then() : txn.otherwise()) {
@@ -51,7 +51,7 @@ final class Transactions {
 
         @Override
         public Boolean onPut(TxnOperation.Put put) {
-            KeyValue before = find(put.key());
+            KeyValue before = findMetadata(put.key());
             refusal = put.lease() == 0 ? null : keys.refusalOf(put.lease(), before);
             if (refusal != null) {
                 return false;
@@ -63,7 +63,7 @@ final class Transactions {
 
         @Override
         public Boolean onDelete(TxnOperation.Delete delete) {
-            if (find(delete.key()) == null) {
+            if (findMetadata(delete.key()) == null) {
                 return results.add(new TxnResult.Deleted(0));
             }
             changed.put(delete.key(), null);
@@ -97,6 +97,10 @@ final class Transactions {
             KeyValue next = KeyTable.next(key, before, Counter.write(sum), revision.next(), lease);
             changed.put(key, next);
             return results.add(new TxnResult.Incremented(sum, next.version(), next.createRevision()));
+        }
+
+        private @Nullable KeyValue findMetadata(Key key) {
+            return changed.containsKey(key) ? find(key) : keys.findMetadata(key);
         }
 
         private @Nullable KeyValue find(Key key) {

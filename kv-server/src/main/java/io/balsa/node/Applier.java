@@ -25,6 +25,9 @@ final class Applier {
     /** Of the first entry of the backlog, once that has begun; null for a no-op. */
     private @Nullable Outcome outcome;
 
+    /** What the first entry of the backlog has cost to prepare in earlier turns. */
+    private long earlierWork;
+
     private long workBeforeEntry;
 
     Applier(
@@ -66,6 +69,10 @@ final class Applier {
             long end = stateMachine.work() + budget.work();
             while (!backlog.isEmpty() && stateMachine.work() < end) {
                 workBeforeEntry = stateMachine.work();
+                if (!prepare(backlog.getFirst())) {
+                    earlierWork += stateMachine.work() - workBeforeEntry;
+                    return;
+                }
                 outcome = begin(backlog.getFirst());
                 proceed(end - stateMachine.work());
             }
@@ -78,6 +85,12 @@ final class Applier {
             proceed(Long.MAX_VALUE);
         }
         backlog.clear();
+    }
+
+    private boolean prepare(LogEntry entry) {
+        return entry.isNoOp()
+                || entry.kind() == LogEntry.Kind.MEMBERSHIP
+                || stateMachine.prepare(entry.command(), budget.work());
     }
 
     private @Nullable Outcome begin(LogEntry entry) {
@@ -102,7 +115,8 @@ final class Applier {
 
     private void complete(LogEntry entry) {
         raft.digests().applied(entry.index(), stateMachine.stateHash());
-        pacer.applied(entry.index(), stateMachine.work() - workBeforeEntry);
+        pacer.applied(entry.index(), earlierWork + stateMachine.work() - workBeforeEntry);
+        earlierWork = 0;
         if (outcome == null) {
             writes.overtaken(entry.id(), raft.leader());
         } else {

@@ -38,7 +38,10 @@ final class TransactionBugs {
                                         boolean succeeded = true;
                                         Draft early = new Draft();
                                         txn.then().stream().limit(1).forEach(first -> first.giveTo(early));"""),
-                                new Patch(TRANSACTIONS, "keys.find(condition.key())", "early.find(condition.key())")),
+                                new Patch(
+                                        TRANSACTIONS,
+                                        "keys.satisfies(condition)",
+                                        "condition.holds(early.find(condition.key()))")),
                 simulated("both branches are done", "half a transaction", "OutcomesFollowTheLog", "WatchesTellTheLog")
                         .by(
                                 TRANSACTIONS,

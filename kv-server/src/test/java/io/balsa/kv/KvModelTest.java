@@ -221,6 +221,10 @@ class KvModelTest {
             for (int index = 1; index <= 300; index++) {
                 log.add(random.nextInt(10) == 0 ? garbage(random) : CommandCodec.encode(commands.next(index / 2)));
                 Outcome outcome = steady.apply(index, log.get(index - 1));
+                // Reading ahead, completely or in part, changes no result.
+                for (int slice = index % 8; slice > 0; slice--) {
+                    shaky.prepare(log.get(index - 1), 1);
+                }
                 assertThat(shaky.apply(index, log.get(index - 1))).isEqualTo(outcome);
                 if (random.nextInt(20) == 0) {
                     disk.checkpoint();

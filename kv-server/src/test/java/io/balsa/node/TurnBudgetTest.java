@@ -14,6 +14,9 @@ import io.balsa.kv.Precondition;
 import io.balsa.kv.Query;
 import io.balsa.kv.QueryResult;
 import io.balsa.kv.StateHash;
+import io.balsa.kv.TxnCondition;
+import io.balsa.kv.TxnOperation;
+import io.balsa.kv.TxnResult;
 import io.balsa.raft.NodeId;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -198,5 +201,23 @@ final class TurnBudgetTest {
                 .filteredOn(result ->
                         result instanceof WriteResult.NotApplied rejected && rejected.reason() == Refusal.BUSY)
                 .hasSize(10_000 - (int) (log.last().index() - index));
+    }
+
+    @Test
+    void aTransactionOnManyLargeValuesIsReadInSlices() {
+        fill();
+        List<Key> keys =
+                IntStream.range(0, VALUES).mapToObj(i -> Key.of("k" + i)).toList();
+        List<TxnCondition> conditions = new ArrayList<>(List.of(new TxnCondition.ValueIs(keys.get(0), VALUE)));
+        keys.forEach(key -> conditions.add(new TxnCondition.FieldIs(key, TxnCondition.Field.VERSION, 1)));
+        List<TxnOperation> deletes =
+                keys.stream().<TxnOperation>map(TxnOperation.Delete::new).toList();
+
+        run(List.of(write(new Command.Txn(conditions, deletes, List.of()))));
+
+        assertThat(outcomes())
+                .containsExactly(new Outcome.Transacted(
+                        VALUES + 1, true, Collections.nCopies(VALUES, new TxnResult.Deleted(1))));
+        assertThat(machine.stateHash()).isEqualTo(StateHash.of(state));
     }
 }
