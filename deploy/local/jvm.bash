@@ -10,7 +10,9 @@ JAVA_MAJOR=
 EXIT_NO_JAVA=3
 
 # Without a locale, as under cron, a JVM can name no file beyond ASCII. Where there is no C.UTF-8 all stays as it is.
+LOCALE_FLAG=
 if [[ $(locale charmap 2>/dev/null) == ANSI_X3.4-1968 ]]; then
+  LOCALE_FLAG=-Dbalsa.callerLocale=${LC_ALL+=$LC_ALL} # balsa lock and balsa elect restore it for their command.
   { export LC_ALL=C.UTF-8; } 2>/dev/null
 fi
 
@@ -88,6 +90,16 @@ server_flags() {
 command_flags() {
   FLAGS=("${COMMAND_JVM_OPTS[@]}")
   common_flags command
+}
+
+# launch_code COMMAND: prints the shell code that replaces a launcher with the JVM.
+launch_code() {
+  if [[ $1 == server ]]; then server_flags; else command_flags; fi
+  if [[ -n $LOCALE_FLAG ]]; then
+    echo '{ export LC_ALL=C.UTF-8; } 2>/dev/null'
+    [[ $1 != lock && $1 != elect ]] || FLAGS+=("$LOCALE_FLAG")
+  fi
+  printf '%q ' exec "$JAVA" "${FLAGS[@]}" -jar "$JAR"
 }
 
 common_flags() {

@@ -1,7 +1,12 @@
 package io.balsa.cli;
 
+import io.balsa.cli.supervisor.Supervisor;
+import io.balsa.cli.supervisor.Supervisor.Leftovers;
 import io.balsa.client.DistributedLock;
 import io.balsa.client.Held;
+import java.util.OptionalInt;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import picocli.CommandLine.Command;
 
 /** {@code balsa elect}. */
@@ -10,8 +15,8 @@ import picocli.CommandLine.Command;
         mixinStandardHelpOptions = true,
         description = {
             "Run a service while this machine leads.",
-            "If leadership is lost the service is stopped, as balsa lock does it, and this machine stands for election"
-                    + " again. Ends when the service ends by itself."
+            "If leadership is lost, the service is stopped as by balsa lock, and this machine rejoins the election after a"
+                    + " delay. If the service exits, its remaining processes are stopped and balsa exits."
         },
         footerHeading = "%nExample:%n",
         footer = {
@@ -21,20 +26,48 @@ import picocli.CommandLine.Command;
             "Exit codes: that of the service; others as of balsa lock."
         })
 final class ElectCommand extends UnderLock {
+    private static final long DELAY_MILLIS_MIN = 250;
+    private static final long DELAY_MILLIS_MAX = 30_000;
+
+    /** A service that ran this long resets the delay. */
+    private static final long STABLE_NANOS = TimeUnit.MINUTES.toNanos(1);
+
     @Override
     boolean needsServers() {
         return false;
     }
 
     @Override
-    int run(DistributedLock lock) throws InterruptedException {
-        while (true) {
-            try (Held held = acquire(lock, FOR_EVER)) {
-                int exit = held == null ? noLock(ExitCodes.BALSA_FAILED) : runUnder(held);
-                if (exit != ExitCodes.LOST) {
-                    return exit;
+    int run(DistributedLock lock, Supervisor supervisor) throws InterruptedException {
+        long delayMillis = DELAY_MILLIS_MIN;
+        while (supervisor.requestedExit().isEmpty()) {
+            try (Held held = acquire(lock, FOR_EVER, supervisor)) {
+                if (held == null) {
+                    break;
+                }
+                long start = System.nanoTime();
+                OptionalInt exit = runUnder(held, supervisor, Leftovers.STOP);
+                if (exit.isPresent()) {
+                    return exit.getAsInt();
+                }
+                if (System.nanoTime() - start > STABLE_NANOS) {
+                    delayMillis = DELAY_MILLIS_MIN;
                 }
             }
+            backOff(delayMillis, supervisor);
+            delayMillis = Math.min(2 * delayMillis, DELAY_MILLIS_MAX);
+        }
+        return supervisor.requestedExit().orElse(ExitCodes.BALSA_FAILED);
+    }
+
+    private void backOff(long millis, Supervisor supervisor) {
+        CompletableFuture<Boolean> delay = new CompletableFuture<>();
+        supervisor.cancelOnExitRequest(delay);
+        if (!delay.isCancelled()) {
+            complain("rejoining the election in " + millis + " ms");
+            delay.completeOnTimeout(true, millis, TimeUnit.MILLISECONDS)
+                    .exceptionally(cancelled -> false)
+                    .join();
         }
     }
 }

@@ -18,9 +18,9 @@ public final class ExitCodes {
     // Of commands that run others: theirs are all below.
     static final int LOST = 123;
     static final int NOT_HELD = 124;
-    static final int BALSA_FAILED = 125;
-    static final int CANNOT_RUN = 126;
-    static final int COMMAND_NOT_FOUND = 127;
+    public static final int BALSA_FAILED = 125;
+    public static final int CANNOT_RUN = 126;
+    public static final int COMMAND_NOT_FOUND = 127;
     /** And the number of the signal that has ended it. */
     public static final int SIGNAL = 128;
 

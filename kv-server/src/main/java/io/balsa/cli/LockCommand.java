@@ -1,5 +1,7 @@
 package io.balsa.cli;
 
+import io.balsa.cli.supervisor.Supervisor;
+import io.balsa.cli.supervisor.Supervisor.Leftovers;
 import io.balsa.client.DistributedLock;
 import io.balsa.client.Held;
 import java.time.Duration;
@@ -12,12 +14,10 @@ import picocli.CommandLine.Option;
         name = "lock",
         mixinStandardHelpOptions = true,
         description = {
-            "Run a command while this machine holds a lock, and free the lock when it has ended.",
-            "If the lock is lost, the command is stopped: by SIGTERM, and before another machine can hold the lock by"
-                    + " SIGKILL, with all that it has started. balsa put, del and txn within it write only while the lock"
-                    + " is held.",
-            "kill -9 of balsa itself leaves the command running: another one holds the lock after the ttl, and what the"
-                    + " old one writes with its fence is refused."
+            "Run a command while holding a lock, and release the lock when its whole process group has exited.",
+            "If the lock is lost, or balsa is killed or suspended, the command's processes get SIGTERM, then SIGKILL before"
+                    + " the lock expires. Inside the command, balsa put, del and txn write only while the lock is held.",
+            "SIGTERM, SIGINT, SIGHUP, SIGUSR1, SIGUSR2 and SIGALRM are forwarded."
         },
         footerHeading = "%nExample:%n",
         footer = {
@@ -25,7 +25,7 @@ import picocli.CommandLine.Option;
             "  balsa lock nightly --wait 1s -- ./report  # one of three machines runs it",
             "",
             "Exit codes: that of the command; 123 the lock was lost, 124 it was not free within --wait, 125 Balsa failed,"
-                    + " 126 the command cannot be run, 127 it was not found, 128+N ended by signal N before it ran."
+                    + " 126 the command cannot be run, 127 it was not found, 128+N ended by signal N."
         })
 final class LockCommand extends UnderLock {
     @Option(
@@ -41,9 +41,12 @@ final class LockCommand extends UnderLock {
     }
 
     @Override
-    int run(DistributedLock lock) throws InterruptedException {
-        try (Held held = acquire(lock, wait == null ? FOR_EVER : wait)) {
-            return held == null ? noLock(ExitCodes.NOT_HELD) : runUnder(held);
+    int run(DistributedLock lock, Supervisor supervisor) throws InterruptedException {
+        try (Held held = acquire(lock, wait == null ? FOR_EVER : wait, supervisor)) {
+            if (held == null) {
+                return supervisor.requestedExit().orElse(ExitCodes.NOT_HELD);
+            }
+            return runUnder(held, supervisor, Leftovers.AWAIT).orElse(ExitCodes.LOST);
         }
     }
 }

@@ -9,20 +9,33 @@ import java.lang.reflect.Proxy;
 public final class Signals {
     private Signals() {}
 
-    /** From now on {@code task} runs, on a thread of its own, instead of what the JVM does. Where that cannot be, the JVM does it. */
-    public static void on(String name, Runnable task) {
+    /**
+     * Runs {@code task} on a new thread for each such signal, unless the JVM reserves the signal or the system lacks it.
+     *
+     * @return the action that restores the previous handler
+     */
+    public static Runnable on(String name, Runnable task) {
         try {
-            Class<?> signal = Class.forName("sun.misc.Signal");
             Class<?> handler = Class.forName("sun.misc.SignalHandler");
             Object run = Proxy.newProxyInstance(
                     handler.getClassLoader(), new Class<?>[] {handler}, (proxy, method, arguments) -> {
                         task.run();
                         return null;
                     });
-            signal.getMethod("handle", signal, handler)
-                    .invoke(null, signal.getConstructor(String.class).newInstance(name), run);
+            return install(name, handler, run);
+        } catch (ClassNotFoundException leftToTheJvm) {
+            return () -> {};
+        }
+    }
+
+    private static Runnable install(String name, Class<?> type, Object handler) {
+        try {
+            Class<?> signal = Class.forName("sun.misc.Signal");
+            Object previous = signal.getMethod("handle", signal, type)
+                    .invoke(null, signal.getConstructor(String.class).newInstance(name), handler);
+            return () -> install(name, type, previous);
         } catch (ReflectiveOperationException leftToTheJvm) {
-            // With -Xrs, say.
+            return () -> {}; // With -Xrs, for example.
         }
     }
 }

@@ -1,22 +1,24 @@
 package io.balsa.cli;
 
+import io.balsa.cli.supervisor.Supervisor;
+import io.balsa.cli.supervisor.Supervisor.Leftovers;
 import io.balsa.client.BalsaClient;
 import io.balsa.client.BalsaException;
 import io.balsa.client.DistributedLock;
 import io.balsa.client.Held;
 import io.balsa.client.Holder;
-import java.io.IOException;
 import java.io.PrintWriter;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -28,9 +30,6 @@ import picocli.CommandLine.Spec;
 abstract class UnderLock implements Callable<Integer> {
     /** As good as for ever. */
     static final Duration FOR_EVER = Duration.ofDays(36_500);
-
-    /** The system's number, as the JDKs write it: {@code error=2, …}, and from 25 on {@code error: 2 (…)}. */
-    private static final Pattern NO_SUCH_FILE = Pattern.compile("error(=|: )2\\b");
 
     @Spec
     private @Nullable CommandSpec spec;
@@ -59,21 +58,19 @@ abstract class UnderLock implements Callable<Integer> {
     @Option(names = "--value", paramLabel = "TEXT", description = "What others see of the holder, like an address.")
     private String value = "";
 
-    private final Child child = new Child();
-
     /** Gets the lock and runs the command, perhaps again and again. */
-    abstract int run(DistributedLock lock) throws InterruptedException;
+    abstract int run(DistributedLock lock, Supervisor supervisor) throws InterruptedException;
 
     /** Whether it is an error that no server answers at first. */
     abstract boolean needsServers();
 
     @Override
     public final Integer call() throws InterruptedException {
-        child.listen();
-        try (BalsaClient client = options.open()) {
+        try (Supervisor supervisor = new Supervisor(ttl, this::complain);
+                BalsaClient client = options.open()) {
             DistributedLock lock = client.lock(name).ttl(ttl).value(value);
             tellHolder(lock);
-            return run(lock);
+            return run(lock, supervisor);
         } catch (BalsaException failure) {
             complain(failure.getMessage());
             return ExitCodes.BALSA_FAILED;
@@ -98,55 +95,30 @@ abstract class UnderLock implements Callable<Integer> {
         err.println("balsa: " + ExitCodes.oneLine(message));
     }
 
-    /** Null when it did not come to that; {@link #noLock} says why. */
-    final @Nullable Held acquire(DistributedLock lock, Duration wait) throws InterruptedException {
+    /** Returns null if the wait timed out or a signal ended it. */
+    final @Nullable Held acquire(DistributedLock lock, Duration wait, Supervisor supervisor)
+            throws InterruptedException {
         CompletableFuture<Held> coming = lock.acquireAsync(wait);
-        child.whileWaiting(() -> coming.cancel(false));
+        supervisor.cancelOnExitRequest(coming);
         try {
             return coming.get();
         } catch (CancellationException signalled) {
             return null;
         } catch (ExecutionException failed) {
+            if (failed.getCause() instanceof BalsaException failure
+                    && !List.of("lock_held", "deadline").contains(failure.code())) {
+                throw failure;
+            }
             complain(failed.getCause() == null ? null : failed.getCause().getMessage());
             return null;
         }
     }
 
-    /** The exit code where no lock came. */
-    final int noLock(int otherwise) {
-        int signalled = child.exitCode();
-        return signalled == 0 ? otherwise : signalled;
-    }
-
-    /** Runs the command until it ends or the lock is lost: {@link ExitCodes#LOST}. Nothing of it is left then. */
-    final int runUnder(Held held) throws InterruptedException {
-        ProcessBuilder builder = new ProcessBuilder(command);
-        builder.environment().putAll(options.environment());
-        builder.environment()
-                .putAll(Map.of(FenceOptions.LOCK, held.name(), FenceOptions.FENCE, Long.toString(held.fence())));
-        Process process;
-        try {
-            process = held.isAlive() ? child.start(builder) : null;
-        } catch (IOException failed) {
-            complain(failed.getMessage());
-            boolean isMissing =
-                    NO_SUCH_FILE.matcher(String.valueOf(failed.getMessage())).find();
-            return isMissing ? ExitCodes.COMMAND_NOT_FOUND : ExitCodes.CANNOT_RUN;
-        }
-        if (process == null) {
-            return noLock(ExitCodes.LOST);
-        }
-        try {
-            CompletableFuture.anyOf(process.onExit(), held.lost()).join();
-            if (!process.isAlive()) {
-                return process.exitValue();
-            }
-            complain(held + ": the command is stopped");
-            // A third of the ttl is left; the last tenth belongs to nobody.
-            Child.stop(process, ttl.multipliedBy(7).dividedBy(30));
-            return ExitCodes.LOST;
-        } finally {
-            child.ended();
-        }
+    /** Runs the command and returns its exit code, or empty if the lock was lost. None of its processes is left then. */
+    final OptionalInt runUnder(Held held, Supervisor supervisor, Leftovers leftovers) throws InterruptedException {
+        Map<String, String> variables = new HashMap<>(options.environment());
+        variables.put(FenceOptions.LOCK, held.name());
+        variables.put(FenceOptions.FENCE, Long.toString(held.fence()));
+        return supervisor.run(command, variables, held, leftovers);
     }
 }

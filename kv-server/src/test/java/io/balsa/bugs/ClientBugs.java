@@ -58,11 +58,20 @@ final class ClientBugs {
                                 ""),
                 tested("only the shell of a command is ended", "68", COMMAND_TEST + "commandIsGoneWithTheLock")
                         .by(
-                                new Bug.Patch("cli/Child.java", "ending.descendants().forEach(family::add);", ""),
                                 new Bug.Patch(
-                                        "cli/Child.java",
-                                        "Set.copyOf(family).forEach(",
-                                        "Set.<ProcessHandle>of().forEach(")),
+                                        "cli/supervisor/PosixJob.java",
+                                        "signalAll(SIGKILL);",
+                                        "posix.libc.kill(pid, SIGKILL.intValue());"),
+                                new Bug.Patch(
+                                        "cli/supervisor/PosixJob.java",
+                                        "exitCode.isEmpty() || !groups.alive(withDaemons).isEmpty()",
+                                        "exitCode.isEmpty()"),
+                                new Bug.Patch(
+                                        "cli/supervisor/PosixJob.java",
+                                        "rearm(graceStart, true);",
+                                        "watchdog.close();"),
+                                new Bug.Patch(
+                                        "cli/supervisor/PosixJob.java", "groups.signal(SIGKILL, withDaemons);", "")),
                 tested(
                                 "a command starts though its wait was ended by a signal",
                                 "68",
@@ -71,13 +80,10 @@ final class ClientBugs {
                                         } catch (CancellationException signalled) {
                                             try {
                                                 new ProcessBuilder(command).start().waitFor();
-                                            } catch (IOException impossible) {}
+                                            } catch (java.io.IOException impossible) {}
                                         """),
                 tested("a lost lock looks like success", "69", COMMAND_TEST + "commandIsGoneWithTheLock")
-                        .by(
-                                "cli/UnderLock.java",
-                                "dividedBy(30));\n            return ExitCodes.LOST;",
-                                "dividedBy(30));\n            return ExitCodes.OK;"),
+                        .by("cli/LockCommand.java", "orElse(ExitCodes.LOST)", "orElse(ExitCodes.OK)"),
                 tested(
                                 "a lost lease looks like success",
                                 "69",

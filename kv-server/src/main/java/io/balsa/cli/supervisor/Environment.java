@@ -1,0 +1,59 @@
+package io.balsa.cli.supervisor;
+
+import java.io.IOException;
+import java.nio.charset.Charset;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/** The command's environment: the caller's, plus the variables that describe the lock. */
+final class Environment {
+    /** Set by a launcher that replaced {@code LC_ALL} for the JVM: "=" and the caller's value, or empty if there was none. */
+    private static final String CALLER_LOCALE = "balsa.callerLocale";
+
+    /** A null value removes the variable. */
+    private final Map<String, @Nullable String> changes = new HashMap<>();
+
+    Environment(Map<String, String> added) {
+        changes.putAll(added);
+        String locale = System.getProperty(CALLER_LOCALE);
+        if (locale != null) {
+            changes.put("LC_ALL", locale.isEmpty() ? null : locale.substring(1));
+        }
+    }
+
+    void applyTo(Map<String, String> variables) {
+        changes.forEach((name, value) -> variables.compute(name, (same, old) -> value));
+    }
+
+    /** Returns the {@code NAME=value} entries. On Linux the inherited ones keep their bytes, even if the locale cannot decode them. */
+    List<byte[]> entries() {
+        List<byte[]> entries = new ArrayList<>();
+        Map<String, String> decoded = new HashMap<>();
+        try {
+            for (String entry : Files.readString(Path.of("/proc/self/environ"), StandardCharsets.ISO_8859_1)
+                    .split("\0", -1)) {
+                if (!entry.isEmpty() && !changes.containsKey(entry.split("=", 2)[0])) {
+                    entries.add(entry.getBytes(StandardCharsets.ISO_8859_1));
+                }
+            }
+        } catch (IOException notLinux) {
+            decoded.putAll(System.getenv());
+        }
+        applyTo(decoded);
+        decoded.forEach((name, value) -> entries.add(encode(name + "=" + value)));
+        return entries;
+    }
+
+    /** Reverses the decoding of this process's arguments: by the locale, or as UTF-8 where the locale lacks a character. */
+    static byte[] encode(String text) {
+        String name = System.getProperty("sun.jnu.encoding", "UTF-8");
+        Charset locale = Charset.isSupported(name) ? Charset.forName(name) : StandardCharsets.UTF_8;
+        return text.getBytes(locale.newEncoder().canEncode(text) ? locale : StandardCharsets.UTF_8);
+    }
+}

@@ -1,0 +1,41 @@
+package io.balsa.cli.supervisor;
+
+import java.util.List;
+import java.util.OptionalInt;
+import jnr.constants.platform.Signal;
+
+/** One run of a command, with the processes that it starts. Times are those of {@link System#nanoTime}. Not thread-safe. */
+interface Job extends AutoCloseable {
+    /** Starts the command under a lease that is lost at {@code expiry} unless it is renewed. */
+    void start(List<String> command, Environment environment, long expiry) throws StartException;
+
+    /** Collects exited and stopped processes, and returns whether any process is left. */
+    boolean poll() throws InterruptedException;
+
+    /** Returns the exit code of the command itself once it has exited; 128 + N for signal N. */
+    OptionalInt exitCode();
+
+    /** Lets the job run until {@code expiry}. Returns false if it may already have been stopped for exceeding the previous one. */
+    boolean extend(long expiry);
+
+    /** Passes on a signal that this process received. */
+    void forward(Signal signal);
+
+    /** Sends SIGTERM to all processes after the loss of the lease. From now on, that includes daemons. */
+    void terminate(long graceStart);
+
+    /** Sends SIGKILL to all processes. */
+    void kill();
+
+    /** Prints a message without being stopped for writing to a terminal that the job uses. */
+    default void print(Runnable message) {
+        message.run();
+    }
+
+    /** If SIGINT killed the command, kills this process likewise: only then does a shell abort its script or loop. */
+    default void propagateInterrupt() {}
+
+    /** Kills the processes that are left, if any. */
+    @Override
+    void close();
+}

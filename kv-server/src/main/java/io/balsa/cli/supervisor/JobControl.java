@@ -1,0 +1,128 @@
+package io.balsa.cli.supervisor;
+
+import static jnr.constants.platform.Signal.SIGCONT;
+import static jnr.constants.platform.Signal.SIGTSTP;
+import static jnr.constants.platform.Signal.SIGTTIN;
+import static jnr.constants.platform.Signal.SIGTTOU;
+
+import java.util.concurrent.TimeUnit;
+import jnr.constants.platform.Signal;
+
+/**
+ * Makes a job in its own process group behave as part of the caller's: it can use the terminal, and is suspended and resumed with this
+ * process. Only one group can be in the foreground. A command typed at a prompt gets it immediately; in a script or pipeline, whose other
+ * processes need it too, the foreground moves to the side that was stopped for accessing the terminal.
+ */
+final class JobControl implements AutoCloseable {
+    private static final int O_RDONLY = 0;
+    private static final long RESUME_DELAY_MILLIS = 100;
+
+    private final Posix posix;
+    private final Libc libc;
+    private final ProcessGroups groups;
+    private final int ownGroup;
+
+    /** The controlling terminal, or -1. */
+    private final int terminal;
+
+    private boolean isLent;
+
+    private boolean isSuspendRequested;
+
+    JobControl(Posix posix, ProcessGroups groups) {
+        this.posix = posix;
+        this.libc = posix.libc;
+        this.groups = groups;
+        this.ownGroup = libc.getpgid(0);
+        this.terminal = libc.open("/dev/tty", O_RDONLY);
+    }
+
+    boolean hasTerminal() {
+        return terminal >= 0;
+    }
+
+    void starting(int group) {
+        if (ownGroup == ProcessHandle.current().pid()
+                && libc.isatty(0) == 1
+                && libc.isatty(1) == 1
+                && isInForeground()) {
+            lend(group);
+        }
+    }
+
+    /** Keeps Ctrl-C working for a command that left the group it started in. */
+    void moved(int from, int to) {
+        if (libc.tcgetpgrp(terminal) == from) {
+            if (libc.getsid(to) == libc.getsid(0)) {
+                lend(to);
+            } else {
+                reclaim();
+            }
+        }
+    }
+
+    /** Handles SIGTSTP, SIGTTIN or SIGTTOU to this process. */
+    void stopRequested(Signal signal) {
+        if (signal != SIGTSTP && (isJobInForeground() || isInForeground())) {
+            reclaim();
+            posix.signalCallers(SIGCONT);
+        } else {
+            isSuspendRequested = true;
+            groups.signal(SIGTSTP, false);
+        }
+    }
+
+    /** Handles the stop of a process in {@code group}. If this process stops too, returns when it is continued. */
+    void stopped(int group, Signal signal) throws InterruptedException {
+        boolean needsTerminal = hasTerminal() && (signal == SIGTTIN || signal == SIGTTOU);
+        boolean hadTerminal = isJobInForeground();
+        if (needsTerminal && (hadTerminal || isInForeground())) {
+            lend(group);
+            posix.signalGroup(group, SIGCONT);
+        } else if (needsTerminal || hadTerminal || isSuspendRequested) {
+            Signal stop = needsTerminal ? signal : SIGTSTP;
+            reclaim();
+            if (!isSuspendRequested) {
+                posix.signalCallers(stop);
+            }
+            isSuspendRequested = false;
+            posix.raise(stop);
+            // "kill %1" sends SIGTERM and SIGCONT. Let the former be queued before the job can stop this process again.
+            TimeUnit.MILLISECONDS.sleep(RESUME_DELAY_MILLIS);
+            if (hadTerminal && isInForeground()) {
+                lend(group);
+            }
+            groups.signal(SIGCONT, false);
+        }
+    }
+
+    private boolean isInForeground() {
+        return libc.tcgetpgrp(terminal) == ownGroup;
+    }
+
+    boolean isJobInForeground() {
+        int foreground = libc.tcgetpgrp(terminal);
+        return isLent && foreground > 1 && (groups.alive(false).contains(foreground) || !posix.groupExists(foreground));
+    }
+
+    private void lend(int group) {
+        isLent = true;
+        posix.ignoring(SIGTTOU, () -> libc.tcsetpgrp(terminal, group));
+    }
+
+    /** Takes the foreground back if the job has it. */
+    private void reclaim() {
+        if (isJobInForeground()) {
+            posix.ignoring(SIGTTOU, () -> libc.tcsetpgrp(terminal, ownGroup));
+        }
+        isLent = false;
+    }
+
+    @Override
+    public void close() {
+        if (hasTerminal()) {
+            reclaim();
+            libc.close(terminal);
+        }
+    }
+}

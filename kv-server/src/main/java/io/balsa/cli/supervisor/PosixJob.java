@@ -1,0 +1,218 @@
+package io.balsa.cli.supervisor;
+
+import static jnr.constants.platform.Signal.SIGCHLD;
+import static jnr.constants.platform.Signal.SIGCONT;
+import static jnr.constants.platform.Signal.SIGHUP;
+import static jnr.constants.platform.Signal.SIGINT;
+import static jnr.constants.platform.Signal.SIGKILL;
+import static jnr.constants.platform.Signal.SIGTERM;
+import static jnr.constants.platform.Signal.SIGTSTP;
+import static jnr.constants.platform.Signal.SIGTTIN;
+import static jnr.constants.platform.Signal.SIGTTOU;
+import static jnr.constants.platform.Signal.SIGWINCH;
+
+import io.balsa.cli.ExitCodes;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.OptionalInt;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import jnr.constants.platform.Signal;
+
+/** A job in its own process group, guarded by a {@link Watchdog}. It reaps all children of this process, as an init process must. */
+final class PosixJob implements Job {
+    private static final int WNOHANG_AND_WUNTRACED = 1 | 2;
+    private static final int STOPPED = 0x7f;
+    private static final long SCAN_NANOS_MIN = TimeUnit.MILLISECONDS.toNanos(100);
+    private static final long SCAN_NANOS_MAX = TimeUnit.SECONDS.toNanos(3);
+
+    private final Posix posix;
+    private final Spawner spawner;
+    private final ProcessGroups groups;
+    private final Watchdog watchdog;
+    private final JobControl control;
+    private final List<Runnable> restoreHandlers = new ArrayList<>();
+
+    /** Signals that went to the command only. */
+    private final Set<Signal> sentToCommand = new HashSet<>();
+
+    /** An idle shell that creates the group, so that watchdog and terminal are set up before the command starts; 0 once reaped. */
+    private int groupLeader;
+
+    private int pid;
+    private OptionalInt exitCode = OptionalInt.empty();
+    private boolean withDaemons;
+    private boolean isInterruptForwarded;
+    private boolean isInterrupted;
+    private boolean isInterruptedByTerminal;
+    private long scannedAt = System.nanoTime();
+    private long scanNanos = SCAN_NANOS_MIN;
+
+    /** Delivers the signals of job control to {@code signals} until it is closed. */
+    PosixJob(Posix posix, Spawner spawner, Duration grace, Consumer<Signal> signals) {
+        this.posix = posix;
+        this.spawner = spawner;
+        this.groups = new ProcessGroups(posix);
+        this.watchdog = new Watchdog(posix, spawner, grace);
+        this.control = new JobControl(posix, groups);
+        for (Signal signal : List.of(SIGCHLD, SIGTSTP, SIGTTIN, SIGTTOU, SIGCONT, SIGWINCH)) {
+            if (signal != SIGTSTP || !posix.isIgnored(signal)) {
+                restoreHandlers.add(SignalQueue.handle(signal, signals));
+            }
+        }
+    }
+
+    @Override
+    public void start(List<String> command, Environment environment, long expiry) throws StartException {
+        groupLeader = spawner.script("lock-group", "trap '' HUP INT QUIT TERM TSTP; read -r line", List.of());
+        groups.add(groupLeader);
+        watchdog.arm(Set.of(groupLeader), expiry, false);
+        control.starting(groupLeader);
+        pid = spawner.command(command, environment, groupLeader);
+    }
+
+    @Override
+    public boolean poll() throws InterruptedException {
+        reap();
+        if (exitCode.isEmpty() && posix.libc.getpgid(pid) == pid) {
+            groups.add(pid);
+            control.moved(groupLeader, pid);
+        }
+        if (System.nanoTime() - scannedAt > scanNanos
+                || groups.alive(withDaemons).isEmpty()) {
+            groups.scan(watchdog.pid());
+            scannedAt = System.nanoTime();
+            scanNanos = Math.min(2 * scanNanos, SCAN_NANOS_MAX);
+        }
+        return exitCode.isEmpty() || !groups.alive(withDaemons).isEmpty();
+    }
+
+    private void reap() throws InterruptedException {
+        int[] status = new int[1];
+        int child;
+        while ((child = posix.libc.waitpid(-1, status, WNOHANG_AND_WUNTRACED)) > 0) {
+            int signal = status[0] & 0x7f;
+            int value = (status[0] >> 8) & 0xff;
+            if (signal == STOPPED) {
+                int group = posix.libc.getpgid(child);
+                if (groups.alive(false).contains(group)) {
+                    control.stopped(group, Signal.valueOf(value));
+                    return; // Forward the signals that arrived meanwhile first.
+                }
+            } else if (child == pid && exitCode.isEmpty()) {
+                exitCode = OptionalInt.of(signal == 0 ? value : ExitCodes.SIGNAL + signal);
+                commandExited(signal);
+            } else if (child == groupLeader) {
+                groupLeader = 0;
+            } else if (child == watchdog.pid()) {
+                watchdog.close(); // The next extension replaces it.
+            }
+        }
+    }
+
+    private void commandExited(int signal) {
+        isInterrupted = signal == SIGINT.intValue();
+        isInterruptedByTerminal = isInterrupted && !isInterruptForwarded && control.isJobInForeground();
+        endGroupLeader();
+        sentToCommand.stream().filter(sent -> sent.intValue() == signal).forEach(this::signalAll);
+    }
+
+    private void endGroupLeader() {
+        if (groupLeader != 0) {
+            posix.killAndReap(groupLeader);
+            groupLeader = 0;
+        }
+    }
+
+    @Override
+    public OptionalInt exitCode() {
+        return exitCode;
+    }
+
+    @Override
+    public boolean extend(long expiry) {
+        if (watchdog.mayHaveFired()) {
+            return false;
+        }
+        rearm(expiry, false);
+        return true;
+    }
+
+    private void rearm(long expiry, boolean isTerminated) {
+        try {
+            Set<Integer> alive = groups.alive(true);
+            if (!alive.isEmpty()) {
+                watchdog.arm(alive, expiry, isTerminated);
+            }
+        } catch (StartException outOfProcesses) {
+            // The previous expiry stays in force, and the next extension tries again.
+        }
+    }
+
+    @Override
+    public void forward(Signal signal) {
+        isInterruptForwarded |= signal == SIGINT;
+        if (signal == SIGTSTP || signal == SIGTTIN || signal == SIGTTOU) {
+            control.stopRequested(signal);
+        } else if (signal == SIGCONT || signal == SIGWINCH) {
+            groups.signal(signal, false);
+        } else if (signal == SIGTERM
+                || signal == SIGINT
+                || (signal == SIGHUP && control.hasTerminal())
+                || exitCode.isPresent()) {
+            signalAll(signal);
+        } else {
+            // A request to reload or to reopen logs would kill workers that do not expect it.
+            sentToCommand.add(signal);
+            posix.libc.kill(pid, signal.intValue());
+        }
+    }
+
+    private void signalAll(Signal signal) {
+        groups.scan(watchdog.pid());
+        if (exitCode.isEmpty()) {
+            groups.add(posix.libc.getpgid(pid));
+        }
+        groups.signal(signal, withDaemons);
+        groups.signal(SIGCONT, withDaemons); // A stopped process handles no signal.
+    }
+
+    @Override
+    public void terminate(long graceStart) {
+        withDaemons = true;
+        signalAll(SIGTERM);
+        rearm(graceStart, true);
+    }
+
+    @Override
+    public void kill() {
+        signalAll(SIGKILL);
+    }
+
+    @Override
+    public void print(Runnable message) {
+        posix.ignoring(SIGTTOU, message);
+    }
+
+    @Override
+    public void propagateInterrupt() {
+        if (isInterruptedByTerminal) {
+            posix.signalCallers(SIGINT);
+        }
+        if (isInterrupted) {
+            posix.raise(SIGINT);
+        }
+    }
+
+    @Override
+    public void close() {
+        groups.signal(SIGKILL, withDaemons);
+        endGroupLeader();
+        watchdog.close();
+        control.close();
+        restoreHandlers.forEach(Runnable::run);
+    }
+}

@@ -1,0 +1,64 @@
+package io.balsa.cli.supervisor;
+
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Stream;
+import jnr.constants.platform.Signal;
+
+/**
+ * The process groups of a job: the one it started in, and those that its processes created, as {@code timeout} and interactive shells do.
+ * A group in another session is a daemon's, unless the command itself leads it.
+ */
+final class ProcessGroups {
+    private final Posix posix;
+
+    /** Children from before the job, such as a process substitution of the calling shell. */
+    private final List<ProcessHandle> unrelated =
+            ProcessHandle.current().children().toList();
+
+    private final Set<Integer> attached = new HashSet<>();
+    private final Set<Integer> daemons = new HashSet<>();
+
+    ProcessGroups(Posix posix) {
+        this.posix = posix;
+    }
+
+    void add(int group) {
+        if (group > 1 && group != posix.libc.getpgid(0)) {
+            attached.add(group);
+        }
+    }
+
+    /** Looks for new groups among this process's descendants, which reads the whole process table. */
+    void scan(int watchdog) {
+        Set<Integer> excluded = new HashSet<>(List.of(watchdog, posix.libc.getpgid(0)));
+        List<ProcessHandle> descendants = ProcessHandle.current().descendants().toList();
+        unrelated.stream()
+                .filter(ProcessHandle::isAlive)
+                .flatMap(child -> Stream.concat(Stream.of(child), child.descendants()))
+                .forEach(process -> excluded.add(posix.libc.getpgid((int) process.pid())));
+        for (ProcessHandle process : descendants) {
+            int group = posix.libc.getpgid((int) process.pid());
+            if (group > 1 && !excluded.contains(group)) {
+                boolean isDaemon = posix.libc.getsid((int) process.pid()) != posix.libc.getsid(0);
+                (isDaemon ? daemons : attached).add(group);
+            }
+        }
+    }
+
+    /** Returns the known groups that still have a process. */
+    Set<Integer> alive(boolean withDaemons) {
+        attached.removeIf(group -> !posix.groupExists(group));
+        daemons.removeIf(group -> !posix.groupExists(group));
+        Set<Integer> groups = new HashSet<>(attached);
+        if (withDaemons) {
+            groups.addAll(daemons);
+        }
+        return groups;
+    }
+
+    void signal(Signal signal, boolean withDaemons) {
+        alive(withDaemons).forEach(group -> posix.signalGroup(group, signal));
+    }
+}

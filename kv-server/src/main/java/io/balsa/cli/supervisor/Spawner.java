@@ -1,0 +1,114 @@
+package io.balsa.cli.supervisor;
+
+import io.balsa.cli.ExitCodes;
+import java.io.IOException;
+import java.lang.ref.Reference;
+import java.util.List;
+import java.util.stream.Stream;
+import jnr.constants.platform.Errno;
+import jnr.ffi.Pointer;
+
+/** Starts processes with {@code posix_spawn}, because {@link ProcessBuilder} can neither set a process group nor pass descriptors. */
+final class Spawner {
+    private static final short SETPGROUP_AND_SETSIGMASK = 0x02 | 0x08;
+    private static final int NEW_GROUP = 0;
+    private static final int STDIN = 0;
+
+    private final Posix posix;
+    private final Libc libc;
+    private final Descriptors descriptors;
+
+    /** A pipe that is never written. Only this process has its write end, so readers see end-of-file when this process dies. */
+    private final int[] lifeline = new int[2];
+
+    Spawner(Posix posix, Descriptors descriptors) throws IOException {
+        this.posix = posix;
+        this.libc = posix.libc;
+        this.descriptors = descriptors;
+        if (libc.pipe(lifeline) != 0) {
+            throw new IOException("too many open files");
+        }
+    }
+
+    /** Starts the user's command in an existing process group and returns its pid. */
+    int command(List<String> command, Environment environment, int group) throws StartException {
+        int result = spawn(command, environment.entries(), group, STDIN, descriptors.own());
+        if (result == -Errno.ENOEXEC.intValue()) {
+            // Like execvp, run a script without a #! line in the shell.
+            result = spawn(shell("exec \"$@\"", "sh", command), environment.entries(), group, STDIN, descriptors.own());
+        }
+        return pid(
+                result,
+                command.get(0),
+                result == -Errno.ENOENT.intValue() ? ExitCodes.COMMAND_NOT_FOUND : ExitCodes.CANNOT_RUN);
+    }
+
+    /** Starts a script as the leader of a new process group and returns its pid. Its standard input ends when this process dies. */
+    int script(String name, String script, List<String> arguments) throws StartException {
+        // The script is passed in the environment to keep process listings short.
+        List<byte[]> environment = List.of(
+                Environment.encode("PATH=/usr/bin:/bin:" + System.getenv().getOrDefault("PATH", "/bin")),
+                Environment.encode("script=exec >/dev/null 2>&1\n" + script));
+        int result = spawn(
+                shell("eval \"$script\"", name, arguments), environment, NEW_GROUP, lifeline[0], Descriptors.open());
+        return pid(result, Posix.SHELL, ExitCodes.BALSA_FAILED);
+    }
+
+    private static List<String> shell(String script, String name, List<String> arguments) {
+        return Stream.concat(Stream.of(Posix.SHELL, "-c", script, name), arguments.stream())
+                .toList();
+    }
+
+    private int pid(int result, String program, int exitCode) throws StartException {
+        if (result < 0) {
+            throw new StartException("cannot run " + program + ": " + libc.strerror(-result), exitCode);
+        }
+        return result;
+    }
+
+    /** Returns the pid, or the negated error number. */
+    private int spawn(List<String> command, List<byte[]> environment, int group, int input, List<Integer> closed) {
+        Pointer argv = strings(command.stream().map(Environment::encode).toList());
+        Pointer envp = strings(environment);
+        Pointer actions = posix.struct();
+        Pointer attributes = posix.struct();
+        Pointer noSignals = posix.struct();
+        libc.posix_spawn_file_actions_init(actions);
+        libc.posix_spawnattr_init(attributes);
+        try {
+            if (input != STDIN) {
+                libc.posix_spawn_file_actions_adddup2(actions, input, STDIN);
+            }
+            for (int descriptor :
+                    Stream.concat(closed.stream(), Stream.of(lifeline[1])).toList()) {
+                // It may have been closed since it was listed, and closing it again may fail the whole call.
+                libc.posix_spawn_file_actions_adddup2(actions, STDIN, descriptor);
+                libc.posix_spawn_file_actions_addclose(actions, descriptor);
+            }
+            libc.posix_spawnattr_setflags(attributes, SETPGROUP_AND_SETSIGMASK);
+            libc.posix_spawnattr_setpgroup(attributes, group);
+            libc.posix_spawnattr_setsigmask(attributes, noSignals); // Java threads block SIGQUIT.
+            int[] pid = new int[1];
+            int error = libc.posix_spawnp(pid, argv.getPointer(0), actions, attributes, argv, envp);
+            return error == 0 ? pid[0] : -error;
+        } finally {
+            libc.posix_spawnattr_destroy(attributes);
+            libc.posix_spawn_file_actions_destroy(actions);
+            Stream.of(argv, envp, actions, attributes, noSignals).forEach(Reference::reachabilityFence);
+        }
+    }
+
+    /** Returns a null-terminated array of C strings, followed in the same allocation by their bytes. */
+    private Pointer strings(List<byte[]> strings) {
+        int offset = (strings.size() + 1) * posix.addressSize();
+        Pointer array = posix.allocate(
+                offset + strings.stream().mapToInt(string -> string.length + 1).sum());
+        for (int i = 0; i < strings.size(); i++) {
+            byte[] string = strings.get(i);
+            array.putAddress((long) i * posix.addressSize(), array.address() + offset);
+            array.put(offset, string, 0, string.length);
+            offset += string.length + 1;
+        }
+        return array;
+    }
+}

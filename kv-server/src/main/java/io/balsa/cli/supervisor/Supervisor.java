@@ -1,0 +1,158 @@
+package io.balsa.cli.supervisor;
+
+import static jnr.constants.platform.Signal.SIGINT;
+import static jnr.constants.platform.Signal.SIGTERM;
+
+import io.balsa.cli.ExitCodes;
+import io.balsa.client.Lease;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.OptionalInt;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import jnr.constants.platform.Signal;
+import org.jspecify.annotations.Nullable;
+
+/** Runs a command while a lease is alive. It takes over the signals and children of this process, so create only one. Not thread-safe. */
+public final class Supervisor implements AutoCloseable {
+    private static final long POLL_MILLIS = 100;
+    private static final long STOP_POLL_MILLIS = 20;
+    private static final long REPORT_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+    /** What happens to processes that outlive the command. */
+    public enum Leftovers {
+        AWAIT,
+        STOP
+    }
+
+    private final SignalQueue signals = new SignalQueue();
+    private final Duration grace;
+    private final Consumer<String> report;
+    private @Nullable Posix posix;
+    private @Nullable Spawner spawner;
+    private @Nullable Job completed;
+
+    /**
+     * Must be called before this process opens files or connections, which the command would otherwise inherit.
+     *
+     * @param report prints a message for the user
+     */
+    public Supervisor(Duration ttl, Consumer<String> report) {
+        // A third of the ttl is left when a lease is lost; the last tenth allows for clock drift.
+        this.grace = ttl.multipliedBy(7).dividedBy(30);
+        this.report = report;
+        Descriptors descriptors = new Descriptors();
+        signals.listen();
+        try {
+            posix = new Posix();
+            spawner = new Spawner(posix, descriptors);
+        } catch (IOException unavailable) {
+            report.accept("warning: " + unavailable.getMessage()
+                    + ", so the command gets no process group and keeps running if balsa is killed");
+        }
+    }
+
+    /** Cancels {@code wait} when a signal asks this process to exit, or now if one has. */
+    public void cancelOnExitRequest(Future<?> wait) {
+        signals.cancelOnExitRequest(wait);
+    }
+
+    /** Returns 128 + N if signal N has asked this process to exit. */
+    public OptionalInt requestedExit() {
+        Signal signal = signals.exitRequest();
+        return signal == null ? OptionalInt.empty() : OptionalInt.of(ExitCodes.SIGNAL + signal.intValue());
+    }
+
+    /**
+     * Runs the command, and returns when none of its processes is left.
+     *
+     * @return the exit code, or empty if the lease was lost
+     */
+    public OptionalInt run(List<String> command, Map<String, String> variables, Lease lease, Leftovers leftovers)
+            throws InterruptedException {
+        try (Job job = posix == null || spawner == null
+                ? new PortableJob()
+                : new PosixJob(posix, spawner, grace, signals::add)) {
+            long expiry = expiry(lease);
+            if (!signals.jobStarts() || !lease.isAlive()) {
+                return requestedExit();
+            }
+            var unused = lease.lost().thenRun(signals::wake);
+            job.start(command, new Environment(variables), expiry);
+            return supervise(job, lease, expiry, leftovers);
+        } catch (StartException failed) {
+            report.accept(ExitCodes.oneLine(failed.getMessage()));
+            return OptionalInt.of(failed.exitCode);
+        } finally {
+            signals.jobEnds();
+        }
+    }
+
+    private static long expiry(Lease lease) {
+        return System.nanoTime() + lease.remaining().toNanos();
+    }
+
+    private OptionalInt supervise(Job job, Lease lease, long firstExpiry, Leftovers leftovers)
+            throws InterruptedException {
+        long expiry = firstExpiry;
+        long commandSeenAt = System.nanoTime();
+        boolean areLeftoversHandled = false;
+        while (true) {
+            boolean isRunning = job.poll();
+            long renewed = expiry(lease);
+            // Checked first, because the job may have exited only because the watchdog stopped it.
+            if (!lease.isAlive() || !job.extend(renewed)) {
+                stopAfterLoss(job, lease, expiry);
+                return OptionalInt.empty();
+            }
+            expiry = renewed;
+            if (!isRunning) {
+                completed = job;
+                return job.exitCode();
+            }
+            long outlived = System.nanoTime() - commandSeenAt;
+            boolean stops = leftovers == Leftovers.STOP && signals.exitRequest() != SIGTERM;
+            if (job.exitCode().isEmpty()) {
+                commandSeenAt = System.nanoTime();
+            } else if (!areLeftoversHandled && stops) {
+                areLeftoversHandled = true;
+                job.forward(SIGTERM);
+            } else if (stops && outlived > grace.toNanos()) {
+                job.kill();
+            } else if (!areLeftoversHandled && outlived > REPORT_NANOS) {
+                areLeftoversHandled = true;
+                job.print(() ->
+                        report.accept("the command has exited; holding the lock until its background processes exit"));
+            }
+            signals.forwardTo(job, POLL_MILLIS);
+        }
+    }
+
+    private void stopAfterLoss(Job job, Lease lease, long expiry) throws InterruptedException {
+        signals.jobEnds();
+        long now = System.nanoTime();
+        // After a pause of the whole machine the deadline has passed anyway, and the command still needs to clean up.
+        long graceStart = now - expiry > 0 && now - expiry < grace.toNanos() ? expiry : now;
+        job.terminate(graceStart);
+        job.print(() -> report.accept(lease + ": the command is stopped"));
+        while (job.poll()) {
+            if (System.nanoTime() - graceStart > grace.toNanos()) {
+                job.kill();
+            }
+            signals.forwardTo(job, STOP_POLL_MILLIS);
+        }
+    }
+
+    /** Call after the lock is released: if SIGINT ended the command or the wait, this process dies of it, as shells expect. */
+    @Override
+    public void close() {
+        if (completed != null) {
+            completed.propagateInterrupt();
+        } else if (posix != null && signals.exitRequest() == SIGINT) {
+            posix.raise(SIGINT);
+        }
+    }
+}

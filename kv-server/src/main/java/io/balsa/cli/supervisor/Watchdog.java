@@ -1,0 +1,111 @@
+package io.balsa.cli.supervisor;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Locale;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+
+/**
+ * A shell process that stops the job when this process dies, or stalls until the lease is lost. It takes no messages: after each renewal
+ * a new one replaces it. Times are those of {@link System#nanoTime}.
+ */
+final class Watchdog implements AutoCloseable {
+    private static final String SCRIPT = """
+            trap '' HUP INT QUIT TERM USR1 USR2 ALRM TSTP
+            first=$1 delay=$2 rest=$3 grace=$4 groups=$5
+            send() {
+              left=
+              for group in $groups; do kill "-$1" "-$group" && left="$left $group"; done
+              groups=$left
+              [ -n "$groups" ]
+            }
+            stop() {
+              send "$first"
+              send CONT
+              # Exit once the groups are empty, because their ids can then be reused.
+              (while send 0; do sleep 1; done; kill -KILL 0) &
+              sleep "$1"
+              send KILL
+              kill -KILL 0
+            }
+            (sleep "$delay" && stop "$rest") &
+            read -r line
+            stop "$grace"
+            """;
+
+    /** Two computations of the same expiry differ by less. */
+    private static final long JITTER_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
+
+    private final Posix posix;
+    private final Spawner spawner;
+    private final long graceNanos;
+
+    private int pid;
+    private long expiry;
+    private Set<Integer> groups = Set.of();
+    private boolean isTerminated;
+
+    Watchdog(Posix posix, Spawner spawner, Duration grace) {
+        this.posix = posix;
+        this.spawner = spawner;
+        this.graceNanos = grace.toNanos();
+    }
+
+    /**
+     * Has the groups killed one grace period after {@code expiry}. If this fails, the previous watchdog stays.
+     *
+     * @param isTerminated whether they already got SIGTERM; many programs skip their cleanup on a second one
+     */
+    void arm(Set<Integer> groups, long expiry, boolean isTerminated) throws StartException {
+        if (pid != 0
+                && groups.equals(this.groups)
+                && isTerminated == this.isTerminated
+                && Math.abs(expiry - this.expiry) < JITTER_NANOS) {
+            return;
+        }
+        long left = expiry - System.nanoTime();
+        long delay = Math.max(0, left + headStartNanos());
+        int next = spawner.script(
+                "lock-watchdog",
+                SCRIPT,
+                List.of(
+                        isTerminated ? "0" : "TERM",
+                        seconds(delay),
+                        seconds(left + graceNanos - delay),
+                        seconds(graceNanos),
+                        groups.stream().map(String::valueOf).collect(Collectors.joining(" "))));
+        close();
+        this.pid = next;
+        this.groups = groups;
+        this.expiry = expiry;
+        this.isTerminated = isTerminated;
+    }
+
+    /** Returns how long after the expiry the watchdog leaves it to this process to send SIGTERM. */
+    private long headStartNanos() {
+        return graceNanos / 4;
+    }
+
+    private static String seconds(long nanos) {
+        return String.format(Locale.ROOT, "%.3f", Math.max(0, nanos) / 1e9);
+    }
+
+    boolean mayHaveFired() {
+        return System.nanoTime() - expiry >= headStartNanos();
+    }
+
+    /** Returns its pid, which is also its process group, or 0 if none runs. */
+    int pid() {
+        return pid;
+    }
+
+    @Override
+    public void close() {
+        if (pid != 0) {
+            posix.killAndReap(-pid);
+            pid = 0;
+        }
+    }
+}
