@@ -81,6 +81,11 @@ final class BatchAnswer {
         }
         int to = (int) json.currentTokenLocation().getByteOffset() + 1;
         return new HttpTransport.Reply(
-                status, location, retryAfter, whole.revision(), Arrays.copyOfRange(whole.body(), from, to));
+                status,
+                location,
+                retryAfter,
+                whole.revision(),
+                whole.leaderUrl(),
+                Arrays.copyOfRange(whole.body(), from, to));
     }
 }

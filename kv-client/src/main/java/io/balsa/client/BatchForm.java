@@ -1,12 +1,14 @@
 package io.balsa.client;
 
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.Queue;
 import org.jspecify.annotations.Nullable;
 
 /**
  * An operation as one of many in a batch.
  *
- * @param key UTF-8: the servers take no other
+ * @param key UTF-8: the servers take no other; for a renewal, the lease id in decimal
  * @param value null when the operation has none
  * @param timeout how long the caller waits
  */
@@ -22,6 +24,7 @@ record BatchForm(
     /** What is asked together: a slow read must not hold up a write, nor one server's answer what another could give. */
     enum Queue {
         WRITES(Consistency.LINEARIZABLE),
+        RENEWALS(Consistency.LINEARIZABLE),
         READS(Consistency.LINEARIZABLE),
         LEASE_READS(Consistency.LEASE),
         STALE_READS(Consistency.STALE);
@@ -43,6 +46,18 @@ record BatchForm(
 
     /** The names of the members and what is around them. */
     private static final int FRAME_BYTES_MAX = 160;
+
+    static BatchForm renewal(long lease, Duration timeout) {
+        return new BatchForm(
+                Queue.RENEWALS,
+                "keepalive",
+                JsonBytes.ascii(Long.toString(lease)),
+                null,
+                Condition.NONE,
+                null,
+                timeout);
+    }
+
     /** What it takes in a batch, or less: a character of a key is escaped with six bytes at most. */
     int bytesMax() {
         int valueBytes = value == null ? 0 : value.length;
@@ -55,6 +70,12 @@ record BatchForm(
     }
 
     void writeTo(JsonBytes json) {
+        if (queue == Queue.RENEWALS) {
+            json.raw("{\"op\":\"keepalive\",\"lease\":")
+                    .raw(new String(key, StandardCharsets.US_ASCII))
+                    .raw("}");
+            return;
+        }
         json.raw("{\"op\":\"").raw(op).raw("\",\"key\":");
         json.text(key, Integer.MAX_VALUE);
         if (value != null) {

@@ -30,7 +30,7 @@ final class BatchLane {
 
     private final Endpoint endpoint;
     private final BatchForm.Queue queue;
-    private final HttpTransport transport;
+    private final Batching.Opener transport;
     private final Calls.Guard guard;
     private final BooleanSupplier stopped;
 
@@ -44,7 +44,7 @@ final class BatchLane {
     BatchLane(
             Endpoint endpoint,
             BatchForm.Queue queue,
-            HttpTransport transport,
+            Batching.Opener transport,
             Calls.Guard guard,
             BooleanSupplier stopped) {
         this.endpoint = endpoint;
@@ -113,7 +113,9 @@ final class BatchLane {
 
     // Guarded by this.
     private boolean mayGo() {
-        return requests == 0 || onlyAlone || (requests < REQUESTS_MAX && waiting.size() >= OPERATIONS_MAX);
+        // One stalled request must not delay the renewals of other leases.
+        boolean isDue = queue == BatchForm.Queue.RENEWALS || waiting.size() >= OPERATIONS_MAX;
+        return requests == 0 || onlyAlone || (requests < REQUESTS_MAX && isDue);
     }
 
     private void sendAlone(BatchedExchange exchange, @Nullable Slot slot) {

@@ -5,7 +5,7 @@ import java.util.concurrent.ConcurrentHashMap;
 
 /** Sends together what can go together. */
 final class Batching implements Sender {
-    private final HttpTransport transport;
+    private final Opener transport;
     private final Calls.Guard guard;
     private final Map<LaneKey, BatchLane> lanes = new ConcurrentHashMap<>();
 
@@ -13,7 +13,12 @@ final class Batching implements Sender {
 
     private record LaneKey(Endpoint endpoint, BatchForm.Queue queue) {}
 
-    Batching(HttpTransport transport, Calls.Guard guard) {
+    /** One of the ways in which {@link HttpTransport} opens an exchange. */
+    interface Opener {
+        HttpTransport.Exchange open(Endpoint endpoint, HttpTransport.Request request);
+    }
+
+    Batching(Opener transport, Calls.Guard guard) {
         this.transport = transport;
         this.guard = guard;
     }

@@ -32,6 +32,7 @@ final class Calls implements AutoCloseable {
     private final HttpTransport transport;
     private final Credentials credentials;
     private final Sender sender;
+    private final Sender renewals;
     private final CallOptions defaults;
     private final ScheduledThreadPoolExecutor timer;
     private final Observers observers;
@@ -85,14 +86,25 @@ final class Calls implements AutoCloseable {
         this.timer = new ScheduledThreadPoolExecutor(1, new DaemonThreads(TIMER_THREAD));
         timer.setRemoveOnCancelPolicy(true);
         timer.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
-        this.sender = batching
-                ? new Batching(transport, this::guard)
-                : (endpoint, operation) ->
-                        transport.open(endpoint, operation.request().get());
+        this.sender = sender(transport::open, batching, this::guard);
+        this.renewals = sender(transport::openUrgent, batching, this::guard);
+        MemberDiscovery discovery = new MemberDiscovery(endpoints, transport, below, this::guard);
+        endpoints.onUnverifiedLeader(discovery::verifySoon);
+        below.onResponse((endpoint, term) -> {
+            endpoints.sawTerm(endpoint, term);
+            discovery.start();
+        });
         this.leaderSearch = new LeaderSearch(endpoints, transport, this::guard);
         this.leaderWatch = new LeaderWatch(endpoints, leaderSearch, underWay, this::guard);
         this.watches = new Watches(endpoints, transport, credentials, this::guard, watchSilenceMax);
         this.leases = new Leases(this, this::guard, watches.threads, observers, SuspendAwareClock.SYSTEM);
+    }
+
+    private static Sender sender(Batching.Opener opener, boolean batching, Guard guard) {
+        return batching
+                ? new Batching(opener, guard)
+                : (endpoint, operation) ->
+                        opener.open(endpoint, operation.request().get());
     }
 
     CallOptions options(CallOption... options) {
@@ -116,6 +128,10 @@ final class Calls implements AutoCloseable {
      * must not be held up.
      */
     <T> CompletableFuture<T> startOwn(Call<T> call) {
+        BatchForm form = call.operation().batchForm();
+        if (form != null && form.queue() == BatchForm.Queue.RENEWALS) {
+            return startOwn(call, renewals);
+        }
         return startOwn(
                 call,
                 (endpoint, operation) ->
@@ -292,6 +308,7 @@ final class Calls implements AutoCloseable {
         closed = true;
         watches.close();
         sender.stop();
+        renewals.stop();
         underWay.forEach(invocation -> invocation.end("closed", "the client was closed"));
         // Without an interrupt: it may be what is attached to a call that closes the client, on this very thread.
         timer.shutdown();

@@ -27,6 +27,7 @@ public final class ClientBuilder {
     private Duration connectTimeout = CONNECT_TIMEOUT;
     private int connectionsPerEndpointMax = CONNECTIONS_PER_ENDPOINT_MAX;
     private int inFlightMax = IN_FLIGHT_MAX;
+    private boolean discovery = true;
     private boolean batching = true;
     private @Nullable Executor callbackExecutor;
     private final List<ClientObserver> observers = new ArrayList<>();
@@ -134,6 +135,15 @@ public final class ClientBuilder {
     }
 
     /**
+     * Sets whether the client also uses the addresses that the cluster's members advertise, as far as it can reach them. The default is
+     * true. With false it connects only to the given endpoints, which forward its writes to the leader.
+     */
+    public ClientBuilder discovery(boolean enabled) {
+        discovery = enabled;
+        return this;
+    }
+
+    /**
      * Whether reads and writes of single keys that are started while a request is under way go together in the next
      * one; on at first. It changes no result, delays nothing, and is a multiple faster for many calls at a time.
      */
@@ -182,7 +192,7 @@ public final class ClientBuilder {
                 InetAddress::getAllByName,
                 callbackExecutor,
                 observing);
-        Endpoints known = new Endpoints(parsed);
+        Endpoints known = new Endpoints(parsed, discovery);
         CallOptions defaults = new CallOptions(deadline, consistency, null, null, null, known::newestRevision);
         return new BalsaClient(
                 new Calls(known, transport, credentials, defaults, inFlightMax, batching, watchSilenceMax, observing));

@@ -24,10 +24,15 @@ import io.netty.util.ReferenceCountUtil;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.Map;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /** One connection, which carries one exchange at a time. Confined to the event loop. */
 final class Connection extends ChannelInboundHandlerAdapter {
+    /** Asks a follower to forward to the leader. Older servers ignore the header, whereas they would reject the parameter. */
+    static final String FORWARD = "Raft-Forward";
+
+    private static final long RECONNECT_NANOS_MIN = TimeUnit.SECONDS.toNanos(1);
     private static final int LINE_BYTES_MAX = 4 << 10;
     private static final int HEADERS_BYTES_MAX = 64 << 10;
     private static final int CHUNK_BYTES_MAX = 64 << 10;
@@ -43,6 +48,8 @@ final class Connection extends ChannelInboundHandlerAdapter {
     private final String hostHeader;
     private final Connections connections;
     private final ChannelFutureListener unlessSent = this::unlessSent;
+    private final long openedAtNanos = System.nanoTime();
+    private int redirects;
     private long idleSinceNanos;
     /** The exchange has its answer; {@link Connections} still counts it as running. */
     private boolean isEnding;
@@ -106,6 +113,9 @@ final class Connection extends ChannelInboundHandlerAdapter {
                 HttpVersion.HTTP_1_1, HttpMethod.valueOf(from.method()), from.target(), Unpooled.wrappedBuffer(bytes));
         from.headers().forEach(request.headers()::set);
         request.headers().set(HttpHeaderNames.HOST, hostHeader);
+        if (!from.method().equals("GET")) {
+            request.headers().set(FORWARD, "true");
+        }
         if (bytes.length > 0 || from.method().equals("PUT") || from.method().equals("POST")) {
             request.headers().setInt(HttpHeaderNames.CONTENT_LENGTH, bytes.length);
         }
@@ -163,20 +173,36 @@ final class Connection extends ChannelInboundHandlerAdapter {
                 answer.status().code(),
                 answer.headers().get(HttpHeaderNames.LOCATION, ""),
                 answer.headers().get(HttpHeaderNames.RETRY_AFTER, ""),
-                revision(answer.headers().get("Kv-Revision")),
+                number(answer.headers().get("Kv-Revision")),
+                answer.headers().get("Raft-Leader-Url", ""),
                 length == body.length ? body : Arrays.copyOf(body, length));
         // A server may answer before it has the whole request; the rest of the request would still follow on this
         // connection.
         boolean stays = HttpUtil.isKeepAlive(answer) && written != null && written.isSuccess();
         forget(answered);
         isEnding = true;
-        if (!stays) {
+        connections.received(answer);
+        if (!stays || isDeadEnd(answered.request, answer)) {
             close();
         }
         answered.answered(reply);
     }
 
-    private static long revision(@Nullable String header) {
+    /** Returns whether this server cannot reach the leader for us. Behind a load balancer, a new connection may find one that can. */
+    private boolean isDeadEnd(HttpTransport.Request request, HttpResponse response) {
+        int status = response.status().code();
+        if (status == 307) {
+            return ++redirects > 1; // The first one has not helped.
+        }
+        // A batch has status 200 even if all of its operations fail.
+        boolean mayHaveFailed = status >= 500 || request.method().equals("POST");
+        return mayHaveFailed
+                && !response.headers().contains("Raft-Leader")
+                && response.headers().contains("Raft-Term")
+                && System.nanoTime() - openedAtNanos > RECONNECT_NANOS_MIN;
+    }
+
+    static long number(@Nullable String header) {
         try {
             return header == null ? -1 : Long.parseLong(header);
         } catch (NumberFormatException another) {

@@ -2,9 +2,11 @@ package io.balsa.client;
 
 import io.netty.channel.Channel;
 import io.netty.channel.EventLoop;
+import io.netty.handler.codec.http.HttpResponse;
 import java.util.ArrayDeque;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,6 +21,7 @@ final class Connections {
     private final EventLoop loop;
     private final Dialler dialler;
     private final int connectionsMax;
+    private final LongConsumer onResponse;
 
     private final ArrayDeque<NettyExchange> waiting = new ArrayDeque<>();
     /** Most recently used first, so that surplus connections grow old and are closed. */
@@ -27,7 +30,8 @@ final class Connections {
     private int busy;
     private boolean looksAfterIdle;
 
-    Connections(Dialler dialler, EventLoop loop, int connectionsMax) {
+    Connections(Dialler dialler, EventLoop loop, int connectionsMax, LongConsumer onResponse) {
+        this.onResponse = onResponse;
         this.loop = loop;
         this.dialler = dialler;
         this.connectionsMax = connectionsMax;
@@ -36,7 +40,11 @@ final class Connections {
     /** Throws RejectedExecutionException once the event loop has ended. */
     void enter(NettyExchange exchange) {
         loop.execute(() -> {
-            waiting.add(exchange);
+            if (exchange.isUrgent) {
+                waiting.addFirst(exchange);
+            } else {
+                waiting.add(exchange);
+            }
             serve();
         });
     }
@@ -52,6 +60,13 @@ final class Connections {
             });
         } catch (RejectedExecutionException ended) {
             // With its connections.
+        }
+    }
+
+    /** See {@link HttpTransport#onResponse}. */
+    void received(HttpResponse head) {
+        if (head.headers().contains("Raft-Node")) {
+            onResponse.accept(Connection.number(head.headers().get("Raft-Term")));
         }
     }
 

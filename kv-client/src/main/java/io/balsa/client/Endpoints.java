@@ -8,6 +8,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -15,23 +16,37 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A write and a read by lease go to the leader when it is known. Everything else goes to one preferred server, chosen at random so that
  * many clients spread, and kept until it fails: a client that changed servers on every call would run into a dead one on
- * every third. Leaders that were not configured are remembered, and asked when the others fail.
+ * every third. Members that {@link MemberDiscovery} has reached, and targets of redirects, are used when the others fail. The
+ * configured endpoints are never dropped.
+ *
+ * <p>While the leader itself cannot be reached, the endpoint that forwards to it counts as the leader.
  */
 final class Endpoints {
     private static final int LEARNT_MAX = 16;
     /** A server that answered within this time is taken to be running. */
     private static final long ALIVE_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(100);
 
+    private static final long AVOID_NANOS = TimeUnit.SECONDS.toNanos(5);
+
     private final int configured;
     private final boolean learns;
     private final Map<Endpoint, Long> heardAtNanos = new ConcurrentHashMap<>();
     private final AtomicLong newestRevision = new AtomicLong();
+    private final Map<Endpoint, Long> terms = new ConcurrentHashMap<>();
+    /** Endpoints that have not responded since they failed at this time. */
+    private final Map<Endpoint, Long> failedAtNanos = new ConcurrentHashMap<>();
+
+    private volatile Consumer<Endpoint> verifier = endpoint -> {};
 
     // Guarded by this.
     /** The configured ones, then those that were learnt, the latest last. */
     private final List<Endpoint> known;
 
     private int preferred;
+    /** The leader's URL as a follower last reported it, and its parsed form. */
+    private String advertisedUrl = "";
+
+    private @Nullable Endpoint advertised;
     /** Read without the lock as well. */
     private volatile @Nullable Endpoint leader;
 
@@ -39,7 +54,7 @@ final class Endpoints {
         this(configured, true);
     }
 
-    private Endpoints(List<Endpoint> configured, boolean learns) {
+    Endpoints(List<Endpoint> configured, boolean learns) {
         this.known = new ArrayList<>(configured.stream().distinct().toList());
         this.configured = known.size();
         this.learns = learns;
@@ -62,19 +77,120 @@ final class Endpoints {
                 return candidate;
             }
         }
-        return null;
+        // A last resort, in case the follower died before its leader's address was verified.
+        return advertised == null || tried.contains(advertised) || failedAtNanos.containsKey(advertised)
+                ? null
+                : advertised;
     }
 
     synchronized void leaderIs(Endpoint endpoint) {
-        if (endpoint.equals(leader)) {
-            return;
+        if (!endpoint.equals(leader) && mayUse(endpoint)) {
+            leader = endpoint;
+            add(endpoint);
         }
-        leader = endpoint;
-        if (learns && !known.contains(endpoint)) {
+    }
+
+    /** Returns whether this client is allowed to connect there. */
+    synchronized boolean mayUse(Endpoint endpoint) {
+        return learns || known.contains(endpoint);
+    }
+
+    boolean learns() {
+        return learns;
+    }
+
+    synchronized void add(Endpoint endpoint) {
+        if (!known.contains(endpoint)) {
             if (known.size() == configured + LEARNT_MAX) {
-                known.remove(configured);
+                remove(known.get(configured));
             }
             known.add(endpoint);
+        }
+    }
+
+    private synchronized void remove(Endpoint endpoint) {
+        int index = known.indexOf(endpoint);
+        if (index >= configured) {
+            known.remove(index);
+            preferred = (preferred > index ? preferred - 1 : preferred) % known.size();
+            leader = endpoint.equals(leader) ? null : leader;
+        }
+    }
+
+    /** Forgets the learned servers that are no longer members. */
+    synchronized void retain(Set<Endpoint> members) {
+        all().stream().filter(endpoint -> !members.contains(endpoint)).forEach(this::remove);
+        if (advertised != null && !members.contains(advertised)) {
+            advertised = null;
+            advertisedUrl = "";
+        }
+        for (Map<Endpoint, Long> notes : List.of(heardAtNanos, failedAtNanos, terms)) {
+            notes.keySet().removeIf(endpoint -> !members.contains(endpoint) && !known.contains(endpoint));
+        }
+    }
+
+    /** Returns whether it is in use, and has not failed since its last response. */
+    synchronized boolean isUsable(Endpoint endpoint) {
+        return known.contains(endpoint) && !failedAtNanos.containsKey(endpoint);
+    }
+
+    /** Sets who is told about a leader that is not {@link #isUsable usable}. */
+    void onUnverifiedLeader(Consumer<Endpoint> listener) {
+        verifier = listener;
+    }
+
+    /** Sends further writes directly to the leader if it is usable, and otherwise through {@code follower} again. */
+    void forwardedBy(Endpoint follower, String leaderUrl) {
+        Endpoint named;
+        synchronized (this) {
+            if (!leaderUrl.equals(advertisedUrl)) {
+                Endpoint parsed = Endpoint.ofLocation(leaderUrl);
+                advertisedUrl = leaderUrl;
+                advertised = parsed != null && mayUse(parsed) ? parsed : null;
+            }
+            named = advertised;
+            if (named != null && isUsable(named)) {
+                leaderIs(named);
+                return;
+            }
+            leaderIs(follower);
+        }
+        if (named != null) {
+            verifier.accept(named);
+        }
+    }
+
+    /** Records a request without a result. A learned address that has never responded is dropped. */
+    void unresponsive(Endpoint endpoint) {
+        failedAtNanos.put(endpoint, System.nanoTime());
+        if (!heardAtNanos.containsKey(endpoint)) {
+            remove(endpoint);
+        }
+    }
+
+    /** Returns false for an address that seems to be on another network. */
+    synchronized boolean isWorthTrying(Endpoint endpoint) {
+        Long failedAt = failedAtNanos.get(endpoint);
+        return known.contains(endpoint) || (learns && (failedAt == null || System.nanoTime() - failedAt > AVOID_NANOS));
+    }
+
+    void sawTerm(Endpoint endpoint, long term) {
+        if (term >= 0) {
+            terms.put(endpoint, term);
+        }
+    }
+
+    /** Returns the Raft term of its last response, or -1. */
+    long termAt(Endpoint endpoint) {
+        return terms.getOrDefault(endpoint, -1L);
+    }
+
+    /** Learns from a response; {@code wantsLeader} as in {@link #choose}. */
+    void responded(Endpoint endpoint, HttpTransport.Reply reply, boolean wantsLeader) {
+        heardFrom(endpoint);
+        saw(reply.revision());
+        if (wantsLeader && !reply.leaderUrl().isEmpty()) {
+            forwardedBy(endpoint, reply.leaderUrl());
         }
     }
 
@@ -116,6 +232,7 @@ final class Endpoints {
     /** It answered something just now. */
     void heardFrom(Endpoint endpoint) {
         heardAtNanos.put(endpoint, System.nanoTime());
+        failedAtNanos.remove(endpoint);
     }
 
     /** An answer has shown this revision of the store. */

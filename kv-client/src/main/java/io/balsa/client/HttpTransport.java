@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.ObjLongConsumer;
 import java.util.function.Supplier;
 
 /**
@@ -21,6 +22,14 @@ interface HttpTransport extends AutoCloseable {
     default Exchange openOwn(Endpoint endpoint, Request request) {
         return open(endpoint, request);
     }
+
+    /** Like {@link #openOwn}, but it gets the next free connection, ahead of all that wait for one. */
+    default Exchange openUrgent(Endpoint endpoint, Request request) {
+        return openOwn(endpoint, request);
+    }
+
+    /** Reports each response of a Balsa server with its Raft term, or -1, on the transport's thread. Call it before the first request. */
+    default void onResponse(ObjLongConsumer<Endpoint> listener) {}
 
     /** A request without a body whose answer is read part by part. It has a connection of its own, beside those of exchanges. */
     Stream stream(Endpoint endpoint, Request request);
@@ -61,9 +70,14 @@ interface HttpTransport extends AutoCloseable {
      *
      * @param location the header {@code Location}, empty when there was none; so with the next
      * @param revision of the store, which the answer shows; -1: it shows none
+     * @param leaderUrl set by a follower that forwards to the leader; otherwise empty
      */
     @SuppressWarnings("ArrayRecordComponent") // Never compared.
-    record Reply(int status, String location, String retryAfter, long revision, byte[] body) {
+    record Reply(int status, String location, String retryAfter, long revision, String leaderUrl, byte[] body) {
+        Reply(int status, String location, String retryAfter, long revision, byte[] body) {
+            this(status, location, retryAfter, revision, "", body);
+        }
+
         Reply(int status, String location, String retryAfter, byte[] body) {
             this(status, location, retryAfter, -1, body);
         }

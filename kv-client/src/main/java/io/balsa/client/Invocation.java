@@ -294,6 +294,7 @@ final class Invocation<T> {
         maybeApplied |= unknown && !operation.reads();
         triedThisRound.add(endpoint);
         endpoints.failed(endpoint);
+        endpoints.unresponsive(endpoint);
     }
 
     private void answered(
@@ -314,11 +315,10 @@ final class Invocation<T> {
             unanswered(endpoint, TransportException.of(error));
             return;
         }
-        endpoints.heardFrom(endpoint);
-        endpoints.saw(reply.revision());
+        endpoints.responded(endpoint, reply, wantsLeader);
         Verdict verdict = Verdict.of(reply);
         if (verdict instanceof Verdict.Done done) {
-            if (!operation.reads()) {
+            if (!operation.reads() && reply.leaderUrl().isEmpty()) {
                 endpoints.leaderIs(endpoint);
             }
             succeed(endpoint, done.reply());
@@ -376,12 +376,13 @@ final class Invocation<T> {
         boolean follow;
         synchronized (this) {
             attempts.add(endpoint, "redirected to " + leader);
-            follow = ++redirectsInARow <= REDIRECTS_IN_A_ROW_MAX && !triedThisRound.contains(leader);
+            boolean isUseless = triedThisRound.contains(leader) || !endpoints.isWorthTrying(leader);
+            follow = ++redirectsInARow <= REDIRECTS_IN_A_ROW_MAX && !isUseless;
             if (follow) {
                 endpoints.leaderIs(leader);
             } else {
                 endpoints.forgetLeader();
-                if (triedThisRound.contains(leader)) {
+                if (isUseless) {
                     endpoints.failed(endpoint); // That one does not serve, and another server may know better.
                 }
             }

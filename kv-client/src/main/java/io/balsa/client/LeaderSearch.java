@@ -24,6 +24,10 @@ final class LeaderSearch {
     /** Then the question is asked again: a paused server may have lost its connections. */
     private static final Duration QUESTION_MAX = Duration.ofSeconds(1);
 
+    /** For a connection to an advertised address, which may be on another network. */
+    private static final Duration UNVERIFIED_CONNECT_MAX = Duration.ofMillis(250);
+
+    private static final String NO_CONNECTION = "no connection in time";
     private static final RequestTarget STATUS = RequestTarget.path("/v1/status");
 
     private final Endpoints endpoints;
@@ -39,7 +43,7 @@ final class LeaderSearch {
      * @param server the leader; without one a server that answers, which keeps a write until there is a leader; null when none
      *     answers
      */
-    record Found(@Nullable Endpoint server, boolean leads) {}
+    record Found(@Nullable Endpoint server, boolean leads, long term) {}
 
     LeaderSearch(Endpoints endpoints, HttpTransport transport, Calls.Guard timer) {
         this.endpoints = endpoints;
@@ -112,9 +116,14 @@ final class LeaderSearch {
             HttpTransport.Exchange question = transport.open(server, Operation.getRequest(STATUS));
             AtomicBoolean late = new AtomicBoolean();
             Runnable disarm = timer.arm(QUESTION_MAX, () -> {
-                late.set(true);
-                question.abort();
+                if (!question.abortUnsent(NO_CONNECTION)) {
+                    late.set(true);
+                    question.abort();
+                }
             });
+            if (!endpoints.all().contains(server)) {
+                timer.arm(UNVERIFIED_CONNECT_MAX, () -> question.abortUnsent(NO_CONNECTION));
+            }
             var unused = question.reply().whenComplete((reply, failure) -> {
                 disarm.run();
                 if (late.get()) {
@@ -131,6 +140,8 @@ final class LeaderSearch {
             if (status != null) {
                 endpoints.heardFrom(server);
                 endpoints.saw(status.revision());
+            } else if (reply == null) {
+                endpoints.unresponsive(server);
             }
             // Then no server tells this client who leads; one that answers redirects it.
             boolean isDenied =
@@ -138,6 +149,8 @@ final class LeaderSearch {
             boolean leads = status != null && status.role().equals("leader");
             Endpoint named =
                     status == null || status.leaderUrl() == null ? null : Endpoint.ofLocation(status.leaderUrl());
+            boolean asksNamed = named != null && endpoints.isWorthTrying(named);
+            long term = status == null ? -1 : status.term();
             boolean isNew;
             Found result;
             synchronized (this) {
@@ -146,9 +159,10 @@ final class LeaderSearch {
                 heard.put(
                         server,
                         status != null ? "does not lead" : reply != null ? Verdict.text(reply) : reason(failure));
-                isNew = named != null && heard.putIfAbsent(named, NO_ANSWER) == null && silent.add(named);
-                result =
-                        leads ? new Found(server, true) : silent.isEmpty() || isDenied ? new Found(alive, false) : null;
+                isNew = asksNamed && heard.putIfAbsent(named, NO_ANSWER) == null && silent.add(named);
+                result = leads
+                        ? new Found(server, true, term)
+                        : silent.isEmpty() || isDenied ? new Found(alive, false, term) : null;
             }
             if (result != null) {
                 ended(this);

@@ -74,14 +74,14 @@ final class LeaderWatch {
             asking.remove(silent);
             Endpoint leader = found.server();
             if (leader != null && found.leads() && !leader.equals(silent)) {
-                moveFrom(silent, leader);
+                moveFrom(silent, leader, found.term());
             }
         });
     }
 
-    private void moveFrom(Endpoint silent, Endpoint leader) {
-        // A server that never led is only slow to say where the leader is, and applies nothing by itself.
-        boolean led = silent.equals(endpoints.leader());
+    private void moveFrom(Endpoint silent, Endpoint leader, long term) {
+        // Without a new term, the silent endpoint is only another route to the same leader, such as a load balancer.
+        boolean led = silent.equals(endpoints.leader()) && term > endpoints.termAt(silent);
         endpoints.failed(silent);
         endpoints.leaderIs(leader);
         // First what was not sent yet: the end of what was sent would send it to the silent server.

@@ -55,7 +55,7 @@ final class LeaseCalls {
                         true,
                         false,
                         () -> new HttpTransport.Request("POST", target, Map.of(), () -> NO_BYTES),
-                        null,
+                        BatchForm.renewal(lease, options.deadline()),
                         Granted::read),
                 options);
     }

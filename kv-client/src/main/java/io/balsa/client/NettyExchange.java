@@ -11,6 +11,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class NettyExchange implements HttpTransport.Exchange {
     final HttpTransport.Request request;
+    final boolean isUrgent;
     private final NettyTransport transport;
     private final Connections connections;
     private final Executor callbacks;
@@ -26,7 +27,12 @@ final class NettyExchange implements HttpTransport.Exchange {
 
     /** @param callbacks runs what waits for the answer */
     NettyExchange(
-            NettyTransport transport, Connections connections, HttpTransport.Request request, Executor callbacks) {
+            NettyTransport transport,
+            Connections connections,
+            HttpTransport.Request request,
+            Executor callbacks,
+            boolean isUrgent) {
+        this.isUrgent = isUrgent;
         this.transport = transport;
         this.callbacks = callbacks;
         this.connections = connections;

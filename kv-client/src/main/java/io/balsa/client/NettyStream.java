@@ -18,6 +18,7 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,6 +28,7 @@ import org.jspecify.annotations.Nullable;
 final class NettyStream extends ChannelInboundHandlerAdapter implements HttpTransport.Stream, Dialler.Caller {
     private final HttpTransport.Request request;
     private final EventLoop loop;
+    private final Consumer<HttpResponse> onHead;
 
     private @Nullable Channel channel;
     private @Nullable CompletableFuture<HttpTransport.Part> wanted;
@@ -38,7 +40,8 @@ final class NettyStream extends ChannelInboundHandlerAdapter implements HttpTran
     private boolean isWhole;
     private @Nullable TransportException failure;
 
-    NettyStream(HttpTransport.Request request, EventLoop loop) {
+    NettyStream(HttpTransport.Request request, EventLoop loop, Consumer<HttpResponse> onHead) {
+        this.onHead = onHead;
         this.request = request;
         this.loop = loop;
     }
@@ -139,6 +142,7 @@ final class NettyStream extends ChannelInboundHandlerAdapter implements HttpTran
                 throw new IOException("an answer that is not HTTP");
             }
             if (message instanceof HttpResponse begun) {
+                onHead.accept(begun);
                 // 1xx comes before the answer and says nothing of it.
                 head = begun.status().codeClass() == HttpStatusClass.INFORMATIONAL ? null : begun;
             }

@@ -13,6 +13,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.ObjLongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -38,6 +39,7 @@ final class NettyTransport implements HttpTransport {
     private final Set<NettyExchange> running = ConcurrentHashMap.newKeySet();
     private final EventLoop loop;
     private volatile boolean closed;
+    private volatile ObjLongConsumer<Endpoint> listener = (endpoint, term) -> {};
 
     /**
      * @param name what the threads' names begin with
@@ -84,17 +86,28 @@ final class NettyTransport implements HttpTransport {
 
     @Override
     public Exchange open(Endpoint endpoint, Request request) {
-        return new NettyExchange(this, connections(endpoint), request, this::callBack);
+        return new NettyExchange(this, connections(endpoint), request, this::callBack, false);
     }
 
     @Override
     public Exchange openOwn(Endpoint endpoint, Request request) {
-        return new NettyExchange(this, connections(endpoint), request, Runnable::run);
+        return new NettyExchange(this, connections(endpoint), request, Runnable::run, false);
+    }
+
+    @Override
+    public Exchange openUrgent(Endpoint endpoint, Request request) {
+        return new NettyExchange(this, connections(endpoint), request, Runnable::run, true);
+    }
+
+    @Override
+    public void onResponse(ObjLongConsumer<Endpoint> newListener) {
+        listener = newListener;
     }
 
     @Override
     public Stream stream(Endpoint endpoint, Request request) {
-        NettyStream stream = new NettyStream(request, loop);
+        NettyStream stream = new NettyStream(
+                request.with(Map.of(Connection.FORWARD, "true")), loop, connections(endpoint)::received);
         stream.start(connections(endpoint));
         return stream;
     }
@@ -103,7 +116,10 @@ final class NettyTransport implements HttpTransport {
         return byEndpoint.computeIfAbsent(
                 endpoint,
                 e -> new Connections(
-                        new Dialler(e, loop, names, tls, connectTimeout, observers), loop, connectionsPerEndpointMax));
+                        new Dialler(e, loop, names, tls, connectTimeout, observers),
+                        loop,
+                        connectionsPerEndpointMax,
+                        term -> listener.accept(e, term)));
     }
 
     /** False when it came too late, since the transport is closed. */

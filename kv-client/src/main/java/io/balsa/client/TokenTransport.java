@@ -30,6 +30,11 @@ final class TokenTransport implements HttpTransport {
     }
 
     @Override
+    public Exchange openUrgent(Endpoint endpoint, Request request) {
+        return below.openUrgent(endpoint, signed(request));
+    }
+
+    @Override
     public Stream stream(Endpoint endpoint, Request request) {
         return below.stream(endpoint, signed(request));
     }
