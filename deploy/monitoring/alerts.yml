@@ -60,6 +60,12 @@ groups:
         expr: time() - max by (job) (max_over_time(balsa_backup_last_timestamp_seconds[30d])) > 36 * 3600
         labels: {severity: warning}
         annotations: {summary: "{{ $labels.job }}: the last backup is {{ $value | humanizeDuration }} old"}
+      - alert: BalsaBackupMissing
+        # Only for targets with the label backups="expected". Covers backups that never worked, or not within the 30 days above.
+        expr: group by (job) (up{backups="expected"}) unless group by (job) (max_over_time(balsa_backup_last_timestamp_seconds[36h]))
+        for: 36h
+        labels: {severity: warning}
+        annotations: {summary: "{{ $labels.job }}: no server reports a backup"}
       - alert: BalsaOpenPorts
         expr: balsa_open_ports > 0
         for: 5m
