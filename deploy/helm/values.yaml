@@ -6,6 +6,9 @@ imagePullSecrets: []
 # Three survive the loss of one, five of two. Servers join and leave the cluster by themselves when this changes, also by kubectl scale.
 replicas: 3
 
+# Runs the pods without servers, for a restore or recovery: see docs/RUNBOOKS-HELM.md.
+maintenance: false
+
 # Options of `balsa server` without their hyphens in front, such as quota-mb: 8192.
 settings: {}
 
@@ -14,13 +17,17 @@ storage:
   # Empty: the default class. Use local or network disks with quick flushes; each write waits for one.
   className: ""
 
-# The heap takes up to 256 MiB, unread responses 128, watches 64, Java itself 150; each million keys takes 20 to 40 more.
+# Memory: the heap, half as much again for unread responses, 64 MiB of watch history (watch-mb), 150 MiB for Java itself, and
+# 20 to 40 MiB per million keys.
 # No limit for the processor: a server that is held up is taken for dead.
 resources:
   requests: {cpu: 500m, memory: 768Mi}
   limits: {memory: 2Gi}
 
-# Flags for Java in place of those that Balsa chooses.
+# The largest heap, such as 1g; raise the memory above with it. Empty: 256m.
+heap: ""
+
+# Flags for Java in place of those that Balsa chooses. Not together with heap.
 javaOptions: ""
 
 tls:
@@ -45,3 +52,5 @@ serviceMonitor:
   labels: {}
   # With the token of a user who may view the cluster, as `token`; where access is limited.
   tokenSecretName: ""
+  # With a client certificate as tls.crt and tls.key; required with settings.tls-client-auth.
+  tlsSecretName: ""

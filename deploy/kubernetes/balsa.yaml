@@ -164,7 +164,7 @@ spec:
       serviceAccountName: balsa
       # Variables for each service of the namespace would be noise.
       enableServiceLinks: false
-      # Only a server that leaves the cluster for good takes long: until a majority has agreed to that.
+      # A pod waits until its server is removed after a scale-down, or while the majority depends on it.
       terminationGracePeriodSeconds: 600
       securityContext:
         runAsNonRoot: true
@@ -206,6 +206,7 @@ spec:
           startupProbe:
             httpGet: {path: /livez, port: http, scheme: HTTP}
             periodSeconds: 2
+            timeoutSeconds: 5
             failureThreshold: 900
           # Not whether there is a leader: restarts would not bring one, and could end the last servers that have the data.
           livenessProbe:

@@ -49,6 +49,7 @@ write_record() {
 balsa_api() {
   local options=(-sS --max-time 10 -X "$1")
   [[ -z ${BALSA_SERVER_TLS_CA:-} ]] || options+=(--cacert "$BALSA_SERVER_TLS_CA")
+  [[ -z ${BALSA_CERT:-} ]] || options+=(--cert "$BALSA_CERT" --key "${BALSA_KEY:-$BALSA_CERT}")
   if [[ -n ${BALSA_SERVER_OPERATOR_TOKEN:-} ]]; then
     curl "${options[@]}" -H "@"<(printf 'Authorization: Bearer %s' "$(<"$BALSA_SERVER_OPERATOR_TOKEN")") "${@:2}"
   else

@@ -12,3 +12,15 @@ labels:
 {{- define "balsa.scheme" -}}
 {{ if .Values.tls.secretName }}https{{ else }}http{{ end }}
 {{- end }}
+{{- /* Not empty if clients need a certificate. */}}
+{{- define "balsa.mutualTls" -}}
+{{ if has (get .Values.settings "tls-client-auth" | toString | lower) (list "true" "yes" "on") }}yes{{ end }}
+{{- end }}
+{{- /* Takes the root context and a path. The kubelet's HTTP probes present no client certificate. */}}
+{{- define "balsa.probe" -}}
+{{ if include "balsa.mutualTls" (first .) -}}
+exec: {command: [/opt/balsa/lib/health, {{ last . }}]}
+{{- else -}}
+httpGet: {path: {{ last . }}, port: http, scheme: {{ include "balsa.scheme" (first .) | upper }}}
+{{- end }}
+{{- end }}

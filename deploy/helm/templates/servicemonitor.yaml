@@ -25,6 +25,12 @@ spec:
         ca:
           secret: {name: {{ . }}, key: ca.crt}
         serverName: {{ $.Release.Name }}.{{ $.Release.Namespace }}.svc
+        {{- if include "balsa.mutualTls" $ }}
+        {{- $client := required "settings.tls-client-auth needs serviceMonitor.tlsSecretName" $.Values.serviceMonitor.tlsSecretName }}
+        cert:
+          secret: {name: {{ $client }}, key: tls.crt}
+        keySecret: {name: {{ $client }}, key: tls.key}
+        {{- end }}
       {{- end }}
       {{- with .Values.serviceMonitor.tokenSecretName }}
       authorization:

@@ -1,3 +1,9 @@
+{{- if and .Values.heap .Values.javaOptions }}
+{{- fail "javaOptions replaces all JVM flags: put -Xmx there, and leave heap empty" }}
+{{- end }}
+{{- if and (include "balsa.mutualTls" .) (not .Values.tls.secretName) }}
+{{- fail "settings.tls-client-auth needs tls.secretName" }}
+{{- end -}}
 apiVersion: apps/v1
 kind: StatefulSet
 metadata:
@@ -21,7 +27,7 @@ spec:
       serviceAccountName: {{ .Release.Name }}
       # Variables for each service of the namespace would be noise.
       enableServiceLinks: false
-      # Only a server that leaves the cluster for good takes long: until a majority has agreed to that.
+      # A pod waits until its server is removed after a scale-down, or while the majority depends on it.
       terminationGracePeriodSeconds: 600
       securityContext:
         runAsNonRoot: true
@@ -93,6 +99,20 @@ spec:
             - name: BALSA_TOKEN_FILE
               value: /run/balsa/operator/token
             {{- end }}
+            {{- if include "balsa.mutualTls" . }}
+            - name: BALSA_CERT
+              value: /run/balsa/tls/tls.crt
+            - name: BALSA_KEY
+              value: /run/balsa/tls/tls.key
+            {{- end }}
+            {{- if .Values.maintenance }}
+            - name: BALSA_MAINTENANCE
+              value: "yes"
+            {{- end }}
+            {{- with .Values.heap }}
+            - name: BALSA_HEAP
+              value: {{ . | quote }}
+            {{- end }}
             {{- with .Values.javaOptions }}
             - name: BALSA_JAVA_OPTS
               value: {{ . | quote }}
@@ -104,21 +124,24 @@ spec:
           ports:
             - {name: http, containerPort: 8081}
             - {name: raft, containerPort: 9081}
+          {{- if not .Values.maintenance }}
           # A large store is checked before the server answers.
           startupProbe:
-            httpGet: {path: /livez, port: http, scheme: {{ include "balsa.scheme" . | upper }}}
+            {{ include "balsa.probe" (list . "/livez") }}
             periodSeconds: 2
+            timeoutSeconds: 5
             failureThreshold: 900
           # Not whether there is a leader: restarts would not bring one, and could end the last servers that have the data.
           livenessProbe:
-            httpGet: {path: /livez, port: http, scheme: {{ include "balsa.scheme" . | upper }}}
+            {{ include "balsa.probe" (list . "/livez") }}
             periodSeconds: 10
             timeoutSeconds: 5
             failureThreshold: 6
           readinessProbe:
-            httpGet: {path: /readyz, port: http, scheme: {{ include "balsa.scheme" . | upper }}}
+            {{ include "balsa.probe" (list . "/readyz") }}
             periodSeconds: 5
             timeoutSeconds: 3
+          {{- end }}
           lifecycle:
             preStop:
               exec:
