@@ -33,8 +33,8 @@ import picocli.CommandLine.Spec;
         description = {
             "Make a data directory the beginning of a new cluster of one server, when most of the old cluster is lost for good.",
             "The server must be stopped. What this directory does not hold is lost; what it holds and was never confirmed"
-                    + " counts from now on. Choose the directory of the server that was furthest ('lastLogIndex' in its last"
-                    + " status). The new cluster has a new id, so what is left of the old one can never mix with it.",
+                    + " counts from now on. Choose the directory whose log ends with the highest term, then the highest"
+                    + " entry. The new cluster has a new id, so what is left of the old one can never mix with it.",
             "Locks, leases and keys with a TTL are removed, and revisions jump ahead so that none is issued twice."
         },
         footer = {
