@@ -1,6 +1,8 @@
 package io.balsa.spring;
 
 import io.balsa.client.BalsaClient;
+import io.balsa.client.CallOption;
+import io.balsa.client.Consistency;
 import io.balsa.client.ForbiddenException;
 import org.springframework.boot.health.contributor.AbstractHealthIndicator;
 import org.springframework.boot.health.contributor.Health;
@@ -20,7 +22,8 @@ final class BalsaHealth extends AbstractHealthIndicator {
     @Override
     protected void doHealthCheck(Health.Builder health) {
         try {
-            var unused = client.get(KEY);
+            // The client may default to stale reads, which succeed without a majority.
+            var unused = client.get(KEY, CallOption.consistency(Consistency.LINEARIZABLE));
         } catch (ForbiddenException answered) {
             // That key is none of its business, which took the same servers to say.
         }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.balsa.client.BalsaClient;
+import io.balsa.client.CallOption;
 import io.balsa.client.LeaderElection;
 import io.balsa.client.NotAppliedException;
 import io.balsa.client.UnauthenticatedException;
@@ -13,6 +14,7 @@ import io.micrometer.core.instrument.MeterRegistry;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -104,6 +106,20 @@ class BalsaStarterIT {
         try (ConfigurableApplicationContext context =
                 run(Application.class, cluster, "management.health.balsa.enabled=false")) {
             assertThat(context.containsBean("balsaHealthIndicator")).isFalse();
+        }
+    }
+
+    @Test
+    void healthNeedsAMajorityEvenIfReadsAreStale() {
+        try (TestCluster pair = TestCluster.start(2);
+                ConfigurableApplicationContext context =
+                        run(Application.class, pair, "balsa.consistency=stale", "balsa.deadline=3s")) {
+            pair.kill("n2");
+            BalsaClient client = context.getBean(BalsaClient.class);
+            CallOption patiently = CallOption.deadline(Duration.ofMinutes(1));
+            assertThat(client.get("health", patiently)).isEmpty();
+            HealthIndicator health = context.getBean("balsaHealthIndicator", HealthIndicator.class);
+            assertThat(status(health)).isEqualTo(Status.DOWN);
         }
     }
 
