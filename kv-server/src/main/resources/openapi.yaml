@@ -828,7 +828,10 @@ paths:
     get:
       operationId: cluster
       tags: [cluster]
-      summary: Who the members are and who leads
+      summary: The members, the leader and the health of the cluster
+      description: |
+        This server queries all other members and waits up to 500 ms for them. The health fields are not part of the
+        response to a membership change.
       responses:
         '200':
           $ref: '#/components/responses/Cluster'
@@ -2880,7 +2883,29 @@ components:
         leaderUrl: {type: [string, 'null']}
         term: {type: integer, minimum: 0}
         membershipRevision: {description: Changes with each change of the members., type: integer, minimum: 0}
-        failureTolerance: {description: How many voters may fail., type: integer, minimum: 0}
+        failureTolerance: {description: How many voters may fail if all are up., type: integer, minimum: 0}
+        currentFailureTolerance:
+          description: How many more voters may fail right now. Only members that are `up` count; 0 without a leader.
+          type: integer
+          minimum: 0
+        health:
+          description: |
+            `degraded`: there is a leader, but a member is down, cut off or behind, the store is full, or a certificate
+            has expired. `unavailable`: there is no leader. `unknown`: something could not be checked.
+          enum: [healthy, degraded, unavailable, unknown]
+        healthSummary: {description: The verdict as human-readable text., type: string}
+        findings:
+          description: Problems and warnings, as in `balsa doctor --json`.
+          type: array
+          items:
+            type: object
+            additionalProperties: false
+            required: [name, where, what, mend]
+            properties:
+              name: {description: A stable identifier such as `member-down`., type: string}
+              where: {description: A server id or `the cluster`., type: string}
+              what: {description: The problem., type: string}
+              mend: {description: How to fix it., type: string}
         members:
           description: Empty while the server waits to be told.
           type: array
@@ -2899,6 +2924,9 @@ components:
         httpUrl: {type: [string, 'null']}
         dataDirectoryId: {description: The only disk on which its vote counts., type: [string, 'null']}
         isLeader: {type: boolean}
+        health:
+          description: A member is `up` if it responds and keeps up with the leader's log.
+          enum: [up, behind, cut-off, down, unknown]
         matchIndex: {description: Known to be on its disk; only the leader says this., type: integer, minimum: 0}
         lag: {description: Entries that it is behind; only the leader says this., type: integer, minimum: 0}
         sinceContactMillis: {description: Only the leader says this., type: integer, minimum: -1}
@@ -2998,7 +3026,7 @@ components:
         leader: {$ref: '#/components/schemas/NodeId'}
         leaderUrl: {type: [string, 'null']}
         term: {type: integer, minimum: 1}
-        failureTolerance: {description: How many voters may fail., type: integer, minimum: 0}
+        failureTolerance: {description: How many voters may fail if all are up., type: integer, minimum: 0}
     Servers:
       type: object
       additionalProperties: false
@@ -3124,6 +3152,12 @@ components:
         version: {type: string}
         clusterId: {type: string}
         uptimeSeconds: {type: integer, minimum: 0}
+        dataDirectoryId: {type: string}
+        commandVersion: {description: The cluster's command version. Releases that do not support it are rejected., type: integer, minimum: 1}
+        authentication:
+          description: "`turned_off`: this server has `--auth`, but `balsa access off` overrides it."
+          enum: ['on', 'off', turned_off]
+        certificateExpiresAt: {description: When the first of its TLS certificates expires., type: [string, 'null'], format: date-time}
     Version:
       type: object
       additionalProperties: false

@@ -4,6 +4,9 @@ import io.balsa.metrics.Metrics;
 import io.balsa.tls.TlsConfig;
 import io.balsa.tls.TlsPort;
 import java.io.IOException;
+import java.time.Instant;
+import java.util.Objects;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** TLS of a server's two ports, where it has any. */
@@ -41,6 +44,16 @@ final class Encryption implements AutoCloseable {
     @Nullable
     TlsPort raft() {
         return raft;
+    }
+
+    /** Returns when the first of the certificates in use expires, or null without TLS. */
+    @Nullable
+    Instant expiry() {
+        return Stream.of(http, raft)
+                .filter(Objects::nonNull)
+                .map(TlsPort::expiry)
+                .min(Instant::compareTo)
+                .orElse(null);
     }
 
     /** How a port is encrypted, for the log. */

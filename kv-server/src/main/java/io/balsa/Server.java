@@ -197,6 +197,7 @@ public final class Server implements AutoCloseable {
         Node node = new SpaceGuard(raftThread, spaceWatch, telemetry);
         return new Api(
                 new Api.Cluster(store.directory()::clusterId, node, peers::httpUrlOf, peers::removedBy),
+                new Api.Local(store.directory().id(), config.access().limited(), encryption::expiry),
                 new Api.Store(this::storeSizes, spaceWatch)
                         .withQuotaBytes(config.store().space().quotaBytes())
                         .withMinFreeBytes(config.store().space().minFreeBytes()),

@@ -120,6 +120,17 @@ class TidyTest {
     }
 
     @Test
+    void healthDependsOnlyOnAJsonParser() {
+        classes()
+                .that()
+                .resideInAPackage("io.balsa.health")
+                .should()
+                .onlyDependOnClassesThat()
+                .resideInAnyPackage("io.balsa.health", "com.fasterxml.jackson.core", "java..", "org.jspecify..")
+                .check(CLASSES);
+    }
+
+    @Test
     void watchesKnowTheirStoreAndNotHowTheyAreServed() {
         classes()
                 .that()

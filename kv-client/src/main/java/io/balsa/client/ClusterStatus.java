@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  * @param leader the name of the leader; null when none is known
  * @param leaderUrl where the leader serves HTTP; null when that is not known
  * @param membershipRevision changes with each change of the members
- * @param failureTolerance how many of the voters may fail before writes stop
+ * @param failureTolerance how many of the voters may fail before writes stop, including any that are already down
  * @param members in the order of their names
  */
 public record ClusterStatus(

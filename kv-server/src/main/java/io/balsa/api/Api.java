@@ -9,6 +9,7 @@ import io.balsa.node.Node;
 import io.balsa.node.Room;
 import io.balsa.raft.NodeId;
 import io.balsa.watch.Watches;
+import java.time.Instant;
 import java.util.List;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
@@ -25,6 +26,7 @@ import org.jspecify.annotations.Nullable;
  */
 public record Api(
         Cluster cluster,
+        Local local,
         Store store,
         LeaderTransfer leaderTransfer,
         MemberProbe memberProbe,
@@ -66,6 +68,14 @@ public record Api(
     }
 
     /**
+     * How this server is set up.
+     *
+     * @param hasAuthSetting whether it was started with {@code --auth}
+     * @param certificateExpiry when the first of its TLS certificates expires; null without TLS
+     */
+    public record Local(String directoryId, boolean hasAuthSetting, Supplier<@Nullable Instant> certificateExpiry) {}
+
+    /**
      * The data directory, and how much more fits in.
      *
      * @param room in the cluster, as far as this server knows
@@ -93,7 +103,7 @@ public record Api(
     }
 
     private ServerJson own() {
-        return new ServerJson(cluster, store, metrics, version);
+        return new ServerJson(cluster, local, store, metrics, version);
     }
 
     @Override
@@ -112,12 +122,17 @@ public record Api(
                 new TxnService(answers),
                 new LeaseService(answers),
                 new LockService(answers),
-                new MemberService(answers, cluster, memberProbe, gate),
+                new MemberService(
+                        answers,
+                        cluster,
+                        memberProbe,
+                        gate,
+                        new HealthProbe(answers.node, others, own, lastTurnAgeMillis)),
                 new LeaderService(answers, leaderTransfer, gate),
                 new ElectionService(answers, journals),
                 new ServersService(answers, others, own),
                 new StatusService(answers, own, cluster, version),
-                new ProbeService(answers.node, lastTurnAgeMillis),
+                new ProbeService(answers.node, local.directoryId(), lastTurnAgeMillis),
                 new WatchService(answers, watches, gate),
                 new LimitService(store),
                 new AccessService(answers, gate),

@@ -2,6 +2,8 @@ package io.balsa.api;
 
 import static io.balsa.api.Common.TIMEOUT;
 
+import io.balsa.health.ClusterHealth;
+import io.balsa.health.Finding;
 import io.balsa.http.Exchange;
 import io.balsa.http.Headers;
 import io.balsa.http.JsonBody;
@@ -23,6 +25,7 @@ import java.nio.ByteBuffer;
 import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /** {@code /v1/cluster} and its {@code members}: who belongs to the cluster, and how operators change that. */
 final class MemberService implements Service {
@@ -35,8 +38,10 @@ final class MemberService implements Service {
     private final Supplier<String> clusterId;
     private final MemberProbe memberProbe;
     private final Gate gate;
+    private final HealthProbe healthProbe;
 
-    MemberService(Answers answers, Api.Cluster cluster, MemberProbe memberProbe, Gate gate) {
+    MemberService(Answers answers, Api.Cluster cluster, MemberProbe memberProbe, Gate gate, HealthProbe healthProbe) {
+        this.healthProbe = healthProbe;
         this.gate = gate;
         this.answers = answers;
         this.clusterId = cluster::id;
@@ -63,14 +68,20 @@ final class MemberService implements Service {
                 .redirectsEarly(answers::redirects);
     }
 
-    /** The members as this server knows them. */
+    /** Sends the members as this server knows them, and their health. */
     private void show(Exchange exchange) {
-        NodeStatus status = answers.node.status();
-        answers.raftHeaders(exchange, status.leader(), status.term());
-        show(exchange, 200, status, status.membership());
+        healthProbe.check(exchange, (status, health) -> {
+            answers.raftHeaders(exchange, status.leader(), status.term());
+            show(exchange, 200, status, status.membership(), health);
+        });
     }
 
-    private void show(Exchange exchange, int httpStatus, NodeStatus status, Membership membership) {
+    private void show(
+            Exchange exchange,
+            int httpStatus,
+            NodeStatus status,
+            Membership membership,
+            @Nullable ClusterHealth health) {
         exchange.header(Headers.ETAG, EntityTags.ofJson(membership.revision()));
         JsonBuffer json = exchange.json();
         json.beginObject();
@@ -81,14 +92,33 @@ final class MemberService implements Service {
         json.field("failureTolerance", membership.failureTolerance());
         json.beginArray("members");
         for (Member member : membership.members()) {
-            member(json, status, member);
+            member(json, status, member, health);
         }
         json.endArray();
+        if (health != null) {
+            health(json, health);
+        }
         json.endObject();
         exchange.send(httpStatus, json);
     }
 
-    private void member(JsonBuffer json, NodeStatus status, Member member) {
+    private static void health(JsonBuffer json, ClusterHealth health) {
+        json.field("health", health.verdict().label());
+        json.field("currentFailureTolerance", health.currentFailureTolerance());
+        json.field("healthSummary", health.summary());
+        json.beginArray("findings");
+        for (Finding finding : health.findings()) {
+            json.beginObject();
+            json.field("name", finding.name());
+            json.field("where", finding.where());
+            json.field("what", finding.what());
+            json.field("mend", finding.mend());
+            json.endObject();
+        }
+        json.endArray();
+    }
+
+    private void member(JsonBuffer json, NodeStatus status, Member member, @Nullable ClusterHealth health) {
         json.beginObject();
         json.field("id", member.id().toString());
         json.field("role", member.isVoter() ? "voter" : "learner");
@@ -103,6 +133,9 @@ final class MemberService implements Service {
                 json.field("lag", Math.max(0, status.log().lastIndex() - progress.matchIndex()));
                 json.field("sinceContactMillis", progress.sinceContactMillis());
             }
+        }
+        if (health != null) {
+            json.field("health", health.stateOf(member.id().toString()).label());
         }
         json.endObject();
     }
@@ -183,7 +216,7 @@ final class MemberService implements Service {
     private void changed(Exchange exchange, int httpStatus, ChangeResult result) {
         if (result instanceof ChangeResult.Changed changed) {
             answers.raftHeaders(exchange, changed.leader(), changed.term());
-            show(exchange, httpStatus, answers.node.status(), changed.membership());
+            show(exchange, httpStatus, answers.node.status(), changed.membership(), null);
         } else if (result instanceof ChangeResult.Rejected rejected) {
             answers.raftHeaders(exchange, rejected.leader(), rejected.term());
             exchange.send(problem(rejected.proposal()));

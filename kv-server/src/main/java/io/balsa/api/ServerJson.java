@@ -1,6 +1,7 @@
 package io.balsa.api;
 
 import io.balsa.http.JsonBuffer;
+import io.balsa.kv.Access;
 import io.balsa.metrics.Metrics;
 import io.balsa.metrics.RequestMeters;
 import io.balsa.metrics.StoreSizes;
@@ -11,12 +12,14 @@ import java.util.List;
 /** What this server tells of itself, as JSON. Thread-safe. */
 final class ServerJson {
     private final Api.Cluster cluster;
+    private final Api.Local local;
     private final Api.Store store;
     private final Metrics metrics;
     private final String version;
 
-    ServerJson(Api.Cluster cluster, Api.Store store, Metrics metrics, String version) {
+    ServerJson(Api.Cluster cluster, Api.Local local, Api.Store store, Metrics metrics, String version) {
         this.cluster = cluster;
+        this.local = local;
         this.store = store;
         this.metrics = metrics;
         this.version = version;
@@ -52,6 +55,18 @@ final class ServerJson {
         json.field("version", version);
         json.field("clusterId", cluster.id());
         json.field("uptimeSeconds", ManagementFactory.getRuntimeMXBean().getUptime() / 1000);
+        json.field("dataDirectoryId", local.directoryId());
+        json.field("commandVersion", status.membership().commandVersion());
+        json.field("authentication", authentication());
+        json.nullable("certificateExpiresAt", local.certificateExpiry().get());
+    }
+
+    private String authentication() {
+        Access access = cluster.node().access();
+        if (access.isOn()) {
+            return "on";
+        }
+        return access.isTurnedOff() && local.hasAuthSetting() ? "turned_off" : "off";
     }
 
     /** An element of {@code /v1/cluster/servers}. */

@@ -142,7 +142,9 @@ public final class ClientOptions {
     /** By which the servers know this user; null: none. */
     public @Nullable String token() throws IOException {
         Path file = file(tokenFile);
-        String token = file == null ? System.getenv().getOrDefault(TOKEN, "") : Files.readString(file);
+        String token = file == null
+                ? System.getenv().getOrDefault(TOKEN, "")
+                : TextFile.decode(Files.readAllBytes(file), file.toString());
         return token.isBlank() ? null : token.strip();
     }
 
@@ -153,6 +155,15 @@ public final class ClientOptions {
 
     public List<String> endpoints() {
         return endpoints;
+    }
+
+    /** Returns whether the endpoints are those of a local cluster, of which some may not exist. */
+    public boolean hasDefaultEndpoints() {
+        return String.join(",", endpoints).equals(DEFAULT_ENDPOINTS);
+    }
+
+    public Duration timeout() {
+        return timeout;
     }
 
     /** By which a command that this one starts reaches the same servers, wherever it runs. */

@@ -1,5 +1,7 @@
 package io.balsa.cli;
 
+import io.balsa.cli.cluster.Survey;
+import io.balsa.cli.cluster.Surveyor;
 import io.balsa.client.BalsaClient;
 import io.balsa.client.ClusterStatus;
 import java.io.IOException;
@@ -37,70 +39,21 @@ import picocli.CommandLine.Spec;
 final class MemberCommand {
     private MemberCommand() {}
 
-    /** What the four have in common: a call that answers with the members. */
+    /** The options and the output that all four subcommands share. */
     abstract static class Members implements Callable<Integer> {
         @Spec
         private @Nullable CommandSpec spec;
 
         @Mixin
-        private final ClientOptions options = new ClientOptions();
+        final ClientOptions options = new ClientOptions();
 
-        abstract ClusterStatus call(BalsaClient client);
-
-        @Override
-        public final Integer call() throws IOException {
+        final void print(MemberTable members) throws IOException {
             PrintWriter out = Objects.requireNonNull(spec).commandLine().getOut();
-            ClusterStatus cluster;
-            try (BalsaClient client = options.open()) {
-                cluster = call(client);
-            }
             if (options.json()) {
-                json(out, cluster);
+                members.printJson(out);
             } else {
-                table(out, cluster);
+                members.print(out);
             }
-            return ExitCodes.OK;
-        }
-
-        private static void table(PrintWriter out, ClusterStatus cluster) {
-            Table table = new Table("SERVER", "ROLE", "LEADS", "LAG", "RAFT", "URL");
-            for (ClusterStatus.Member member : cluster.members()) {
-                table.row(
-                        member.id(),
-                        member.role(),
-                        member.id().equals(cluster.leader()) ? "yes" : "",
-                        member.lag() < 0 ? "-" : Long.toString(member.lag()),
-                        or(member.raftAddress()),
-                        or(member.httpUrl()));
-            }
-            table.print(out);
-            out.println("revision " + cluster.membershipRevision() + "; " + cluster.failureTolerance()
-                    + (cluster.failureTolerance() == 1 ? " voter" : " voters") + " may fail");
-        }
-
-        private static String or(@Nullable String text) {
-            return text == null ? "-" : text;
-        }
-
-        private static void json(PrintWriter out, ClusterStatus cluster) throws IOException {
-            Json.line(out, json -> {
-                json.writeNumberField("membershipRevision", cluster.membershipRevision());
-                json.writeNumberField("failureTolerance", cluster.failureTolerance());
-                json.writeStringField("leader", cluster.leader());
-                json.writeArrayFieldStart("members");
-                for (ClusterStatus.Member member : cluster.members()) {
-                    json.writeStartObject();
-                    json.writeStringField("id", member.id());
-                    json.writeStringField("role", member.role());
-                    json.writeStringField("raftAddress", member.raftAddress());
-                    json.writeStringField("httpUrl", member.httpUrl());
-                    if (member.lag() >= 0) {
-                        json.writeNumberField("lag", member.lag());
-                    }
-                    json.writeEndObject();
-                }
-                json.writeEndArray();
-            });
         }
     }
 
@@ -112,18 +65,34 @@ final class MemberCommand {
                 description = "Only if the members are at revision N, as 'member list' shows it; else exit code 3.")
         @Nullable
         Long revision;
+
+        abstract ClusterStatus call(BalsaClient client);
+
+        @Override
+        public final Integer call() throws IOException {
+            try (BalsaClient client = options.open()) {
+                print(new MemberTable(call(client), null));
+            }
+            return ExitCodes.OK;
+        }
     }
 
     @Command(
             name = "list",
             mixinStandardHelpOptions = true,
-            description = "Show the servers of the cluster and how many may fail.",
+            description = "Show the members, their health, and how many more may fail right now.",
             footerHeading = "%nExample:%n",
             footer = {"  balsa member list", "  balsa member list --output json"})
     static final class ListMembers extends Members {
         @Override
-        ClusterStatus call(BalsaClient client) {
-            return client.cluster();
+        public Integer call() throws IOException, InterruptedException {
+            Survey survey = Surveyor.ofEndpoints(options).surveyUntil(Survey::hasCluster);
+            if (!survey.hasCluster()) {
+                throw new IOException("could not check the cluster at " + String.join(", ", options.endpoints()) + ": "
+                        + survey.failures());
+            }
+            print(MemberTable.of(survey));
+            return survey.hasConflicts() ? ExitCodes.NOT_APPLIED : ExitCodes.OK;
         }
     }
 

@@ -1,26 +1,23 @@
 package io.balsa.cli;
 
-import io.balsa.client.BalsaClient;
-import io.balsa.client.BalsaException;
-import io.balsa.client.CallOption;
-import io.balsa.client.ClusterStatus;
-import io.balsa.client.ForbiddenException;
-import io.balsa.client.ServerStatus;
-import io.balsa.client.UnauthenticatedException;
+import com.fasterxml.jackson.core.JsonGenerator;
+import io.balsa.cli.cluster.HealthOutput;
+import io.balsa.cli.cluster.Response;
+import io.balsa.cli.cluster.Survey;
+import io.balsa.cli.cluster.Surveyor;
+import io.balsa.health.ClusterHealth;
+import io.balsa.health.ClusterHealth.MemberState;
+import io.balsa.health.JsonObject;
 import java.io.IOException;
 import java.io.PrintWriter;
-import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collection;
-import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
 import java.util.concurrent.Callable;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -31,13 +28,13 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "status",
         mixinStandardHelpOptions = true,
-        description = "Show every server: its role, how far it is, and who leads. Exit code 4 without a leader.",
+        description = {
+            "Show every server's role and progress, and the health of the cluster.",
+            "Exit code 4 if no leader is found, or if the endpoints do not form one cluster."
+        },
         footerHeading = "%nExample:%n",
         footer = {"  balsa status", "  balsa status --output json"})
 final class StatusCommand implements Callable<Integer> {
-    /** A server that is up answers at once; one that is down must not delay the picture of the others. */
-    private static final Duration PER_SERVER = Duration.ofSeconds(1);
-
     /** Not on this machine alone. */
     private static final Pattern PLAIN_TO_OTHERS =
             Pattern.compile("(?i)http://(?!localhost[:/]|localhost$|127\\.|\\[::1]).*");
@@ -48,33 +45,45 @@ final class StatusCommand implements Callable<Integer> {
     @Mixin
     private final ClientOptions options = new ClientOptions();
 
-    @Override
-    public Integer call() throws IOException {
-        PrintWriter out = Objects.requireNonNull(spec).commandLine().getOut();
-        Map<String, CompletableFuture<ServerStatus>> asked = new LinkedHashMap<>();
-        boolean hasLeader = false;
-        try (BalsaClient client = options.open()) {
-            for (String url : urls(client)) {
-                asked.put(url, client.statusAsync(url, CallOption.deadline(PER_SERVER)));
-            }
-            Table table =
-                    new Table("SERVER", "ROLE", "TERM", "LEADER", "COMMITTED", "APPLIED", "REVISION", "VERSION", "URL");
-            for (Map.Entry<String, CompletableFuture<ServerStatus>> each : asked.entrySet()) {
-                String url = each.getKey();
-                try {
-                    ServerStatus status = each.getValue().join();
-                    hasLeader |= status.role().equals("leader");
-                    add(table, out, url, status);
-                } catch (CompletionException unreachable) {
-                    addUnreachable(table, out, url, unreachable);
-                }
-            }
-            if (!options.json()) {
-                table.print(out);
-                warn(out, asked.keySet());
-            }
+    /** A member, or an endpoint that is none. The id is empty if it is not known. */
+    private record Row(
+            String id,
+            Survey.Server server,
+            MemberState state,
+            @Nullable JsonObject relayed) {
+        JsonObject status() {
+            return server.status().isOk() || relayed == null ? server.status().body() : relayed;
         }
-        return hasLeader ? ExitCodes.OK : ExitCodes.NOT_APPLIED;
+    }
+
+    @Override
+    public Integer call() throws IOException, InterruptedException {
+        PrintWriter out = Objects.requireNonNull(spec).commandLine().getOut();
+        Surveyor surveyor = Surveyor.ofAllMembers(options);
+        Survey survey = surveyor.survey();
+        Map<String, JsonObject> relayed = surveyor.relayedStatuses(survey);
+        ClusterHealth health = survey.health();
+        List<Row> rows = new ArrayList<>();
+        for (JsonObject member : survey.members()) {
+            String id = member.text("id");
+            rows.add(new Row(id, survey.serverOf(member), health.stateOf(id), relayed.get(id)));
+        }
+        survey.outsiders().forEach(server -> rows.add(new Row(server.id(), server, MemberState.UNKNOWN, null)));
+        if (options.json()) {
+            for (Row row : rows) {
+                Json.line(out, json -> write(json, row, health));
+            }
+        } else {
+            Table table = new Table(
+                    "SERVER", "ROLE", "TERM", "LEADER", "COMMITTED", "APPLIED", "REVISION", "VERSION", "URL", "HEALTH");
+            rows.forEach(row -> table.row(cells(row)));
+            table.print(out);
+            HealthOutput.print(out, health);
+            warn(out, rows.stream().map(row -> row.server().url()).toList());
+        }
+        boolean hasLeader = survey.servers().stream().anyMatch(Survey.Server::isLeader)
+                || health.stateOf(survey.cluster().text("leader")) == MemberState.UP;
+        return hasLeader && !survey.hasConflicts() ? ExitCodes.OK : ExitCodes.NOT_APPLIED;
     }
 
     /** Names the servers that others can listen to. */
@@ -89,64 +98,48 @@ final class StatusCommand implements Callable<Integer> {
         }
     }
 
-    /** The members as the cluster knows them; the endpoints as they were given when nobody can be asked. */
-    private Collection<String> urls(BalsaClient client) {
-        Set<String> urls = new LinkedHashSet<>();
-        try {
-            for (ClusterStatus.Member member :
-                    client.cluster(CallOption.deadline(PER_SERVER)).members()) {
-                if (member.httpUrl() != null) {
-                    urls.add(member.httpUrl());
-                }
+    private static String[] cells(Row row) {
+        Response response = row.server().status();
+        JsonObject status = row.status();
+        return Stream.of(
+                        row.id(),
+                        status.has("role") ? status.text("role") : "unreachable",
+                        status.text("term"),
+                        status.text("leader"),
+                        status.text("commitIndex"),
+                        status.text("lastApplied"),
+                        status.text("revision"),
+                        status.text("version"),
+                        row.server().url(),
+                        row.state().label() + (response.isOk() ? "" : " (" + response.failure() + ")"))
+                .map(cell -> cell.isEmpty() ? "-" : cell)
+                .toArray(String[]::new);
+    }
+
+    /** Programs expect one line per server, so each line repeats the cluster's health. */
+    private static void write(JsonGenerator json, Row row, ClusterHealth health) throws IOException {
+        Response response = row.server().status();
+        JsonObject status = row.status();
+        json.writeStringField("url", row.server().url());
+        json.writeBooleanField("reachable", response.isOk());
+        if (!row.id().isEmpty()) {
+            json.writeStringField("id", row.id());
+        }
+        if (status.has("role")) {
+            json.writeStringField("role", status.text("role"));
+            json.writeNumberField("term", status.number("term", 0));
+            json.writeStringField("leader", status.textOrNull("leader"));
+            for (String name : List.of("commitIndex", "lastApplied", "revision")) {
+                json.writeNumberField(name, status.number(name, 0));
             }
-        } catch (UnauthenticatedException | ForbiddenException denied) {
-            throw denied; // Every server would say so.
-        } catch (BalsaException nobodyAnswers) {
-            urls.clear();
+            json.writeStringField("version", status.text("version"));
         }
-        return urls.isEmpty() ? options.endpoints() : urls;
-    }
-
-    private void add(Table table, PrintWriter out, String url, ServerStatus status) throws IOException {
-        if (options.json()) {
-            Json.line(out, json -> {
-                json.writeStringField("url", url);
-                json.writeBooleanField("reachable", true);
-                json.writeStringField("id", status.id());
-                json.writeStringField("role", status.role());
-                json.writeNumberField("term", status.term());
-                json.writeStringField("leader", status.leader());
-                json.writeNumberField("commitIndex", status.commitIndex());
-                json.writeNumberField("lastApplied", status.lastApplied());
-                json.writeNumberField("revision", status.revision());
-                json.writeStringField("version", status.version());
-            });
-            return;
+        if (!response.isOk()) {
+            json.writeStringField("error", response.failure());
         }
-        table.row(
-                status.id(),
-                status.role(),
-                Long.toString(status.term()),
-                status.leader() == null ? "-" : status.leader(),
-                Long.toString(status.commitIndex()),
-                Long.toString(status.lastApplied()),
-                Long.toString(status.revision()),
-                status.version(),
-                url);
-    }
-
-    private void addUnreachable(Table table, PrintWriter out, String url, CompletionException failure)
-            throws IOException {
-        if (options.json()) {
-            Throwable cause = failure.getCause();
-            Json.line(out, json -> {
-                json.writeStringField("url", url);
-                json.writeBooleanField("reachable", false);
-                json.writeStringField(
-                        "error", ExitCodes.oneLine(String.valueOf(cause == null ? failure : cause.getMessage())));
-            });
-        } else {
-            table.row("-", "unreachable", "-", "-", "-", "-", "-", "-", url);
-        }
+        json.writeStringField("health", row.state().label());
+        json.writeObjectFieldStart("cluster");
+        HealthOutput.write(json, health);
+        json.writeEndObject();
     }
 }

@@ -139,6 +139,11 @@ public final class TlsPort implements AutoCloseable {
         return config.port();
     }
 
+    /** Returns when the certificate in use expires. */
+    public Instant expiry() {
+        return renewal.end();
+    }
+
     /** Until the certificate in use expires; negative afterwards. */
     public Duration timeLeft() {
         return Duration.between(Instant.now(), renewal.end());

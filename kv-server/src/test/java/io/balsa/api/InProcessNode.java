@@ -117,6 +117,10 @@ final class InProcessNode implements Node, AutoCloseable {
         changeResult = answer;
     }
 
+    void membership(Membership next) {
+        membership = next;
+    }
+
     Membership membership() {
         return membership;
     }

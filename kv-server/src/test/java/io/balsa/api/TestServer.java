@@ -122,6 +122,7 @@ final class TestServer implements AutoCloseable, AfterEachCallback, AfterAllCall
                                 new SpaceGuard(node, () -> shortage, Observer.NONE),
                                 id -> id.equals(InProcessNode.OTHER) ? otherUrl : null,
                                 () -> removedBy),
+                        new Api.Local("d1", false, () -> null),
                         new Api.Store(() -> new StoreSizes(4096, 8192, 1, 2048, 1 << 30, 4096), () -> shortage)
                                 .withQuotaBytes(4L << 30)
                                 .withMinFreeBytes(64L << 20),

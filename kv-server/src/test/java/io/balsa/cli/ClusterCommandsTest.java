@@ -4,6 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.process.Ports;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.time.Duration;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -17,6 +20,30 @@ final class ClusterCommandsTest {
     @RegisterExtension
     private final Terminal terminal = new Terminal();
 
+    /** Returns the output above the health verdict. */
+    private String table() {
+        return terminal.out().substring(0, terminal.out().indexOf("\n\n"));
+    }
+
+    @Test
+    void statusWaitsForTheTimeoutAndNamesIt() throws IOException {
+        try (ServerSocket hung = new ServerSocket(0, 8, InetAddress.getLoopbackAddress())) {
+            String url = "http://127.0.0.1:" + hung.getLocalPort();
+            long start = System.nanoTime();
+            assertThat(terminal.line().execute("status", "--endpoints", url, "--timeout", "2500ms"))
+                    .isEqualTo(4);
+            assertThat(Duration.ofNanos(System.nanoTime() - start)).isGreaterThanOrEqualTo(Duration.ofMillis(2_500));
+            assertThat(table()).contains("timed out after 2500 ms");
+        }
+    }
+
+    @Test
+    void anotherKindOfServerIsNotTakenForBalsa() {
+        terminal.answer(200, "<html>It works!</html>");
+        assertThat(terminal.run("status")).isEqualTo(4);
+        assertThat(table()).contains("HTTP 200, but not a response of a Balsa server");
+    }
+
     @Test
     void statusShowsServersThatCannotBeReachedAndFindsTheLeaderAmongTheOthers() throws IOException {
         String dead = "http://127.0.0.1:" + Ports.free();
@@ -27,13 +54,16 @@ final class ClusterCommandsTest {
                         + terminal.url() + "\"},{\"id\":\"n2\",\"role\":\"voter\",\"httpUrl\":\"" + dead + "\"}]}";
         terminal.answer(200, members);
         assertThat(terminal.run("status")).isZero();
-        assertThat(terminal.out()).hasLineCount(3).contains("unreachable").contains(dead);
+        assertThat(table())
+                .hasLineCount(3)
+                .contains("unreachable", "connection refused")
+                .contains(dead);
         terminal.clear();
         assertThat(terminal.run("status", "-o", "json")).isZero();
         assertThat(terminal.out()).contains("{\"url\":\"" + dead + "\",\"reachable\":false,");
         terminal.clear();
         assertThat(terminal.line().execute("status", "--endpoints", dead)).isEqualTo(4);
-        assertThat(terminal.out()).hasLineCount(2).contains("unreachable").contains(dead);
+        assertThat(table()).hasLineCount(2).contains("unreachable").contains(dead);
         terminal.clear();
         terminal.answerOnce(members.replace(dead, terminal.url() + "/"));
         terminal.answerOnce(members);
@@ -49,11 +79,7 @@ final class ClusterCommandsTest {
                 + "\"}]";
         terminal.answer(200, "{\"role\":\"leader\"," + base + "}");
         assertThat(terminal.run("status")).isZero();
-        assertThat(terminal.out())
-                .hasLineCount(2)
-                .contains("n1")
-                .contains("leader")
-                .contains(terminal.url());
+        assertThat(table()).hasLineCount(2).contains("n1").contains("leader").contains(terminal.url());
         terminal.answer(200, "{\"role\":\"candidate\"," + base + "}");
         assertThat(terminal.run("status")).isEqualTo(4);
         assertThat(terminal.run("status", "-o", "json")).isEqualTo(4);
@@ -90,12 +116,15 @@ final class ClusterCommandsTest {
     @Test
     void membersAreShownAddedRemovedAndPromoted() {
         terminal.answer(200, MEMBERS);
+        terminal.answerOnce("{\"id\":\"n1\",\"role\":\"leader\",\"leader\":\"n1\"}");
         assertThat(terminal.run("member", "list")).isZero();
-        assertThat(terminal.out()).isEqualTo("""
-                        SERVER  ROLE     LEADS  LAG  RAFT  URL
-                        n1      voter    yes    0    h:1   http://h:2
-                        n4      learner         12   h:4   -
-                        revision 8; 0 voters may fail
+        assertThat(terminal.out()).startsWith("""
+                        SERVER  ROLE     LEADS  LAG  RAFT  URL         HEALTH
+                        n1      voter    yes    0    h:1   http://h:2  up
+                        n4      learner         12   h:4   -           unknown
+                        revision 8
+
+                        unknown: n4 could not be checked. No other voter may fail now.
                         """);
         terminal.clear();
         assertThat(terminal.run("member", "add", "n4=h:4", "--learner", "--if-revision", "7", "-o", "json"))
@@ -108,6 +137,7 @@ final class ClusterCommandsTest {
         assertThat(terminal.run("member")).isEqualTo(2);
         assertThat(terminal.seen())
                 .containsExactly(
+                        "GET /v1/status ",
                         "GET /v1/cluster ",
                         "POST /v1/cluster/members {\"id\":\"n4\",\"raftAddress\":\"h:4\",\"promote\":false} If-Match=\"7\"",
                         "POST /v1/cluster/members/n4/promote ",

@@ -98,6 +98,7 @@ public class HttpBenchmark {
                 meters,
                 new Api(
                         new Api.Cluster("benchmark", node, id -> null, () -> null),
+                        new Api.Local("", false, () -> null),
                         new Api.Store(() -> new StoreSizes(0, 0, 0, 0, 1 << 30, 0), Room.PLENTY),
                         (target, timeoutMillis, reply) -> reply.accept(new LeaderTransfer.Answer.NoTarget("alone")),
                         (id, address, timeoutMillis, reply) -> reply.accept(new MemberProbe.Answer.Unusable("alone")),

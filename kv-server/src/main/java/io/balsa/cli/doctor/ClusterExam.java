@@ -1,158 +1,76 @@
 package io.balsa.cli.doctor;
 
-import io.balsa.cli.doctor.ClusterLook.Member;
-import io.balsa.cli.doctor.ClusterLook.Server;
+import io.balsa.cli.cluster.Response;
+import io.balsa.cli.cluster.Survey;
+import io.balsa.cli.cluster.Survey.Server;
+import io.balsa.health.Finding;
+import io.balsa.health.JsonObject;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Function;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
-/** Judges what the servers of a cluster have said. Asks nobody. */
+/** Reports a cluster's health, and adds advice about how it is deployed. */
 final class ClusterExam {
     private static final Pattern THIS_MACHINE = Pattern.compile("(?i)https?://(localhost|127\\.[0-9.]+|\\[::1])(:.*)?");
 
-    /** As the alert BalsaServerBehind has it. */
-    private static final long LAG_MAX = 10_000;
-
     private static final long CLOCK_MILLIS_MAX = 1_000;
-    /** Of a process, as its uptime in whole seconds tells it. */
-    private static final long START_MILLIS_MAX = 3_000;
 
-    private final ClusterLook look;
-    private final long nowMillis;
+    private final Survey survey;
+    private final Function<Server, Response> access;
     private final Diagnosis diagnosis;
     private final List<Server> there;
 
-    ClusterExam(ClusterLook look, long nowMillis, Diagnosis diagnosis) {
-        this.look = look;
-        this.nowMillis = nowMillis;
+    /** @param access queries a server's {@code /v1/access} */
+    ClusterExam(Survey survey, Function<Server, Response> access, Diagnosis diagnosis) {
+        this.survey = survey;
+        this.access = access;
         this.diagnosis = diagnosis;
-        this.there = look.servers().values().stream().filter(Server::answers).toList();
+        this.there = survey.responding();
     }
 
     void run() {
-        if (there.isEmpty()) {
-            String first = look.servers().values().iterator().next().failure();
-            diagnosis.finding(
-                    "no-answer",
-                    String.join(", ", look.servers().keySet()),
-                    "no server answers: " + first,
-                    "Start the servers, or name them with --endpoints.");
-            return;
+        if (survey.hasCluster() && !survey.hasConflicts()) {
+            JsonObject cluster = survey.cluster();
+            diagnosis.fact(
+                    "cluster",
+                    cluster.text("clusterId") + ", led by "
+                            + (cluster.has("leader") ? cluster.text("leader") : "nobody"));
         }
-        diagnosis.fact(
-                "cluster",
-                there.get(0).status().text("clusterId") + ", led by "
-                        + there.stream()
-                                .map(server -> server.status().text("leader"))
-                                .filter(leader -> !leader.isEmpty())
-                                .findFirst()
-                                .orElse("nobody"));
-        diagnosis.fact("asked", there.stream().map(Server::name).collect(Collectors.joining(", ")));
-        identity();
-        look.members().forEach(this::member);
-        leader();
+        if (!there.isEmpty()) {
+            diagnosis.fact("asked", there.stream().map(Server::name).collect(Collectors.joining(", ")));
+        }
+        diagnosis.health(survey.health());
+        versions();
         voters();
         exposure();
         clocks();
-        stores();
     }
 
-    private void leader() {
-        if (there.stream().allMatch(server -> server.status().text("leader").isEmpty())) {
+    private void versions() {
+        if (there.stream().map(ClusterExam::version).distinct().count() > 1) {
             diagnosis.finding(
-                    "no-leader",
-                    "the cluster",
-                    "it takes no writes: no server knows a leader",
-                    "Start servers until a majority runs and reaches each other; balsa elections says why nobody was elected.");
+                    "versions-differ",
+                    there.stream()
+                            .map(server -> server.id() + " " + version(server))
+                            .distinct()
+                            .collect(Collectors.joining(", ")),
+                    "they run different versions",
+                    "Finish the upgrade, one server after the other.");
         }
     }
 
-    /** Whether all are of one cluster and one version, and no two have one name. */
-    private void identity() {
-        differ(
-                "two-clusters",
-                "clusterId",
-                "they belong to different clusters",
-                "Name the servers of one cluster with --endpoints.");
-        differ(
-                "versions-differ",
-                "version",
-                "they run different versions",
-                "Finish the upgrade, one server after the other.");
-        TreeMap<String, Server> byId = new TreeMap<>();
-        for (Server server : there) {
-            Server other = byId.putIfAbsent(server.id(), server);
-            if (other != null && Math.abs(startMillis(server) - startMillis(other)) > START_MILLIS_MAX) {
-                diagnosis.finding(
-                        "same-name",
-                        server.id(),
-                        "two servers have this name, at " + other.url() + " and " + server.url(),
-                        "Stop the one that does not belong there. A new server needs a new --id and an empty directory.");
-            }
-        }
-    }
-
-    private long startMillis(Server server) {
-        return nowMillis - 1_000 * server.status().number("uptimeSeconds", 0);
-    }
-
-    private void differ(String name, String member, String what, String mend) {
-        Set<String> values = there.stream()
-                .map(server -> server.status().text(member))
-                .collect(Collectors.toCollection(TreeSet::new));
-        if (values.size() > 1) {
-            String who = there.stream()
-                    .map(server -> server.id() + " " + server.status().text(member))
-                    .distinct()
-                    .collect(Collectors.joining(", "));
-            diagnosis.finding(name, who, what, mend);
-        }
-    }
-
-    private void member(Member member) {
-        Server server = look.servers().get(member.url());
-        if (server == null || !server.answers()) {
-            boolean isElsewhere = there.stream().anyMatch(other -> other.id().equals(member.id()));
-            if (member.isHeard() || isElsewhere) {
-                diagnosis.finding(
-                        "url-silent",
-                        member.id(),
-                        "it is alive, but not at " + member.url() + ", where clients are sent: "
-                                + (server == null ? "" : server.failure()),
-                        "Correct its --advertise-http, or let clients through to there.");
-            } else {
-                diagnosis.finding(
-                        "member-down",
-                        member.id(),
-                        (member.url().isEmpty() ? "it" : member.url()) + " does not answer"
-                                + (member.silentMillis() < 0
-                                        ? ""
-                                        : ", and the leader has not heard of it for " + member.silentMillis() / 1_000
-                                                + " s"),
-                        "Start it. If it is lost for good: balsa member remove " + member.id());
-            }
-        } else if (member.silentMillis() > Member.SILENT_MILLIS_MAX) {
-            diagnosis.finding(
-                    "member-cut-off",
-                    member.id(),
-                    "it answers clients, but the leader has not heard of it for " + member.silentMillis() / 1_000
-                            + " s",
-                    "Let the servers reach each other at " + member.raftAddress() + "; their logs say what fails.");
-        } else if (member.lag() > LAG_MAX) {
-            diagnosis.finding(
-                    "member-behind",
-                    member.id(),
-                    "it is " + member.lag() + " entries behind the leader",
-                    "Look at its disk and its network. If it has just started, wait.");
-        }
+    private static String version(Server server) {
+        return server.status().body().text("version");
     }
 
     private void voters() {
-        List<Member> voters = look.members().stream().filter(Member::isVoter).toList();
+        List<JsonObject> voters = survey.members().stream()
+                .filter(member -> member.text("role").equals("voter"))
+                .toList();
         if (!voters.isEmpty() && voters.size() % 2 == 0) {
             diagnosis.finding(
                     "even-voters",
@@ -161,7 +79,7 @@ final class ClusterExam {
                     "Add a server, or remove one: balsa member");
         }
         Set<String> hosts = voters.stream()
-                .map(voter -> voter.raftAddress().replaceFirst(":[0-9]*$", ""))
+                .map(voter -> voter.text("raftAddress").replaceFirst(":[0-9]*$", ""))
                 .collect(Collectors.toCollection(TreeSet::new));
         if (voters.size() > 1 && hosts.size() == 1) {
             diagnosis.finding(
@@ -186,7 +104,17 @@ final class ClusterExam {
                     "whoever is on the way can read everything, tokens too",
                     "balsa cert makes certificates; docs/OPERATING.md has the way from plain text to TLS.");
         }
-        if (!exposed.isEmpty() && !look.isLimited()) {
+        if (exposed.isEmpty()) {
+            return;
+        }
+        Response authentication = access.apply(there.get(0));
+        if (!authentication.isOk()) {
+            diagnosis.finding(
+                    Finding.NOT_CHECKED,
+                    there.get(0).name(),
+                    "it did not report whether authentication is on: " + authentication.failure(),
+                    "Run balsa access status.");
+        } else if (!authentication.body().isTrue("enabled")) {
             diagnosis.finding(
                     "open-access",
                     String.join(", ", exposed),
@@ -197,11 +125,11 @@ final class ClusterExam {
 
     private void clocks() {
         List<Server> timed =
-                there.stream().filter(server -> server.status().clockMax() != 0).toList();
+                there.stream().filter(server -> server.status().date() != 0).toList();
         List<String> wrong = new ArrayList<>();
         for (Server server : timed) {
-            long ahead = server.status().clockMin();
-            long behind = -server.status().clockMax();
+            long ahead = server.status().date() - server.status().received();
+            long behind = server.status().sent() - (server.status().date() + 999);
             if (Math.max(ahead, behind) > CLOCK_MILLIS_MAX) {
                 wrong.add(server.id() + " is "
                         + (ahead > behind ? ahead / 1_000 + " s ahead" : behind / 1_000 + " s behind"));
@@ -213,25 +141,6 @@ final class ClusterExam {
                     String.join(", ", wrong),
                     "so far from this machine's clock; logs, certificates and the times of elections go by it",
                     "Have all machines follow one time service (chrony, systemd-timesyncd).");
-        }
-    }
-
-    private void stores() {
-        for (Server server : there) {
-            if (server.status().text("writable").equals("false")) {
-                diagnosis.finding(
-                        "out-of-room",
-                        server.name(),
-                        "writes that add data are refused, since its disk or the quota is full",
-                        "Delete keys or make room on the disk, or raise --quota-mb on all servers.");
-            }
-            if (server.status().number("setAsideStores", 0) > 0) {
-                diagnosis.finding(
-                        "store-set-aside",
-                        server.name(),
-                        "it has found its store damaged, and has a new one from the others",
-                        "Look for errors of its disk, then delete set-aside-TIME/ in its data directory.");
-            }
         }
     }
 }

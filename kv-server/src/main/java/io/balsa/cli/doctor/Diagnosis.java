@@ -2,17 +2,22 @@ package io.balsa.cli.doctor;
 
 import com.fasterxml.jackson.core.JsonGenerator;
 import io.balsa.cli.Table;
+import io.balsa.cli.cluster.HealthOutput;
+import io.balsa.health.ClusterHealth;
+import io.balsa.health.Finding;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /** What was looked at, and what is wrong. Not thread-safe. */
 final class Diagnosis {
     private final Map<String, String> facts = new LinkedHashMap<>();
     private final List<Finding> findings = new ArrayList<>();
+    private @Nullable ClusterHealth health;
 
     /** What was seen, wrong or not. */
     void fact(String about, String text) {
@@ -23,6 +28,12 @@ final class Diagnosis {
         findings.add(new Finding(name, where, what, mend));
     }
 
+    void health(ClusterHealth cluster) {
+        health = cluster;
+        fact("health", HealthOutput.headline(cluster));
+        findings.addAll(cluster.findings());
+    }
+
     List<Finding> findings() {
         return findings;
     }
@@ -31,11 +42,7 @@ final class Diagnosis {
         Table table = new Table();
         facts.forEach(table::row);
         table.print(out);
-        for (Finding finding : findings) {
-            out.println();
-            out.println(finding.name() + ": " + finding.where() + ": " + finding.what());
-            out.println("  → " + finding.mend());
-        }
+        HealthOutput.printFindings(out, findings);
         out.println();
         out.println(
                 findings.isEmpty()
@@ -45,16 +52,10 @@ final class Diagnosis {
 
     /** The members of one object. */
     void write(JsonGenerator json) throws IOException {
-        json.writeArrayFieldStart("findings");
-        for (Finding finding : findings) {
-            json.writeStartObject();
-            json.writeStringField("name", finding.name());
-            json.writeStringField("where", finding.where());
-            json.writeStringField("what", finding.what());
-            json.writeStringField("mend", finding.mend());
-            json.writeEndObject();
+        HealthOutput.writeFindings(json, findings);
+        if (health != null) {
+            HealthOutput.writeVerdict(json, health);
         }
-        json.writeEndArray();
         json.writeObjectFieldStart("seen");
         for (Map.Entry<String, String> fact : facts.entrySet()) {
             json.writeStringField(fact.getKey(), fact.getValue());

@@ -5,6 +5,10 @@ import io.balsa.cli.ClientOptions;
 import io.balsa.cli.ExitCodes;
 import io.balsa.cli.Json;
 import io.balsa.cli.Typed;
+import io.balsa.cli.cluster.Survey;
+import io.balsa.cli.cluster.Surveyor;
+import io.balsa.health.ClusterHealth.MemberState;
+import io.balsa.health.Finding;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.net.InetAddress;
@@ -16,7 +20,6 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.Callable;
-import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -39,7 +42,7 @@ import picocli.CommandLine.Spec;
             "  balsa doctor -- --id n1 --data-dir data/n1 --raft 10.0.0.1:9081",
             "  balsa doctor --endpoints http://10.0.0.1:8081 --backups /var/backups/balsa",
             "",
-            "Exit codes: 0 nothing is wrong, 1 findings, 2 wrong command line, 4 it cannot tell."
+            "Exit codes: 0 nothing is wrong, 1 findings, 2 wrong command line, 4 it could not check."
         })
 public abstract class Doctor implements Callable<Integer> {
     private static final int EXIT_FINDINGS = 1;
@@ -109,7 +112,12 @@ public abstract class Doctor implements Callable<Integer> {
         } else {
             diagnosis.print(out);
         }
-        return diagnosis.findings().isEmpty() ? ExitCodes.OK : EXIT_FINDINGS;
+        if (diagnosis.findings().isEmpty()) {
+            return ExitCodes.OK;
+        }
+        return diagnosis.findings().stream().allMatch(finding -> finding.name().equals(Finding.NOT_CHECKED))
+                ? ExitCodes.NOT_APPLIED
+                : EXIT_FINDINGS;
     }
 
     private void machine(Diagnosis diagnosis) throws IOException {
@@ -136,18 +144,10 @@ public abstract class Doctor implements Callable<Integer> {
     }
 
     private void cluster(Diagnosis diagnosis) throws IOException, InterruptedException {
-        Question question = new Question(
-                Credentials.sockets(options.authorities(), options.certificate(), options.key()), options.token());
-        ClusterLook look = ClusterLook.take(question, options.endpoints());
-        if (look.isTooEarly()) {
-            TimeUnit.MILLISECONDS.sleep(ClusterLook.Member.SILENT_MILLIS_MAX + 200);
-            look = ClusterLook.take(question, options.endpoints());
-        }
-        if (look.servers().values().stream().anyMatch(server -> server.status().isRefusal())) {
-            throw new IllegalStateException(
-                    "the servers tell that only to those who may see it: --token-file, or a certificate");
-        }
-        new ClusterExam(look, System.currentTimeMillis(), diagnosis).run();
+        Surveyor surveyor = Surveyor.ofAllMembers(options);
+        // It takes the leader a few seconds to confirm that a member has stopped.
+        Survey survey = surveyor.surveyUntil(round -> !round.health().members().containsValue(MemberState.UNKNOWN));
+        new ClusterExam(survey, surveyor::access, diagnosis).run();
     }
 
     private static void backups(Path directory, Diagnosis diagnosis) throws IOException {

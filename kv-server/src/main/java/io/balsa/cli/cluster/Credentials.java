@@ -1,4 +1,4 @@
-package io.balsa.cli.doctor;
+package io.balsa.cli.cluster;
 
 import java.io.ByteArrayInputStream;
 import java.io.IOException;

@@ -1,0 +1,109 @@
+package io.balsa.cli.cluster;
+
+import io.balsa.cli.cluster.Survey.Server;
+import io.balsa.health.Finding;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/** Detects endpoints that belong to different clusters, and different servers that use one id. */
+final class IdentityCheck {
+    /** Uptimes are reported in whole seconds. */
+    private static final long START_TOLERANCE_MILLIS = 3_000;
+
+    private IdentityCheck() {}
+
+    static List<Finding> conflicts(List<Server> responding) {
+        // A server that waits to be added belongs to no cluster yet.
+        List<Server> formed = responding.stream()
+                .filter(server -> !server.cluster().isOk() || !server.members().isEmpty())
+                .toList();
+        long ids = formed.stream().map(IdentityCheck::clusterId).distinct().count();
+        if (ids > 1) {
+            return List.of(new Finding(
+                    "two-clusters",
+                    formed.stream()
+                            .map(server -> server.id() + " " + clusterId(server))
+                            .distinct()
+                            .collect(Collectors.joining(", ")),
+                    "they belong to different clusters",
+                    "Name the servers of one cluster with --endpoints."));
+        }
+        int clusters = countMemberships(formed);
+        if (clusters > 1) {
+            return List.of(new Finding(
+                    "two-clusters",
+                    formed.stream().map(Server::name).collect(Collectors.joining(", ")),
+                    "they form " + clusters + " separate clusters with the same id, each with its own data and locks",
+                    "Name the servers of one cluster with --endpoints. To make them one cluster, keep one, restart the other"
+                            + " servers with --join and a new data directory, and add them with balsa member add."));
+        }
+        return duplicateIds(responding);
+    }
+
+    private static String clusterId(Server server) {
+        return server.status().body().text("clusterId");
+    }
+
+    /**
+     * Most clusters keep the default id, but data directory ids are random. Two member lists of one cluster have a directory in common, even
+     * if one of them is a few changes behind.
+     */
+    private static int countMemberships(List<Server> servers) {
+        List<Set<String>> clusters = new ArrayList<>();
+        for (Server server : servers) {
+            Set<String> merged = server.members().stream()
+                    .map(member -> member.text("id") + "/" + member.text("dataDirectoryId"))
+                    .collect(Collectors.toCollection(HashSet::new));
+            List<Set<String>> overlapping = clusters.stream()
+                    .filter(other -> !Collections.disjoint(other, merged))
+                    .toList();
+            clusters.removeAll(overlapping);
+            overlapping.forEach(merged::addAll);
+            if (!merged.isEmpty()) {
+                clusters.add(merged);
+            }
+        }
+        return clusters.size();
+    }
+
+    private static List<Finding> duplicateIds(List<Server> servers) {
+        List<Finding> findings = new ArrayList<>();
+        Map<String, Server> byId = new HashMap<>();
+        for (Server server : servers) {
+            Server other = byId.putIfAbsent(server.id(), server);
+            if (other != null && areDifferentProcesses(server, other)) {
+                findings.add(
+                        new Finding(
+                                "same-name",
+                                server.id(),
+                                "two servers have this id, at " + other.url() + " and " + server.url(),
+                                "Stop the one that does not belong there. A new server needs a new --id and an empty directory."));
+            }
+        }
+        return findings;
+    }
+
+    /** Copies of one data directory have the same id, but advertise different URLs or were started at different times. */
+    private static boolean areDifferentProcesses(Server one, Server other) {
+        return differ(one, other, "dataDirectoryId")
+                || (one.isLeader() && other.isLeader() && differ(one, other, "leaderUrl"))
+                || startedAfter(one.status(), other.status())
+                || startedAfter(other.status(), one.status());
+    }
+
+    private static boolean differ(Server one, Server other, String field) {
+        return !one.status().body().text(field).equals(other.status().body().text(field));
+    }
+
+    private static boolean startedAfter(Response one, Response other) {
+        long earliest = one.sent() - 1_000 * one.body().number("uptimeSeconds", 0);
+        long latest = other.received() - 1_000 * other.body().number("uptimeSeconds", 0);
+        return earliest - latest > START_TOLERANCE_MILLIS;
+    }
+}

@@ -1,0 +1,259 @@
+package io.balsa.cli.cluster;
+
+import io.balsa.health.ClusterHealth;
+import io.balsa.health.ClusterHealth.MemberState;
+import io.balsa.health.ClusterHealth.Verdict;
+import io.balsa.health.Finding;
+import io.balsa.health.HealthCheck;
+import io.balsa.health.JsonObject;
+import io.balsa.health.Observations;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/** The responses of all queried servers, and the health verdict that follows from them. Sends no requests. */
+public final class Survey {
+    private final List<Server> servers;
+    private final Instant now;
+    private final List<Finding> conflicts;
+
+    /** The best-informed server: the leader, if it responded. */
+    private final @Nullable Server source;
+
+    /**
+     * What one URL returned for {@code /v1/status} and {@code /v1/cluster}.
+     *
+     * @param isNamed whether the user named this URL, as opposed to a default or a discovered one
+     */
+    public record Server(String url, boolean isNamed, Response status, Response cluster) {
+        public String id() {
+            return status.body().text("id");
+        }
+
+        public String name() {
+            return id().isEmpty() ? url : id() + " at " + url;
+        }
+
+        public boolean isLeader() {
+            return status.body().text("role").equals("leader");
+        }
+
+        List<JsonObject> members() {
+            return cluster.body().objects("members");
+        }
+    }
+
+    public Survey(List<Server> servers, Instant now) {
+        this.servers = servers;
+        this.now = now;
+        conflicts = IdentityCheck.conflicts(responding());
+        source = servers.stream()
+                .filter(server -> server.cluster().isOk())
+                .max(Comparator.comparing((Server server) -> !server.members().isEmpty())
+                        .thenComparing(server -> server.cluster().body().has("leader"))
+                        .thenComparingLong(server -> server.cluster().body().number("term", 0))
+                        .thenComparing(Server::isLeader))
+                .orElse(null);
+    }
+
+    static String normalize(String url) {
+        String stripped = url.strip().replaceFirst("/+$", "");
+        // The name of a network interface in an IPv6 address is case-sensitive.
+        return stripped.contains("%") ? stripped : stripped.toLowerCase(Locale.ROOT);
+    }
+
+    /** Returns the URL that a member advertises, or an empty string. */
+    static String urlOf(JsonObject member) {
+        return normalize(member.text("httpUrl"));
+    }
+
+    public List<Server> servers() {
+        return servers;
+    }
+
+    public List<Server> responding() {
+        return servers.stream().filter(server -> server.status().isOk()).toList();
+    }
+
+    /** Returns whether any server returned its member list. */
+    public boolean hasCluster() {
+        return source != null;
+    }
+
+    /** Returns whether the servers contradict each other about which cluster or server they are. */
+    public boolean hasConflicts() {
+        return !conflicts.isEmpty();
+    }
+
+    /** Returns {@code /v1/cluster} of the best-informed server. */
+    public JsonObject cluster() {
+        return source == null ? JsonObject.EMPTY : source.cluster().body();
+    }
+
+    Optional<Server> source() {
+        return Optional.ofNullable(source);
+    }
+
+    public List<JsonObject> members() {
+        return cluster().objects("members");
+    }
+
+    /** Returns a member's response, preferably from its advertised URL, or else why there is none. */
+    public Server serverOf(JsonObject member) {
+        String url = urlOf(member);
+        Response none = Response.failed(url.isEmpty() ? "its URL is not known" : "not queried");
+        return responding().stream()
+                .filter(server -> server.id().equals(member.text("id")))
+                .max(Comparator.comparing(server -> server.url().equals(url)))
+                .or(() -> advertised(member).filter(server -> !server.status().isOk()))
+                .orElse(new Server(url, false, none, none));
+    }
+
+    private Optional<Server> advertised(JsonObject member) {
+        return servers.stream()
+                .filter(server -> server.url().equals(urlOf(member)))
+                .findFirst();
+    }
+
+    /** Returns the endpoints that no member accounts for. */
+    public List<Server> outsiders() {
+        return servers.stream()
+                .filter(server -> server.isNamed() || server.status().isOk() || source == null)
+                .filter(server -> members().stream().noneMatch(member -> accountsFor(member, server)))
+                .toList();
+    }
+
+    private boolean accountsFor(JsonObject member, Server server) {
+        if (!server.status().isOk()) {
+            return server.url().equals(urlOf(member));
+        }
+        return hasConflicts() ? server.equals(serverOf(member)) : server.id().equals(member.text("id"));
+    }
+
+    /** Returns why servers did not return their member list, each cause once. */
+    public String failures() {
+        return servers.stream()
+                .map(server -> server.cluster().failure())
+                .filter(failure -> !failure.isEmpty())
+                .distinct()
+                .collect(Collectors.joining("; "));
+    }
+
+    /** Returns the cluster's own verdict, corrected by what the endpoints show. */
+    public ClusterHealth health() {
+        if (hasConflicts()) {
+            return unknown("The endpoints do not form one cluster.", conflicts);
+        }
+        if (source == null) {
+            return unknown(
+                    "The cluster could not be checked.",
+                    List.of(new Finding(
+                            responding().isEmpty() ? "no-answer" : Finding.NOT_CHECKED,
+                            servers.stream().map(Server::url).collect(Collectors.joining(", ")),
+                            failures(),
+                            failures().contains("connection refused")
+                                    ? "Start the servers, or name them with --endpoints."
+                                    : "Check --endpoints, --timeout and the TLS options.")));
+        }
+        ClusterHealth own =
+                cluster().has("health") ? ClusterHealth.read(cluster()) : HealthCheck.of(observations(source), now);
+        List<Finding> findings = new ArrayList<>(own.findings());
+        findings.addAll(wrongUrls(own));
+        List<Finding> outside = members().isEmpty()
+                ? List.of()
+                : outsiders().stream().map(Survey::outsider).toList();
+        findings.addAll(outside);
+        boolean isDoubtful = own.verdict() == Verdict.HEALTHY && !outside.isEmpty();
+        return new ClusterHealth(
+                isDoubtful ? Verdict.UNKNOWN : own.verdict(),
+                own.currentFailureTolerance(),
+                (isDoubtful ? "Not every endpoint is a known member. " : "") + own.summary(),
+                own.members(),
+                findings);
+    }
+
+    private static ClusterHealth unknown(String summary, List<Finding> findings) {
+        return new ClusterHealth(Verdict.UNKNOWN, 0, summary, Map.of(), findings);
+    }
+
+    private List<Finding> wrongUrls(ClusterHealth health) {
+        List<JsonObject> up = members().stream()
+                .filter(member -> health.stateOf(member.text("id")) == MemberState.UP)
+                .toList();
+        List<Finding> findings = up.stream()
+                .flatMap(member -> advertised(member).flatMap(server -> wrongUrl(member.text("id"), server)).stream())
+                .toList();
+        return findings.size() < 2 || findings.size() < up.size()
+                ? findings
+                : List.of(
+                        new Finding(
+                                "url-silent",
+                                "the cluster",
+                                "no member is reachable at its advertised URL, so redirects to the leader fail from here",
+                                "Behind a load balancer or a port-forward this is expected, and HTTP clients need ?forward. Otherwise correct --advertise-http."));
+    }
+
+    private static Optional<Finding> wrongUrl(String id, Server server) {
+        return server.id().equals(id)
+                ? Optional.empty()
+                : Optional.of(new Finding(
+                        "url-silent",
+                        id,
+                        "it is up, but not reachable at its advertised URL " + server.url() + ": "
+                                + (server.status().isOk()
+                                        ? server.id() + " responds there"
+                                        : server.status().failure()),
+                        "Correct its --advertise-http, or allow clients to connect to that address."));
+    }
+
+    private static Finding outsider(Server server) {
+        return server.cluster().isOk()
+                ? new Finding(
+                        "not-a-member",
+                        server.name(),
+                        "it is not a member of the cluster",
+                        "Add it with balsa member add, or remove it from --endpoints.")
+                : new Finding(
+                        Finding.NOT_CHECKED,
+                        server.name(),
+                        server.cluster().failure(),
+                        "If no member has this address any more, remove it from --endpoints.");
+    }
+
+    /** Servers of earlier releases report no verdict, so it is computed here from the same input. */
+    private Observations observations(Server observer) {
+        List<Observations.Member> members = new ArrayList<>();
+        Map<String, Observations.Report> reports = new HashMap<>();
+        Map<String, String> failures = new HashMap<>();
+        for (JsonObject member : members()) {
+            String id = member.text("id");
+            members.add(new Observations.Member(
+                    id,
+                    member.text("role").equals("voter"),
+                    member.isTrue("autoPromote"),
+                    member.text("dataDirectoryId"),
+                    member.text("raftAddress")));
+            Server server = serverOf(member);
+            if (server.cluster().isOk()) {
+                reports.put(
+                        id,
+                        new Observations.Report(
+                                server.status().body(),
+                                server.members().stream()
+                                        .filter(other -> other.has("lag")
+                                                && !other.text("id").equals(id))
+                                        .toList()));
+            } else if (servers.contains(server)) {
+                failures.put(id, server.cluster().failure());
+            }
+        }
+        return new Observations(observer.id(), members, reports, failures);
+    }
+}

@@ -1,0 +1,161 @@
+package io.balsa.cli.cluster;
+
+import io.balsa.cli.ClientOptions;
+import io.balsa.cli.cluster.Survey.Server;
+import io.balsa.health.ClusterHealth;
+import io.balsa.health.JsonObject;
+import java.io.IOException;
+import java.time.Instant;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
+
+/** Queries all endpoints in parallel. A round takes no longer than {@code --timeout}, however many servers hang. */
+public final class Surveyor {
+    private static final long RETRY_MILLIS = 250;
+
+    private final ClientOptions options;
+    private final List<String> endpoints;
+    private final ServerQuery query;
+    private final boolean followsMembers;
+
+    private Surveyor(ClientOptions options, boolean followsMembers) throws IOException {
+        options.open().close(); // Rejects bad endpoints and files with the same messages as every other command.
+        this.options = options;
+        this.endpoints = options.endpoints().stream().map(Survey::normalize).toList();
+        this.query = new ServerQuery(options);
+        this.followsMembers = followsMembers;
+    }
+
+    /** Returns a surveyor that queries only the given endpoints. */
+    public static Surveyor ofEndpoints(ClientOptions options) throws IOException {
+        return new Surveyor(options, false);
+    }
+
+    /** Returns a surveyor that also queries the members that the endpoints list. */
+    public static Surveyor ofAllMembers(ClientOptions options) throws IOException {
+        return new Surveyor(options, true);
+    }
+
+    /**
+     * Runs one round.
+     *
+     * @throws IllegalStateException if the caller is not permitted to see the cluster
+     */
+    public Survey survey() throws InterruptedException {
+        Survey survey = new Survey(new Round().run(), Instant.now());
+        for (Server server : survey.servers()) {
+            if (server.cluster().isDenied() && !survey.hasCluster()) {
+                throw new IllegalStateException("could not check the cluster at " + server.url() + ": "
+                        + server.cluster().failure());
+            }
+        }
+        return survey;
+    }
+
+    /** Starts new rounds until one is conclusive or {@code --timeout} has passed, and returns the last one. */
+    public Survey surveyUntil(Predicate<Survey> isConclusive) throws InterruptedException {
+        long deadline = deadline();
+        Survey survey = survey();
+        while (!isConclusive.test(survey)
+                && deadline - System.nanoTime() > TimeUnit.MILLISECONDS.toNanos(RETRY_MILLIS)) {
+            TimeUnit.MILLISECONDS.sleep(RETRY_MILLIS);
+            survey = survey();
+        }
+        return survey;
+    }
+
+    /** Returns each member's status by id, as relayed by one server, if a member is up but cannot be reached from here. */
+    public Map<String, JsonObject> relayedStatuses(Survey survey) {
+        ClusterHealth health = survey.health();
+        Map<String, JsonObject> statuses = new LinkedHashMap<>();
+        if (survey.members().stream()
+                .anyMatch(member -> health.stateOf(member.text("id")) == ClusterHealth.MemberState.UP
+                        && !survey.serverOf(member).status().isOk())) {
+            Response all = query.get(survey.source().orElseThrow().url(), "/v1/cluster/servers", "servers");
+            for (JsonObject report : all.body().objects("servers")) {
+                statuses.put(report.object("status").text("id"), report.object("status"));
+            }
+        }
+        return statuses;
+    }
+
+    /** Queries {@code /v1/access}. */
+    public Response access(Server server) {
+        return query.get(server.url(), "/v1/access", "enabled");
+    }
+
+    private long deadline() {
+        return System.nanoTime() + options.timeout().toNanos();
+    }
+
+    /** Like the Java client, never follows an advertised URL from TLS into plain text with a token. */
+    private boolean isDowngrade(String url) {
+        long encrypted =
+                endpoints.stream().filter(given -> given.startsWith("https:")).count();
+        return !url.startsWith("https:")
+                && !endpoints.contains(url)
+                && encrypted > 0
+                && (encrypted == endpoints.size() || query.hasToken());
+    }
+
+    private final class Round {
+        /** A request counts as timed out until its response is recorded. */
+        private final Map<String, Server> servers = new LinkedHashMap<>();
+
+        private int running;
+
+        synchronized List<Server> run() throws InterruptedException {
+            long deadline = deadline();
+            endpoints.forEach(this::start);
+            while (running > 0 && deadline - System.nanoTime() > 0) {
+                TimeUnit.NANOSECONDS.timedWait(this, deadline - System.nanoTime());
+            }
+            return List.copyOf(servers.values());
+        }
+
+        private synchronized void start(String url) {
+            if (url.isEmpty() || servers.containsKey(url)) {
+                return;
+            }
+            if (isDowngrade(url)) {
+                Response skipped = Response.failed("not queried: it is plain HTTP, and --endpoints uses https://");
+                record(url, skipped, skipped);
+                return;
+            }
+            record(url, query.timedOut(), query.timedOut());
+            running++;
+            Thread thread = new Thread(() -> visit(url), "survey " + url);
+            thread.setDaemon(true);
+            thread.start();
+        }
+
+        private void visit(String url) {
+            try {
+                Response status = query.get(url, "/v1/status", "id");
+                record(url, status, query.timedOut());
+                Response cluster = status.isOk() ? query.get(url, "/v1/cluster", "members") : status;
+                record(url, status, cluster);
+                if (followsMembers && endpoints.contains(url)) {
+                    for (JsonObject member : cluster.body().objects("members")) {
+                        start(Survey.urlOf(member));
+                    }
+                }
+            } finally {
+                finished();
+            }
+        }
+
+        private synchronized void record(String url, Response status, Response cluster) {
+            servers.put(
+                    url, new Server(url, endpoints.contains(url) && !options.hasDefaultEndpoints(), status, cluster));
+        }
+
+        private synchronized void finished() {
+            running--;
+            notifyAll();
+        }
+    }
+}

@@ -1,0 +1,226 @@
+package io.balsa.health;
+
+import io.balsa.health.ClusterHealth.MemberState;
+import io.balsa.health.ClusterHealth.Verdict;
+import io.balsa.health.Observations.Member;
+import io.balsa.health.Observations.Report;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Computes a cluster's health. A member is up only if it responds and the leader confirms that it replicates the log. Either alone would
+ * mislead: a wiped or partitioned server responds, and the leader has recently heard from a server that has just died.
+ */
+public final class HealthCheck {
+    /** Several heartbeats, even with the slowest preset. */
+    private static final long CONTACT_MILLIS_MAX = 3_000;
+
+    /** The same as in the alert BalsaServerBehind. */
+    private static final long LAG_MAX = 10_000;
+
+    private static final String CLUSTER = "the cluster";
+    private static final String RETRY =
+            "Check again in a few seconds. If this persists, check the network between the servers.";
+
+    private final Observations seen;
+    private final @Nullable Report leader;
+    private final boolean isLeaderMissing;
+    private final Map<String, JsonObject> followers = new HashMap<>();
+    private final Map<String, MemberState> states = new LinkedHashMap<>();
+    private final List<Finding> findings = new ArrayList<>();
+
+    private HealthCheck(Observations seen) {
+        this.seen = seen;
+        // A deposed leader may not know it yet, so only the latest term with a leader counts.
+        String leaderId = seen.reports().values().stream()
+                .map(Report::status)
+                .filter(status -> status.has("leader"))
+                .max(Comparator.comparingLong(status -> status.number("term", 0)))
+                .map(status -> status.text("leader"))
+                .orElse("");
+        Report named = seen.reports().get(leaderId);
+        leader = named != null && named.status().text("role").equals("leader") ? named : null;
+        isLeaderMissing = !leaderId.isEmpty() && named == null;
+        if (leader != null) {
+            leader.followers().forEach(follower -> followers.put(follower.text("id"), follower));
+        }
+    }
+
+    public static ClusterHealth of(Observations seen, Instant now) {
+        return new HealthCheck(seen).run(now);
+    }
+
+    private ClusterHealth run(Instant now) {
+        String observer = seen.observer();
+        if (seen.members().isEmpty()) {
+            findings.add(new Finding(
+                    "no-leader",
+                    observer,
+                    "it is waiting for the other servers",
+                    "Start all servers in --peers. If it was started with --join: balsa member add " + observer
+                            + "=HOST:PORT"));
+            return result(Verdict.UNAVAILABLE, 0, observer + " is not a member of a cluster yet.");
+        }
+        if (leader != null && !hasMembersOf(leader)) {
+            findings.add(new Finding(
+                    Finding.NOT_CHECKED,
+                    observer,
+                    "its member list differs from the leader's",
+                    "Query the leader, " + leader.status().text("id") + ". If " + observer + " was removed, stop it."));
+            return result(Verdict.UNKNOWN, 0, observer + " has an outdated member list.");
+        }
+        for (Member member : seen.members()) {
+            Report report = seen.reports().get(member.id());
+            states.put(member.id(), report == null ? withoutReport(member) : withReport(member, report.status()));
+            if (report != null) {
+                findings.addAll(ServerChecks.of(report.status(), now));
+            }
+        }
+        ServerChecks.authentication(seen.reports().values()).ifPresent(findings::add);
+        return verdict();
+    }
+
+    private boolean hasMembersOf(Report leading) {
+        return seen.members().stream()
+                .map(Member::id)
+                .filter(id -> !id.equals(leading.status().text("id")))
+                .collect(Collectors.toSet())
+                .equals(followers.keySet());
+    }
+
+    private MemberState withoutReport(Member member) {
+        String failure = seen.failures().get(member.id());
+        String what = failure == null ? "it was not queried" : "no response (" + failure + ")";
+        JsonObject progress = followers.get(member.id());
+        if (progress == null && (isLeaderMissing || failure == null)) {
+            return unknown(member, what);
+        }
+        if (progress != null && hasAcknowledged(progress) && sinceContactMillis(progress) <= CONTACT_MILLIS_MAX) {
+            return unknown(member, what + ", but the leader has heard from it recently");
+        }
+        findings.add(new Finding(
+                "member-down",
+                member.id(),
+                progress == null ? what : what + "; " + lastContact(progress),
+                "Start it, or repair its network. If it is lost permanently: balsa member remove " + member.id()));
+        return MemberState.DOWN;
+    }
+
+    private MemberState withReport(Member member, JsonObject status) {
+        if (status.has("dataDirectoryId") && !status.text("dataDirectoryId").equals(member.directoryId())) {
+            return behind(member, "it has a new data directory, and cannot vote until it has caught up");
+        }
+        JsonObject progress = followers.get(member.id());
+        if (progress == null) {
+            return MemberState.UP; // It is the leader, or there is none to compare it with.
+        }
+        if (sinceContactMillis(progress) > CONTACT_MILLIS_MAX) {
+            findings.add(new Finding(
+                    "member-cut-off",
+                    member.id(),
+                    "it is running, but " + lastContact(progress),
+                    "Check the network between " + member.raftAddress()
+                            + " and the leader. Their logs name the error."));
+            return MemberState.CUT_OFF;
+        }
+        if (member.isJoining()) {
+            return behind(member, "it is joining, and cannot vote until it has caught up");
+        }
+        long lag = progress.number("lag", 0);
+        if (lag > LAG_MAX) {
+            return behind(member, "it is " + lag + " entries behind the leader");
+        }
+        return hasAcknowledged(progress) && status.has("leader")
+                ? MemberState.UP
+                : unknown(member, "it is running, but does not replicate the leader's log yet");
+    }
+
+    /** A new leader counts the time without contact from its election, so that time alone is no sign of life. */
+    private boolean hasAcknowledged(JsonObject progress) {
+        return leader != null && progress.number("lag", 0) < leader.status().number("lastLogIndex", Long.MAX_VALUE);
+    }
+
+    private static long sinceContactMillis(JsonObject progress) {
+        return progress.number("sinceContactMillis", 0);
+    }
+
+    private String lastContact(JsonObject progress) {
+        return "the leader has not heard from it "
+                + (hasAcknowledged(progress) ? "for " + sinceContactMillis(progress) / 1_000 + " s" : "in this term");
+    }
+
+    private MemberState unknown(Member member, String what) {
+        findings.add(new Finding(Finding.NOT_CHECKED, member.id(), what, RETRY));
+        return MemberState.UNKNOWN;
+    }
+
+    private MemberState behind(Member member, String what) {
+        findings.add(new Finding(
+                "member-behind",
+                member.id(),
+                what,
+                "If it has just started, wait. Otherwise check its disk and its network."));
+        return MemberState.BEHIND;
+    }
+
+    private ClusterHealth verdict() {
+        List<Member> voters = seen.members().stream().filter(Member::isVoter).toList();
+        int up = (int) voters.stream()
+                .filter(voter -> states.get(voter.id()) == MemberState.UP)
+                .count();
+        int majority = voters.size() / 2 + 1;
+        if (isLeaderMissing) {
+            findings.add(new Finding(
+                    Finding.NOT_CHECKED,
+                    CLUSTER,
+                    "only the leader knows which members keep up",
+                    "Query the leader, or check again in a few seconds."));
+            return result(Verdict.UNKNOWN, 0, "The leader could not be checked.");
+        }
+        if (leader == null) {
+            findings.add(new Finding(
+                    "no-leader",
+                    CLUSTER,
+                    "it accepts no writes, because there is no leader",
+                    up >= majority
+                            ? "An election usually takes less than a second. balsa elections shows why one fails."
+                            : "Start a majority of the voters. If they are running, " + seen.observer()
+                                    + " is partitioned from them: query another server."));
+            return result(
+                    Verdict.UNAVAILABLE,
+                    0,
+                    "There is no leader. Voters up: " + up + " of " + voters.size() + "; needed: " + majority + ".");
+        }
+        int tolerance = Math.max(0, up - majority);
+        boolean isDegraded = findings.stream().anyMatch(ServerChecks::degradesService)
+                || states.values().stream().anyMatch(state -> state != MemberState.UP && state != MemberState.UNKNOWN);
+        Verdict otherwise = states.containsValue(MemberState.UNKNOWN) ? Verdict.UNKNOWN : Verdict.HEALTHY;
+        return result(isDegraded ? Verdict.DEGRADED : otherwise, tolerance, summary(tolerance));
+    }
+
+    private String summary(int tolerance) {
+        String notUp = states.entrySet().stream()
+                .filter(member -> member.getValue() != MemberState.UP)
+                .map(member -> member.getKey()
+                        + (member.getValue() == MemberState.UNKNOWN
+                                ? " could not be checked"
+                                : " is " + member.getValue().label().replace('-', ' ')))
+                .collect(Collectors.joining(", "));
+        if (notUp.isEmpty()) {
+            return (states.size() == 1 ? "The only server is up. " : "All " + states.size() + " servers are up. ")
+                    + (tolerance == 0 ? "No voter may fail." : tolerance + " of them may fail.");
+        }
+        return notUp + ". " + (tolerance == 0 ? "No other voter" : tolerance + " more") + " may fail now.";
+    }
+
+    private ClusterHealth result(Verdict verdict, int tolerance, String summary) {
+        return new ClusterHealth(verdict, tolerance, summary, states, findings);
+    }
+}

@@ -1,0 +1,100 @@
+package io.balsa.health;
+
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonToken;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A JSON object from a server of any version, so any field may be absent.
+ *
+ * @param values scalars as strings, objects as {@code JsonObject} and arrays as lists; nulls are omitted
+ */
+public record JsonObject(Map<String, Object> values) {
+    public static final JsonObject EMPTY = new JsonObject(Map.of());
+
+    private static final JsonFactory FACTORY = new JsonFactory();
+
+    /** Returns {@link #EMPTY} for anything but a JSON object. */
+    public static JsonObject parse(byte[] bytes) {
+        try (JsonParser json = FACTORY.createParser(bytes)) {
+            return json.nextToken() == JsonToken.START_OBJECT ? readObject(json) : EMPTY;
+        } catch (IOException malformed) {
+            return EMPTY;
+        }
+    }
+
+    public boolean has(String name) {
+        return values.containsKey(name);
+    }
+
+    /** Returns an empty string if the field is absent. */
+    public String text(String name) {
+        return values.get(name) instanceof String text ? text : "";
+    }
+
+    public @Nullable String textOrNull(String name) {
+        return has(name) ? text(name) : null;
+    }
+
+    public long number(String name, long otherwise) {
+        try {
+            return Long.parseLong(text(name));
+        } catch (NumberFormatException absent) {
+            return otherwise;
+        }
+    }
+
+    public boolean isTrue(String name) {
+        return text(name).equals("true");
+    }
+
+    public JsonObject object(String name) {
+        return values.get(name) instanceof JsonObject object ? object : EMPTY;
+    }
+
+    public List<JsonObject> objects(String name) {
+        return values.get(name) instanceof List<?> items
+                ? items.stream()
+                        .filter(JsonObject.class::isInstance)
+                        .map(JsonObject.class::cast)
+                        .toList()
+                : List.of();
+    }
+
+    private static JsonObject readObject(JsonParser json) throws IOException {
+        Map<String, Object> values = new LinkedHashMap<>();
+        while (json.nextToken() == JsonToken.FIELD_NAME) {
+            String name = json.currentName();
+            json.nextToken();
+            Object value = readValue(json);
+            if (value != null) {
+                values.put(name, value);
+            }
+        }
+        return new JsonObject(values);
+    }
+
+    private static @Nullable Object readValue(JsonParser json) throws IOException {
+        return switch (json.currentToken()) {
+            case START_OBJECT -> readObject(json);
+            case START_ARRAY -> {
+                List<Object> items = new ArrayList<>();
+                while (json.nextToken() != JsonToken.END_ARRAY) {
+                    Object item = readValue(json);
+                    if (item != null) {
+                        items.add(item);
+                    }
+                }
+                yield items;
+            }
+            case VALUE_NULL -> null;
+            default -> json.getText();
+        };
+    }
+}

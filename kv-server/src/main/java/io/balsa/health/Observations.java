@@ -1,0 +1,28 @@
+package io.balsa.health;
+
+import java.util.List;
+import java.util.Map;
+
+/**
+ * The input of a {@link HealthCheck}. The maps are keyed by server id; a member that is in neither was not queried.
+ *
+ * @param observer the server whose membership this is
+ * @param failures why servers did not respond
+ */
+public record Observations(
+        String observer, List<Member> members, Map<String, Report> reports, Map<String, String> failures) {
+    /**
+     * An entry of the membership.
+     *
+     * @param isJoining whether it is a learner that will be promoted automatically
+     */
+    public record Member(String id, boolean isVoter, boolean isJoining, String directoryId, String raftAddress) {}
+
+    /**
+     * The response of one server.
+     *
+     * @param status as in {@code /v1/status}
+     * @param followers if it is the leader, the {@code id}, {@code lag} and {@code sinceContactMillis} of each other member
+     */
+    public record Report(JsonObject status, List<JsonObject> followers) {}
+}

@@ -1,0 +1,73 @@
+package io.balsa.health;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Optional;
+
+/** Finds the problems that one server's own status shows. */
+public final class ServerChecks {
+    private static final String OUT_OF_ROOM = "out-of-room";
+    private static final String CERTIFICATE_EXPIRED = "certificate-expired";
+
+    /** The server's log starts to warn at the same time. */
+    private static final Duration CERTIFICATE_WARNING = Duration.ofDays(7);
+
+    private ServerChecks() {}
+
+    static List<Finding> of(JsonObject status, Instant now) {
+        String id = status.text("id");
+        List<Finding> findings = new ArrayList<>();
+        if (status.text("writable").equals("false")) {
+            findings.add(new Finding(
+                    OUT_OF_ROOM,
+                    id,
+                    "it rejects writes that add data, because the quota or a voter's disk is full",
+                    "Delete keys, free disk space, or raise --quota-mb on all servers."));
+        }
+        if (status.number("setAsideStores", 0) > 0) {
+            findings.add(new Finding(
+                    "store-set-aside",
+                    id,
+                    "it has quarantined a corrupt store",
+                    "Check its disk for errors, then delete set-aside-TIME/ in its data directory."));
+        }
+        if (status.has("certificateExpiresAt")) {
+            certificate(id, Instant.parse(status.text("certificateExpiresAt")), now)
+                    .ifPresent(findings::add);
+        }
+        return findings;
+    }
+
+    /** Returns one finding for all servers whose {@code --auth} is overridden. */
+    static Optional<Finding> authentication(Collection<Observations.Report> reports) {
+        return reports.stream()
+                .filter(report -> report.status().text("authentication").equals("turned_off"))
+                .findAny()
+                .map(report -> new Finding(
+                        "authentication-off",
+                        "the cluster",
+                        "authentication was turned off with 'balsa access off', which overrides --auth; anyone can read and write",
+                        "Run balsa access on. If this is intended, remove --auth from the servers' settings."));
+    }
+
+    /** Returns a finding if a certificate has expired or is about to. */
+    public static Optional<Finding> certificate(String server, Instant expiry, Instant now) {
+        if (expiry.isAfter(now.plus(CERTIFICATE_WARNING))) {
+            return Optional.empty();
+        }
+        boolean hasExpired = expiry.isBefore(now);
+        return Optional.of(new Finding(
+                hasExpired ? CERTIFICATE_EXPIRED : "certificate-expires",
+                server,
+                "its TLS certificate " + (hasExpired ? "expired" : "expires") + " at " + expiry,
+                "Renew it with balsa cert --renew " + server + ", or through your CA. No restart is needed."));
+    }
+
+    /** Returns whether requests already fail because of this finding. The others are warnings. */
+    static boolean degradesService(Finding finding) {
+        return finding.name().equals(OUT_OF_ROOM) || finding.name().equals(CERTIFICATE_EXPIRED);
+    }
+}

@@ -1,0 +1,143 @@
+package io.balsa.health;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.balsa.health.Observations.Member;
+import io.balsa.health.Observations.Report;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import org.junit.jupiter.api.Test;
+
+/** Each test starts from five healthy voters, led by n1. */
+class HealthCheckTest {
+    private static final long LAST_INDEX = 50_000;
+
+    private final List<Member> members = new ArrayList<>();
+    private final Map<String, Map<String, Object>> statuses = new HashMap<>();
+    private final Map<String, JsonObject> followers = new HashMap<>();
+    private final Map<String, String> failures = new HashMap<>();
+
+    HealthCheckTest() {
+        for (int i = 1; i <= 5; i++) {
+            String id = "n" + i;
+            members.add(new Member(id, true, false, "d" + i, "host:" + i));
+            statuses.put(id, new HashMap<>(Map.of("id", id, "leader", "n1", "term", "7", "dataDirectoryId", "d" + i)));
+            progress(id, 0, 10);
+        }
+        followers.remove("n1");
+        status("n1").putAll(Map.of("role", "leader", "lastLogIndex", "" + LAST_INDEX));
+    }
+
+    private Map<String, Object> status(String id) {
+        return Objects.requireNonNull(statuses.get(id));
+    }
+
+    private void progress(String id, long lag, long sinceContactMillis) {
+        followers.put(
+                id, new JsonObject(Map.of("id", id, "lag", "" + lag, "sinceContactMillis", "" + sinceContactMillis)));
+    }
+
+    private void stop(String id) {
+        statuses.remove(id);
+        failures.put(id, "it is not connected");
+    }
+
+    /** Returns the verdict, the tolerance and the findings. */
+    private String check() {
+        Map<String, Report> reports = new HashMap<>();
+        statuses.forEach((id, status) -> reports.put(
+                id, new Report(new JsonObject(status), id.equals("n1") ? List.copyOf(followers.values()) : List.of())));
+        ClusterHealth health = HealthCheck.of(
+                new Observations("n2", members, reports, failures), Instant.parse("2030-01-10T00:00:00Z"));
+        return health.verdict().label() + " " + health.currentFailureTolerance() + " "
+                + health.findings().stream()
+                        .map(finding -> finding.name() + " " + finding.where())
+                        .toList();
+    }
+
+    @Test
+    void aStoppedVoterLowersTheToleranceBeforeTheLeaderMissesIt() {
+        assertThat(check()).isEqualTo("healthy 2 []");
+        stop("n5");
+        assertThat(check()).isEqualTo("unknown 1 [not-checked n5]");
+        progress("n5", 0, 3_010);
+        assertThat(check()).isEqualTo("degraded 1 [member-down n5]");
+    }
+
+    @Test
+    void anElectionDoesNotReviveADeadMember() {
+        stop("n5");
+        progress("n5", LAST_INDEX, 10);
+        assertThat(check()).isEqualTo("degraded 1 [member-down n5]");
+    }
+
+    @Test
+    void laggingPartitionedAndWipedVotersDoNotCount() {
+        progress("n3", 10_001, 10);
+        assertThat(check()).isEqualTo("degraded 1 [member-behind n3]");
+        progress("n3", 0, 9_000);
+        assertThat(check()).isEqualTo("degraded 1 [member-cut-off n3]");
+        status("n4").put("dataDirectoryId", "new");
+        assertThat(check()).isEqualTo("degraded 0 [member-cut-off n3, member-behind n4]");
+    }
+
+    @Test
+    void aRestartedVoterCountsOnlyOnceItFollows() {
+        status("n3").remove("leader");
+        assertThat(check()).isEqualTo("unknown 1 [not-checked n3]");
+    }
+
+    @Test
+    void learnersDoNotAffectTheTolerance() {
+        members.set(4, new Member("n5", false, true, "d5", "host:5"));
+        assertThat(check()).isEqualTo("degraded 1 [member-behind n5]");
+        members.set(4, new Member("n5", false, false, "d5", "host:5"));
+        assertThat(check()).isEqualTo("healthy 1 []");
+        stop("n5");
+        progress("n5", 0, 9_000);
+        assertThat(check()).isEqualTo("degraded 1 [member-down n5]");
+    }
+
+    @Test
+    void withoutTheLeadersReportNothingMayFail() {
+        stop("n1");
+        assertThat(check()).isEqualTo("unknown 0 [not-checked n1, not-checked the cluster]");
+        statuses.values().forEach(status -> status.remove("leader"));
+        assertThat(check()).isEqualTo("unavailable 0 [member-down n1, no-leader the cluster]");
+    }
+
+    @Test
+    void aDeposedLeaderIsIgnored() {
+        stop("n5");
+        status("n4").putAll(Map.of("leader", "n5", "term", "8"));
+        assertThat(check()).startsWith("unknown 0 ");
+    }
+
+    @Test
+    void aRemovedOrWaitingServerDoesNotReportAHealthyCluster() {
+        followers.remove("n2");
+        assertThat(check()).isEqualTo("unknown 0 [not-checked n2]");
+        members.clear();
+        assertThat(check()).isEqualTo("unavailable 0 [no-leader n2]");
+    }
+
+    @Test
+    void aCertificateIsAWarningUntilItHasExpired() {
+        status("n3").put("certificateExpiresAt", "2030-01-18T00:00:00Z");
+        assertThat(check()).isEqualTo("healthy 2 []");
+        status("n3").put("certificateExpiresAt", "2030-01-12T00:00:00Z");
+        assertThat(check()).isEqualTo("healthy 2 [certificate-expires n3]");
+        status("n3").put("certificateExpiresAt", "2030-01-09T00:00:00Z");
+        assertThat(check()).isEqualTo("degraded 2 [certificate-expired n3]");
+    }
+
+    @Test
+    void aFullStoreIsDegraded() {
+        status("n3").put("writable", "false");
+        assertThat(check()).isEqualTo("degraded 2 [out-of-room n3]");
+    }
+}
