@@ -195,7 +195,8 @@ final class Answers {
                     ByteBuffer.wrap(bytes(value, encoding)).asReadOnlyBuffer(),
                     numbers.need("version"),
                     numbers.need("createRevision"),
-                    numbers.need("modRevision"));
+                    numbers.need("modRevision"),
+                    numbers.orElse("lease", 0));
         }
     }
 

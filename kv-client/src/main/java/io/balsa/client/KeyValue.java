@@ -11,8 +11,14 @@ import java.util.Objects;
  * @param version 1 when created, one more at each put; a delete ends it
  * @param createRevision the revision that created it
  * @param modRevision the revision that last changed it: what {@code compareAndSet} and {@code deleteIf} compare with
+ * @param lease the id of the lease that it expires with, or 0 if it is permanent
  */
-public record KeyValue(Key key, ByteBuffer value, long version, long createRevision, long modRevision) {
+public record KeyValue(Key key, ByteBuffer value, long version, long createRevision, long modRevision, long lease) {
+    /** Creates a key without a lease. */
+    public KeyValue(Key key, ByteBuffer value, long version, long createRevision, long modRevision) {
+        this(key, value, version, createRevision, modRevision, 0);
+    }
+
     /** A key that was created with this value at this revision, for tests of programs that read some. */
     public static KeyValue of(String key, String value, long revision) {
         byte[] bytes = Utf8.encode(Objects.requireNonNull(value, "value is null"), "value");

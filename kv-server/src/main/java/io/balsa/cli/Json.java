@@ -79,5 +79,8 @@ public final class Json {
         json.writeNumberField("version", found.version());
         json.writeNumberField("createRevision", found.createRevision());
         json.writeNumberField("modRevision", found.modRevision());
+        if (found.lease() != 0) {
+            json.writeNumberField("lease", found.lease());
+        }
     }
 }

@@ -31,6 +31,14 @@ final class ListCommandTest {
     }
 
     @Test
+    void jsonIncludesTheLeaseOfAKey() {
+        String leased = "{" + GREETING + ",\"lease\":41}";
+        terminal.answer(200, "{\"items\":[" + leased + "],\"more\":false}");
+        assertThat(terminal.run("list", "--keys-only", "-o", "json")).isZero();
+        assertThat(terminal.out()).isEqualTo(leased + "\n");
+    }
+
+    @Test
     void listFollowsThePagesUpToItsLimitWithOneHeading() {
         terminal.answerOnce(page("c1", "a", "b"));
         terminal.answerOnce(page("c2", "c", "d"));
