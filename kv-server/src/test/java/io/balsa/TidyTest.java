@@ -167,6 +167,7 @@ class TidyTest {
                 .onlyDependOnClassesThat()
                 .resideInAnyPackage(
                         "io.balsa.tls",
+                        "io.balsa.client.pem",
                         "io.balsa.logging",
                         "io.netty..",
                         "java..",
@@ -187,6 +188,7 @@ class TidyTest {
                                 "io.balsa.http..",
                                 "io.balsa.metrics..",
                                 "io.balsa.audit..",
+                                "io.balsa.json..",
                                 "io.balsa.tls..",
                                 "io.balsa.logging..")))
                         .and(not(equivalentTo(SocketFailure.class))))

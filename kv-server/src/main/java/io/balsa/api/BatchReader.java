@@ -8,6 +8,7 @@ import com.fasterxml.jackson.core.StreamReadConstraints;
 import io.balsa.http.JsonText;
 import io.balsa.http.Problem;
 import io.balsa.http.Refused;
+import io.balsa.json.SyntaxErrors;
 import java.io.CharConversionException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -41,7 +42,7 @@ final class BatchReader {
         try (JsonParser json = parser(body)) {
             return new BatchReader(json).document();
         } catch (JsonProcessingException notJson) {
-            throw bad("the body is not JSON: " + notJson.getOriginalMessage());
+            throw bad("the body is not JSON: " + SyntaxErrors.describe(notJson));
         } catch (CharConversionException notText) {
             throw bad("the body is not UTF-8");
         } catch (IOException impossible) {

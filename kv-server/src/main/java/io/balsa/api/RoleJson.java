@@ -10,6 +10,7 @@ import io.balsa.http.JsonBuffer;
 import io.balsa.http.JsonText;
 import io.balsa.http.Problem;
 import io.balsa.http.Refused;
+import io.balsa.json.SyntaxErrors;
 import io.balsa.kv.Role;
 import java.io.CharConversionException;
 import java.io.IOException;
@@ -65,7 +66,7 @@ final class RoleJson {
             }
             return read;
         } catch (JsonProcessingException notJson) {
-            throw new Refused(Problem.badRequest("the body is not JSON: " + notJson.getOriginalMessage()));
+            throw new Refused(Problem.badRequest("the body is not JSON: " + SyntaxErrors.describe(notJson)));
         } catch (CharConversionException notText) {
             throw new Refused(Problem.badRequest("the body is not UTF-8"));
         } catch (IllegalArgumentException beyondLimits) {

@@ -5,6 +5,7 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.JsonToken;
 import io.balsa.http.Problem;
 import io.balsa.http.Refused;
+import io.balsa.json.SyntaxErrors;
 import io.balsa.kv.Command;
 import io.balsa.kv.TxnCondition;
 import io.balsa.kv.TxnOperation;
@@ -34,7 +35,7 @@ final class TxnReader {
         try (JsonParser json = BatchReader.parser(body)) {
             return new TxnReader(json).document();
         } catch (JsonProcessingException notJson) {
-            throw bad("the body is not JSON: " + notJson.getOriginalMessage());
+            throw bad("the body is not JSON: " + SyntaxErrors.describe(notJson));
         } catch (CharConversionException notText) {
             throw bad("the body is not UTF-8");
         } catch (IOException impossible) {

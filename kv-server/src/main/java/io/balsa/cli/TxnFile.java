@@ -10,9 +10,11 @@ import io.balsa.client.Key;
 import io.balsa.client.Txn;
 import io.balsa.client.TxnCondition;
 import io.balsa.client.TxnOperation;
+import io.balsa.json.SyntaxErrors;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -89,9 +91,11 @@ final class TxnFile {
             try {
                 file.document(json);
             } catch (JsonProcessingException notJson) {
+                // An exceeded limit has no location.
+                int line = Objects.requireNonNullElse(notJson.getLocation(), json.currentLocation())
+                        .getLineNr();
                 throw new IllegalArgumentException(
-                        name + ": line " + notJson.getLocation().getLineNr() + ": " + notJson.getOriginalMessage(),
-                        notJson);
+                        name + ": line " + line + ": " + SyntaxErrors.describe(notJson), notJson);
             } catch (IllegalArgumentException wrong) {
                 int line = file.members == null ? json.currentTokenLocation().getLineNr() : file.members.line();
                 throw new IllegalArgumentException(name + ": line " + line + ": " + wrong.getMessage(), wrong);

@@ -6,6 +6,7 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.core.StreamReadConstraints;
 import com.fasterxml.jackson.core.StreamReadFeature;
+import io.balsa.json.SyntaxErrors;
 import java.io.CharConversionException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -48,7 +49,7 @@ public final class JsonBody {
         try (JsonParser parser = JsonText.parser(JSON, body)) {
             read.object(parser, List.of(known));
         } catch (JsonProcessingException notJson) {
-            throw new Refused(Problem.badRequest("the body is not JSON: " + notJson.getOriginalMessage()));
+            throw new Refused(Problem.badRequest("the body is not JSON: " + SyntaxErrors.describe(notJson)));
         } catch (CharConversionException notText) {
             throw new Refused(Problem.badRequest("the body is not UTF-8"));
         } catch (IOException impossible) {

@@ -149,6 +149,14 @@ final class TxnCommandTest {
     }
 
     @Test
+    void syntaxErrorsDoNotMentionParserSettings() {
+        for (String value : List.of("NaN", "-Infinity", "+1", "/* one */ 1", "1]", "1", "\u001e1", "1".repeat(2_000))) {
+            assertMistake("line 2: ", "{'then': [", "{'incr': {'key': 'a', 'by': " + value + " ");
+            assertThat(text(err)).doesNotContain("Feature", "`", "Source", "enabl");
+        }
+    }
+
+    @Test
     void bytesOfAnotherEncodingAreNamedWithTheirLine() {
         assertThat(run("{\n\"then\": [{\"get\": {\"key\": \"é\"}}]}".getBytes(StandardCharsets.ISO_8859_1)))
                 .isEqualTo(2);
