@@ -247,12 +247,14 @@ final class TlsTest {
         assertThatThrownBy(() -> builder.trust(directory.resolve("none.pem")).build())
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining("none.pem does not exist");
-        assertThatThrownBy(() -> builder.trust(key).build()).hasMessageContaining("has no certificate in PEM");
+        assertThatThrownBy(() -> builder.trust(key).build())
+                .hasMessageContaining("has no certificate, only PRIVATE KEY");
         builder.trust(authority);
         assertThatThrownBy(() -> builder.certificate(client, client).build())
                 .hasMessageContaining("has no private key");
         assertThatThrownBy(() -> builder.certificate(authority, key).build())
-                .hasMessageContaining("does not fit its certificate");
-        assertThatThrownBy(() -> builder.certificate(client, old).build()).hasMessageContaining("openssl pkcs8 -topk8");
+                .hasMessageContaining("is not the key of the certificate");
+        assertThatThrownBy(() -> builder.certificate(client, old).build())
+                .hasMessageContaining("old-key.pem has a damaged private key");
     }
 }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -16,7 +17,9 @@ import java.security.spec.PKCS8EncodedKeySpec;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Base64;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -98,17 +101,17 @@ final class CertCommandTest {
                 .contains("--tls-cert " + file("n1.pem") + " --tls-key " + file("n1-key.pem") + " --tls-ca "
                         + file("ca.pem"))
                 .contains(file("n1.pem") + " ends on 20");
-        assertOnlyTheOwnerReads();
+        assertOnlyTheOwnerReadsKeys();
     }
 
-    private void assertOnlyTheOwnerReads() throws IOException {
+    private void assertOnlyTheOwnerReadsKeys() throws IOException {
         assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(file(""))))
                 .isEqualTo("rwx------");
         try (Stream<Path> files = Files.list(file(""))) {
             assertThat(files)
                     .hasSize(8)
                     .allSatisfy(file -> assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(file)))
-                            .isEqualTo("rw-------"));
+                            .isEqualTo(file.toString().endsWith("-key.pem") ? "rw-------" : "rw-r--r--"));
         }
     }
 
@@ -131,7 +134,21 @@ final class CertCommandTest {
         assertThat(terminal.err()).hasLineCount(1).contains("for other hosts; --renew replaces it");
         assertThat(certificate("n1")).isEqualTo(first);
 
+        Map<Path, Map<String, Object>> attributes = new HashMap<>();
+        for (Path file : List.of(file("n1.pem"), file("n1-key.pem"))) {
+            Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-r-----"));
+            if (Files.getAttribute(file, "unix:uid").equals(0)) {
+                Files.setAttribute(file, "unix:uid", 1);
+                Files.setAttribute(file, "unix:gid", 2);
+            }
+            attributes.put(file, Files.readAttributes(file, "unix:uid,gid,mode"));
+        }
+        Files.writeString(file("ca-key.pem"), Files.readString(file("ca-key.pem")), StandardCharsets.UTF_16);
         assertThat(cert("--renew", "n1")).as(terminal.err()).isZero();
+        for (var before : attributes.entrySet()) {
+            assertThat(Files.readAttributes(before.getKey(), "unix:uid,gid,mode"))
+                    .isEqualTo(before.getValue());
+        }
         assertThat(certificate("n1")).isNotEqualTo(first);
         assertThat(certificate("n1").getSubjectAlternativeNames())
                 .containsExactlyElementsOf(first.getSubjectAlternativeNames());

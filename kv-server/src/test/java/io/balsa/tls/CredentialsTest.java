@@ -3,6 +3,8 @@ package io.balsa.tls;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.balsa.client.BalsaClient;
+import io.balsa.process.Ports;
 import java.io.IOException;
 import java.math.BigInteger;
 import java.nio.ByteBuffer;
@@ -38,9 +40,17 @@ final class CredentialsTest {
         key = directory.resolve("n1.key");
     }
 
+    /** Also checks that the client accepts whatever the server accepts. */
     private Credentials read() throws IOException {
         TlsConfig config = TlsConfig.forClients(certificate, key, directory.resolve("ca.crt"), false);
-        return Credentials.of(Credentials.Files.read(config), Instant.now());
+        Credentials credentials = Credentials.of(Credentials.Files.read(config), Instant.now());
+        BalsaClient.builder()
+                .endpoints("https://127.0.0.1:" + Ports.free())
+                .trust(certificate)
+                .certificate(certificate, key)
+                .build()
+                .close();
+        return credentials;
     }
 
     private void assertRefused(String... words) {
@@ -118,6 +128,8 @@ final class CredentialsTest {
         Files.delete(certificate);
         Files.writeString(certificate, "hello");
         assertRefused(certificate + " is no PEM file");
+        Files.writeString(certificate, "-----BEGIN X-----END X-----");
+        assertRefused(certificate + " is cut off");
         Files.writeString(certificate, "\n\n" + issued.pem().substring(0, 200));
         assertRefused(certificate + " is cut off", "line 3");
         Files.writeString(certificate, TestAuthority.pem("CERTIFICATE", new byte[9]));

@@ -34,7 +34,7 @@ public record BalsaProperties(
      *
      * @param trust Certificates of the authorities whose servers are trusted; by default those that the JVM trusts
      * @param certificate Certificate that is shown to the servers, if they want one
-     * @param key Private key of the certificate, PKCS#8 without a password
+     * @param key Private key of the certificate, PEM without a password
      */
     public record Tls(
             @Nullable Path trust,

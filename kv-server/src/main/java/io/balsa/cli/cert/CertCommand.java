@@ -65,7 +65,9 @@ public final class CertCommand implements Callable<Integer> {
             description = "Where the files are. Default: ${DEFAULT-VALUE}")
     private Path directory = Path.of("certs");
 
-    @Option(names = "--renew", description = "Replace the certificates and keys of the names given.")
+    @Option(
+            names = "--renew",
+            description = "Replace the certificates and keys of the names given, keeping owner and mode.")
     private boolean renew;
 
     @Option(
@@ -184,11 +186,7 @@ public final class CertCommand implements Callable<Integer> {
                         + "; make a new authority in another --dir");
             }
             for (Subject subject : missing) {
-                Issued issued = keytool.make(subject, (int) Math.min(days, left));
-                if (!isSignedBy(signer, issued.certificate())) {
-                    throw new IOException(files.key(AUTHORITY) + " is not the key of " + files.certificate(AUTHORITY));
-                }
-                made.put(subject.name(), issued);
+                made.put(subject.name(), keytool.make(subject, (int) Math.min(days, left)));
             }
         }
         for (Map.Entry<String, Issued> each : made.entrySet()) {

@@ -1,34 +1,31 @@
 package io.balsa.cli.cert;
 
-import java.io.ByteArrayInputStream;
+import io.balsa.client.pem.CertifiedKey;
+import io.balsa.client.pem.PemFile;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.FileSystemException;
 import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.PosixFileAttributeView;
+import java.nio.file.attribute.PosixFileAttributes;
 import java.nio.file.attribute.PosixFilePermissions;
-import java.security.GeneralSecurityException;
-import java.security.KeyFactory;
 import java.security.PrivateKey;
 import java.security.cert.CertificateException;
-import java.security.cert.CertificateFactory;
 import java.security.cert.X509Certificate;
-import java.security.spec.PKCS8EncodedKeySpec;
 import java.util.Base64;
+import java.util.List;
 import java.util.Set;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** The files {@code NAME.pem} and {@code NAME-key.pem} of one directory, which nobody but their owner can read. */
+/** The files {@code NAME.pem} and {@code NAME-key.pem} of one directory. A new key is readable only by its owner. */
 final class PemDirectory {
     private static final int LINE_CHARS = 64;
-    private static final Pattern KEY =
-            Pattern.compile("-----BEGIN PRIVATE KEY-----([A-Za-z0-9+/=\\s]+)-----END PRIVATE KEY-----");
 
     private final Path directory;
 
@@ -51,57 +48,47 @@ final class PemDirectory {
     /** Null when there is none. */
     @Nullable
     X509Certificate readCertificate(String name) throws IOException {
-        try {
-            byte[] pem = Files.readAllBytes(certificate(name));
-            return (X509Certificate)
-                    CertificateFactory.getInstance("X.509").generateCertificate(new ByteArrayInputStream(pem));
-        } catch (NoSuchFileException none) {
-            return null;
-        } catch (CertificateException malformed) {
-            throw new IOException(certificate(name) + " holds no certificate: " + malformed.getMessage(), malformed);
-        }
+        Path file = certificate(name);
+        return Files.notExists(file) ? null : PemFile.read(file).certificates().get(0);
     }
 
     /** The key of {@code certificate}. */
     PrivateKey readKey(String name, X509Certificate certificate) throws IOException {
         Path file = key(name);
-        String pem;
-        try {
-            pem = Files.readString(file, StandardCharsets.ISO_8859_1);
-        } catch (NoSuchFileException none) {
+        if (Files.notExists(file)) {
             throw new IOException(
-                    certificate(name) + " is there without its key, " + file + "; run this where that is kept", none);
+                    certificate(name) + " is there without its key, " + file + "; run this where that is kept");
         }
-        Matcher key = KEY.matcher(pem);
-        if (!key.find()) {
-            throw new IOException(file + " holds no key in PKCS#8; write it anew with: openssl pkcs8 -topk8 -nocrypt");
-        }
-        try {
-            byte[] encoded = Base64.getMimeDecoder().decode(key.group(1));
-            return KeyFactory.getInstance(certificate.getPublicKey().getAlgorithm())
-                    .generatePrivate(new PKCS8EncodedKeySpec(encoded));
-        } catch (GeneralSecurityException | IllegalArgumentException malformed) {
-            throw new IOException(file + " holds no key that fits " + certificate(name), malformed);
-        }
+        return CertifiedKey.match(PemFile.read(file).privateKey(), List.of(certificate))
+                .orElseThrow(() -> new IOException(file + " is not the key of " + certificate(name)))
+                .key();
     }
 
-    /** Replaces what is there. */
+    /** Replaces each file atomically, keeping its owner, group and mode. If either cannot be prepared, both stay as they are. */
     void write(String name, Issued issued) throws IOException {
         Files.createDirectories(
                 directory, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
-        write(key(name), "PRIVATE KEY", issued.key().getEncoded());
         try {
-            write(certificate(name), "CERTIFICATE", issued.certificate().getEncoded());
+            stage(key(name), "PRIVATE KEY", issued.key().getEncoded(), "rw-------");
+            stage(certificate(name), "CERTIFICATE", issued.certificate().getEncoded(), "rw-r--r--");
+            Files.move(staged(key(name)), key(name), StandardCopyOption.ATOMIC_MOVE);
+            Files.move(staged(certificate(name)), certificate(name), StandardCopyOption.ATOMIC_MOVE);
         } catch (CertificateException impossible) {
             throw new IOException(impossible);
+        } finally {
+            Files.deleteIfExists(staged(key(name)));
+            Files.deleteIfExists(staged(certificate(name)));
         }
     }
 
-    /** Whoever reads meanwhile finds the old file or the new one, whole. */
-    private static void write(Path file, String type, byte[] encoded) throws IOException {
+    private static Path staged(Path file) {
+        return file.resolveSibling(file.getFileName() + ".new");
+    }
+
+    private static void stage(Path file, String type, byte[] encoded, String modeIfNew) throws IOException {
         String base64 = Base64.getMimeEncoder(LINE_CHARS, new byte[] {'\n'}).encodeToString(encoded);
         String pem = "-----BEGIN " + type + "-----\n" + base64 + "\n-----END " + type + "-----\n";
-        Path written = file.resolveSibling(file.getFileName() + ".new");
+        Path written = staged(file);
         Files.deleteIfExists(written); // It may have other permissions.
         try (FileChannel out = FileChannel.open(
                 written,
@@ -113,6 +100,21 @@ final class PemDirectory {
             }
             out.force(true);
         }
-        Files.move(written, file, StandardCopyOption.ATOMIC_MOVE);
+        PosixFileAttributeView attributes =
+                Files.getFileAttributeView(written, PosixFileAttributeView.class, LinkOption.NOFOLLOW_LINKS);
+        if (Files.notExists(file)) {
+            attributes.setPermissions(PosixFilePermissions.fromString(modeIfNew));
+            return;
+        }
+        PosixFileAttributes old = Files.readAttributes(file, PosixFileAttributes.class);
+        try {
+            attributes.setOwner(old.owner());
+            attributes.setGroup(old.group());
+        } catch (FileSystemException denied) {
+            throw new IOException(
+                    "cannot keep the owner " + old.owner() + ":" + old.group() + " of " + file + "; run this as root",
+                    denied);
+        }
+        attributes.setPermissions(old.permissions());
     }
 }

@@ -1,34 +1,13 @@
 package io.balsa.cli.cluster;
 
-import java.io.ByteArrayInputStream;
+import io.balsa.client.pem.ClientContext;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.GeneralSecurityException;
-import java.security.KeyFactory;
-import java.security.KeyStore;
-import java.security.cert.Certificate;
-import java.security.cert.CertificateFactory;
-import java.security.spec.PKCS8EncodedKeySpec;
-import java.util.Base64;
-import java.util.Collection;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
-import javax.net.ssl.KeyManager;
-import javax.net.ssl.KeyManagerFactory;
-import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLSocketFactory;
-import javax.net.ssl.TrustManager;
-import javax.net.ssl.TrustManagerFactory;
 import org.jspecify.annotations.Nullable;
 
 /** PEM files, as the JDK's own HTTP wants them. */
 final class Credentials {
-    private static final Pattern KEY =
-            Pattern.compile("-----BEGIN PRIVATE KEY-----([A-Za-z0-9+/=\\s]+)-----END PRIVATE KEY-----");
-    private static final char[] NO_PASSWORD = new char[0];
-
     private Credentials() {}
 
     /**
@@ -43,56 +22,9 @@ final class Credentials {
             return null;
         }
         try {
-            SSLContext context = SSLContext.getInstance("TLS");
-            context.init(
-                    certificate == null ? null : shown(certificate, key == null ? certificate : key),
-                    authorities == null ? null : trusted(authorities),
-                    null);
-            return context.getSocketFactory();
-        } catch (IOException | GeneralSecurityException unusable) {
-            throw new IllegalArgumentException("the files for TLS cannot be used: " + unusable, unusable);
+            return ClientContext.read(authorities, certificate, key).getSocketFactory();
+        } catch (IOException unusable) {
+            throw new IllegalArgumentException("the files for TLS cannot be used: " + unusable.getMessage(), unusable);
         }
-    }
-
-    private static Collection<? extends Certificate> certificates(Path pem)
-            throws IOException, GeneralSecurityException {
-        return CertificateFactory.getInstance("X.509")
-                .generateCertificates(new ByteArrayInputStream(Files.readAllBytes(pem)));
-    }
-
-    private static KeyStore store() throws IOException, GeneralSecurityException {
-        KeyStore store = KeyStore.getInstance("PKCS12");
-        store.load(null, null);
-        return store;
-    }
-
-    private static TrustManager[] trusted(Path authorities) throws IOException, GeneralSecurityException {
-        KeyStore store = store();
-        int number = 0;
-        for (Certificate authority : certificates(authorities)) {
-            store.setCertificateEntry("ca" + number++, authority);
-        }
-        TrustManagerFactory factory = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
-        factory.init(store);
-        return factory.getTrustManagers();
-    }
-
-    private static KeyManager[] shown(Path certificate, Path key) throws IOException, GeneralSecurityException {
-        Certificate[] chain = certificates(certificate).toArray(new Certificate[0]);
-        Matcher pem = KEY.matcher(Files.readString(key, StandardCharsets.ISO_8859_1));
-        if (chain.length == 0 || !pem.find()) {
-            throw new IOException(certificate + " and " + key + " are no certificate with its key in PKCS#8");
-        }
-        byte[] encoded = Base64.getMimeDecoder().decode(pem.group(1));
-        KeyStore store = store();
-        store.setKeyEntry(
-                "client",
-                KeyFactory.getInstance(chain[0].getPublicKey().getAlgorithm())
-                        .generatePrivate(new PKCS8EncodedKeySpec(encoded)),
-                NO_PASSWORD,
-                chain);
-        KeyManagerFactory factory = KeyManagerFactory.getInstance(KeyManagerFactory.getDefaultAlgorithm());
-        factory.init(store, NO_PASSWORD);
-        return factory.getKeyManagers();
     }
 }

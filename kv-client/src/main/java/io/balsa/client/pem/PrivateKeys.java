@@ -1,4 +1,4 @@
-package io.balsa.tls;
+package io.balsa.client.pem;
 
 import java.io.IOException;
 import java.nio.BufferUnderflowException;
@@ -19,7 +19,7 @@ import java.util.List;
  * </pre>
  */
 final class PrivateKeys {
-    private static final List<String> ALGORITHMS = List.of("RSA", "EC", "EdDSA");
+    private static final List<String> ALGORITHMS = List.of("RSA", "EC", "EdDSA", "RSASSA-PSS", "DSA");
 
     private static final int INTEGER = 0x02;
     private static final int OCTET_STRING = 0x04;

@@ -1,4 +1,4 @@
-package io.balsa.client;
+package io.balsa.client.pem;
 
 import java.net.Socket;
 import java.security.Principal;

@@ -1,5 +1,6 @@
-package io.balsa.tls;
+package io.balsa.client.pem;
 
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
@@ -7,6 +8,10 @@ import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.security.PrivateKey;
+import java.security.cert.CertificateException;
+import java.security.cert.CertificateFactory;
+import java.security.cert.X509Certificate;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
@@ -18,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param trouble why it could not be read; null: it was
  */
-record PemFile(Path path, String text, @Nullable String trouble) {
+public record PemFile(Path path, String text, @Nullable String trouble) {
     private static final int BYTES_MAX = 1 << 20;
     private static final String BEGIN = "-----BEGIN ";
     private static final String DASHES = "-----";
@@ -35,7 +40,8 @@ record PemFile(Path path, String text, @Nullable String trouble) {
         }
     }
 
-    static PemFile read(Path path) {
+    /** Never fails: an error is thrown when the content is requested. */
+    public static PemFile read(Path path) {
         try {
             if (Files.isDirectory(path)) {
                 return new PemFile(path, "", path + " is a directory, not a PEM file");
@@ -55,11 +61,31 @@ record PemFile(Path path, String text, @Nullable String trouble) {
         }
     }
 
-    /** The same for a file with a private key, which not everybody may read. */
-    static PemFile readSecret(Path path) {
-        PemFile file = read(path);
-        String complaint = PrivateFile.complaint(path, "private key");
-        return file.trouble == null && complaint != null ? new PemFile(path, "", complaint) : file;
+    /** Returns the first private key: PKCS#8, PKCS#1 or SEC1, without a password. */
+    public PrivateKey privateKey() throws IOException {
+        return PrivateKeys.read(this);
+    }
+
+    /** Returns all certificates in file order; at least one. */
+    public List<X509Certificate> certificates() throws IOException {
+        List<X509Certificate> certificates = new ArrayList<>();
+        for (Block block : blocks()) {
+            if (!block.label().endsWith("CERTIFICATE")) {
+                continue;
+            }
+            try {
+                certificates.add((X509Certificate) CertificateFactory.getInstance("X.509")
+                        .generateCertificate(new ByteArrayInputStream(block.bytes())));
+            } catch (CertificateException | IllegalArgumentException damaged) {
+                throw new IOException(
+                        path + " has a damaged certificate, number " + (certificates.size() + 1), damaged);
+            }
+        }
+        if (certificates.isEmpty()) {
+            throw new IOException(
+                    path + " has no certificate, only " + blocks().get(0).label());
+        }
+        return certificates;
     }
 
     /** PEM is ASCII, but for what is around the blocks; some editors and shells on Windows write UTF-16. */
@@ -81,7 +107,7 @@ record PemFile(Path path, String text, @Nullable String trouble) {
             int labelEnd = text.indexOf(DASHES, labelStart);
             String label = labelEnd < 0 ? "" : text.substring(labelStart, labelEnd);
             String endLine = "-----END " + label + DASHES;
-            int end = labelEnd < 0 ? -1 : text.indexOf(endLine, labelEnd);
+            int end = labelEnd < 0 ? -1 : text.indexOf(endLine, labelEnd + DASHES.length());
             if (end < 0) {
                 throw new IOException(path + " is cut off: a block begins in line "
                         + (1 + text.substring(0, begin).lines().count()) + " and does not end");
