@@ -38,6 +38,8 @@
       <includes>
         <include>LICENSE</include>
         <include>CHANGELOG.md</include>
+        <include>README.md</include>
+        <include>docs/**</include>
       </includes>
     </fileSet>
     <fileSet>
