@@ -12,6 +12,7 @@ import ch.qos.logback.core.LayoutBase;
 import ch.qos.logback.core.encoder.LayoutWrappingEncoder;
 import ch.qos.logback.core.spi.ContextAwareBase;
 import ch.qos.logback.core.status.NopStatusListener;
+import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.time.OffsetDateTime;
 import java.time.ZoneId;
@@ -27,6 +28,38 @@ public final class Logging extends ContextAwareBase implements Configurator {
     private static final String LEVEL = "BALSA_LOG_LEVEL";
     private static final String OF_A_COMMAND = "balsa.log.command";
 
+    private static volatile Format format = Format.TEXT;
+
+    /** The values of {@code --log-format}. */
+    enum Format {
+        TEXT,
+        JSON
+    }
+
+    /**
+     * Sets the format of all later records.
+     *
+     * @throws IllegalArgumentException if a Logback configuration file would override it
+     */
+    static void use(Format wanted) {
+        if (wanted == Format.JSON && hasConfigurationFile()) {
+            throw new IllegalArgumentException(
+                    "--log-format json cannot be combined with a Logback configuration file");
+        }
+        format = wanted;
+    }
+
+    /** Returns the stream for output that is not a log record, such as the operator token. A JSON log has standard output to itself. */
+    static PrintStream console() {
+        return format == Format.JSON ? System.err : System.out;
+    }
+
+    private static boolean hasConfigurationFile() {
+        return System.getProperty("logback.configurationFile") != null
+                || Logging.class.getResource("/logback.xml") != null
+                || Logging.class.getResource("/logback-test.xml") != null;
+    }
+
     /**
      * Before the first logger: this process answers one command, and standard output belongs to the answer. What it logs, from
      * WARN on, goes to standard error, and nothing of what the network's libraries have to say of a busy machine.
@@ -37,9 +70,7 @@ public final class Logging extends ContextAwareBase implements Configurator {
 
     @Override
     public ExecutionStatus configure(LoggerContext context) {
-        if (System.getProperty("logback.configurationFile") != null
-                || Logging.class.getResource("/logback.xml") != null
-                || Logging.class.getResource("/logback-test.xml") != null) {
+        if (hasConfigurationFile()) {
             return ExecutionStatus.INVOKE_NEXT_IF_ANY;
         }
         // Logback's own start-up report would come before the first event.
@@ -82,6 +113,9 @@ public final class Logging extends ContextAwareBase implements Configurator {
 
         @Override
         public String doLayout(ILoggingEvent event) {
+            if (format == Format.JSON) {
+                return JsonLogRecord.of(event);
+            }
             StringBuilder line = new StringBuilder(160);
             TIME.formatTo(OffsetDateTime.ofInstant(event.getInstant(), ZoneId.systemDefault()), line);
             String level = event.getLevel().toString();

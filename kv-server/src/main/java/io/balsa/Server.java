@@ -248,7 +248,7 @@ public final class Server implements AutoCloseable {
         Moves moves = new Moves(raftThread, transport::movedTo);
         vertx.setPeriodic(Moves.INTERVAL_MILLIS, timer -> moves.record());
         if (!config.access().equals(ServerConfig.Access.OPEN)) {
-            OperatorToken token = new OperatorToken(raftThread, System.out, config.access());
+            OperatorToken token = new OperatorToken(raftThread, Logging.console(), config.access());
             vertx.setPeriodic(OperatorToken.INTERVAL_MILLIS, timer -> token.proceed());
         }
         vertx.setPeriodic(WATCHES_RELAX_MILLIS, timer -> watches.relax());

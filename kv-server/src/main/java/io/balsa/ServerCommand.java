@@ -275,8 +275,15 @@ final class ServerCommand implements Callable<Integer> {
                     "Who changed the cluster, and who was refused; lines of JSON. Default: audit.log in --data-dir")
     private @Nullable Path auditLog;
 
+    @Option(
+            names = "--log-format",
+            paramLabel = "text|json",
+            description = "The format of the log on standard output; json is one object per line. Default: text")
+    private Logging.Format logFormat = Logging.Format.TEXT;
+
     @Override
     public Integer call() throws InterruptedException {
+        Logging.use(logFormat);
         ServerConfig config = config();
         if (checkOnly) {
             spec.commandLine()

@@ -10,6 +10,8 @@ import ch.qos.logback.classic.spi.Configurator.ExecutionStatus;
 import ch.qos.logback.classic.spi.LoggingEvent;
 import ch.qos.logback.core.ConsoleAppender;
 import ch.qos.logback.core.OutputStreamAppender;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
 import io.balsa.cli.Balsa;
 import java.io.IOException;
 import java.util.List;
@@ -72,6 +74,17 @@ final class ServerCommandTest {
                         appender -> assertThat(appender.getTarget()).isEqualTo("System.err"));
         assertThat(context.getLogger("io.vertx.core.impl.BlockedThreadChecker").isErrorEnabled())
                 .isFalse();
+    }
+
+    @Test
+    void aJsonRecordIsOneLineWithItsStackTrace() throws IOException {
+        Logger logger = new LoggerContext().getLogger("io.balsa.Server");
+        String line = JsonLogRecord.of(new LoggingEvent(
+                "here", logger, Level.WARN, "key {}", new IOException("full"), new Object[] {"\"a\"\nü"}));
+        assertThat(line).hasLineCount(1).endsWith("\n");
+        JsonNode record = new ObjectMapper().readTree(line);
+        assertThat(record.get("message").asText()).isEqualTo("key \"a\"\nü");
+        assertThat(record.get("exception").asText()).contains("IOException: full", "\tat ");
     }
 
     @Test

@@ -1,0 +1,53 @@
+package io.balsa.process;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** {@code balsa server --log-format json}. */
+@Timeout(300)
+final class JsonLogTest {
+    @Test
+    void standardOutputHasOnlyRecordsAndNotTheOperatorToken(@TempDir Path directory) throws Exception {
+        Path out = directory.resolve("out");
+        Path err = directory.resolve("err");
+        List<String> command = new ArrayList<>(ServerProcess.java());
+        command.addAll(
+                List.of("server", "--id=n1", "--data-dir=" + directory.resolve("data"), "--auth", "--log-format=json"));
+        command.addAll(List.of("--http=127.0.0.1:0", "--raft=127.0.0.1:" + Ports.free()));
+        Process server = new ProcessBuilder(command)
+                .redirectOutput(out.toFile())
+                .redirectError(err.toFile())
+                .start();
+        String token;
+        try {
+            token = await().atMost(Duration.ofMinutes(2))
+                    .until(
+                            () -> Files.readAllLines(err).stream()
+                                    .filter(line -> line.matches("\\S{32,}"))
+                                    .toList(),
+                            found -> !found.isEmpty())
+                    .get(0);
+        } finally {
+            server.destroy();
+            server.waitFor();
+        }
+        assertThat(Files.readAllLines(out)).isNotEmpty().allSatisfy(line -> {
+            JsonNode record = new ObjectMapper().readTree(line);
+            assertThat(record.fieldNames()).toIterable().contains("time", "level", "thread", "logger", "message");
+            assertThat(Instant.parse(record.get("time").asText())).isAfter(Instant.EPOCH);
+            assertThat(line).doesNotContain(token);
+        });
+    }
+}
