@@ -71,7 +71,7 @@ public final class ClientBuilder {
      * those of {@link #trust} are.
      *
      * @param pem the certificate, with those between it and its authority behind it, if there are any
-     * @param key its private key, as PEM of PKCS#8 without a password ({@code BEGIN PRIVATE KEY}); it may be in the same file
+     * @param key its private key, as PEM (PKCS#8, PKCS#1 or SEC1) without a password; it may be in the same file
      */
     public ClientBuilder certificate(Path pem, Path key) {
         tlsFiles = new TlsFiles(
