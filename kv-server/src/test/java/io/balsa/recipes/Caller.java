@@ -1,0 +1,204 @@
+package io.balsa.recipes;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.balsa.client.BalsaClient;
+import io.balsa.client.BalsaException;
+import io.balsa.client.CachedPrefix;
+import io.balsa.client.CallOption;
+import io.balsa.client.Changes;
+import io.balsa.client.LeaderElection;
+import io.balsa.client.Lease;
+import io.balsa.client.NotAppliedException;
+import io.balsa.client.UnknownOutcomeException;
+import io.balsa.client.Watch;
+import io.balsa.client.WatchListener;
+import io.balsa.client.Watched;
+import java.time.Duration;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
+
+/** An application thread that uses one recipe, and has to wait until a peer lets it proceed. */
+final class Caller {
+    static final String OK = "ok";
+    /** Longer than any test, so that expiry cannot hide a leak. */
+    static final Duration LONG_TTL = Duration.ofHours(1);
+
+    private static final CallOption PATIENT = CallOption.deadline(RecipeServer.LONG);
+
+    final Recipe recipe;
+    final String name;
+    final AtomicBoolean wasReset = new AtomicBoolean();
+    final AtomicBoolean keptInterrupt = new AtomicBoolean();
+    final AtomicLong leaseId = new AtomicLong();
+
+    private final BalsaClient peer;
+    private final @Nullable Lease obstacle;
+    private final CompletableFuture<String> event = new CompletableFuture<>();
+    private final CompletableFuture<String> outcome = new CompletableFuture<>();
+    private volatile boolean isSetUp;
+    private @Nullable Thread thread;
+
+    Caller(Recipe recipe, String name, BalsaClient peer) {
+        this.recipe = recipe;
+        this.name = name;
+        this.peer = peer;
+        this.isSetUp = recipe == Recipe.LOCK || recipe == Recipe.SEMAPHORE || recipe == Recipe.BARRIER;
+        this.obstacle = switch (recipe) {
+            case LOCK, ELECTION -> peer.lock(name).ttl(LONG_TTL).acquire(Duration.ZERO);
+            case SEMAPHORE -> peer.semaphore(name, 1).ttl(LONG_TTL).acquire(Duration.ZERO);
+            default -> null;
+        };
+    }
+
+    Caller start(BalsaClient client, Duration wait, Duration ttl) {
+        thread = new Thread(() -> {
+            try {
+                outcome.complete(use(client, wait, ttl));
+            } catch (BalsaException failure) {
+                keptInterrupt.set(Thread.currentThread().isInterrupted());
+                outcome.complete((failure instanceof UnknownOutcomeException ? "unknown: " : "") + failure.code());
+            } catch (InterruptedException interrupted) {
+                outcome.complete("interrupted");
+            } catch (RuntimeException | Error unexpected) {
+                outcome.completeExceptionally(unexpected);
+            }
+        });
+        thread.start();
+        return this;
+    }
+
+    private String use(BalsaClient client, Duration wait, Duration ttl) throws InterruptedException {
+        return switch (recipe) {
+            case LOCK -> hold(client.lock(name).ttl(ttl).acquire(wait));
+            case ELECTION -> elect(client, wait, ttl);
+            case SEMAPHORE -> hold(client.semaphore(name, 1).ttl(ttl).acquire(wait));
+            case BARRIER -> {
+                client.barrier(name, 2).await(wait);
+                yield OK;
+            }
+            case LEASE -> lease(client, wait, ttl);
+            case WATCH -> watch(client, wait);
+            case CACHE -> cache(client, wait);
+        };
+    }
+
+    private static String hold(Lease held) {
+        try (held) {
+            return held.isAlive() ? OK : "not alive";
+        }
+    }
+
+    private String elect(BalsaClient client, Duration wait, Duration ttl) {
+        try (LeaderElection election = client.lock(name).ttl(ttl).elect(held -> {
+            event.complete(OK);
+            new CountDownLatch(1).await();
+        })) {
+            return awaitEvent(wait, () -> election.rejection().ifPresent(why -> event.complete(why.code())));
+        }
+    }
+
+    private String lease(BalsaClient client, Duration wait, Duration ttl) {
+        try (Lease lease = client.lease(ttl, PATIENT)) {
+            leaseId.set(lease.id());
+            client.put(name, "up", CallOption.lease(lease), PATIENT);
+            var unused = lease.lost().thenAccept(why -> event.complete("lost: " + why));
+            String result = awaitEvent(wait, () -> {});
+            if (result.equals(OK)) {
+                client.put(name, "still up", CallOption.lease(lease), CallOption.exactlyOnce(), PATIENT);
+            }
+            return result;
+        }
+    }
+
+    private String watch(BalsaClient client, Duration wait) {
+        Watch watch = client.watch(Watched.key(name), new WatchListener() {
+            @Override
+            public void changed(Changes changes) {
+                event.complete(OK);
+            }
+
+            @Override
+            public void reset(long revision) {
+                wasReset.set(true);
+                client.get(name).ifPresent(found -> event.complete(OK));
+            }
+
+            @Override
+            public void refused(NotAppliedException reason) {
+                event.complete(reason.code());
+            }
+        });
+        try (watch) {
+            return awaitEvent(wait, () -> {});
+        }
+    }
+
+    private String cache(BalsaClient client, Duration wait) throws InterruptedException {
+        try (CachedPrefix cache = client.cached(name, PATIENT)) {
+            isSetUp = true;
+            for (long seen = cache.revision(); cache.get(name).isEmpty(); seen = cache.revision()) {
+                if (!cache.await(seen + 1, wait)) {
+                    return "false";
+                }
+            }
+            return OK;
+        }
+    }
+
+    /** For recipes that work in the background. After an interrupt they are closed with the flag set. */
+    private String awaitEvent(Duration wait, Runnable poll) {
+        isSetUp = true;
+        while (!wait.isZero()) {
+            try {
+                return event.get(50, TimeUnit.MILLISECONDS);
+            } catch (TimeoutException | ExecutionException notYet) {
+                poll.run();
+            } catch (InterruptedException interrupted) {
+                Thread.currentThread().interrupt();
+                return "interrupted";
+            }
+        }
+        return "timeout";
+    }
+
+    boolean isWaiting() {
+        assertThat(outcome).as(name).isNotDone();
+        return isSetUp;
+    }
+
+    void interrupt() {
+        Objects.requireNonNull(thread).interrupt();
+    }
+
+    /** Does what the caller waits for. */
+    void letProceed() {
+        switch (recipe) {
+            case LOCK, ELECTION, SEMAPHORE -> removeObstacle();
+            case BARRIER -> peer.barrier(name, 2).await(RecipeServer.LONG);
+            case LEASE -> event.complete(OK);
+            case WATCH, CACHE -> peer.put(name, "go", CallOption.exactlyOnce());
+        }
+    }
+
+    void removeObstacle() {
+        if (obstacle != null) {
+            obstacle.close();
+        }
+    }
+
+    void expect(String expected) {
+        assertThat(outcome)
+                .as(name)
+                .succeedsWithin(RecipeServer.LONG)
+                .asString()
+                .matches(expected);
+    }
+}

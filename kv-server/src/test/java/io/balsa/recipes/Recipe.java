@@ -1,0 +1,18 @@
+package io.balsa.recipes;
+
+/** The recipes of the Java client, each with the outcome that {@link Caller} sees when its wait runs out. */
+enum Recipe {
+    LOCK("lock_held"),
+    ELECTION("timeout"),
+    SEMAPHORE("lock_held"),
+    BARRIER("barrier_closed"),
+    LEASE("timeout"),
+    WATCH("timeout"),
+    CACHE("false");
+
+    final String timedOut;
+
+    Recipe(String timedOut) {
+        this.timedOut = timedOut;
+    }
+}

@@ -1,0 +1,212 @@
+package io.balsa.recipes;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.balsa.client.BalsaClient;
+import io.balsa.client.Held;
+import io.balsa.client.LeaderElection;
+import io.balsa.client.ListQuery;
+import io.balsa.client.NotAppliedException;
+import io.balsa.client.Permit;
+import io.balsa.client.Semaphore;
+import io.balsa.client.Watch;
+import io.balsa.client.Watched;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** What individual recipes guarantee beyond {@link RecipeContractTest}, also together with a released client. */
+@Timeout(300)
+final class RecipeGuaranteesTest {
+    private static final Duration LONG = RecipeServer.LONG;
+    private static RecipeServer server;
+    private static BalsaClient client;
+    private static ReleasedClient released;
+
+    @BeforeAll
+    static void start(@TempDir Path directory) throws Exception {
+        server = new RecipeServer(directory);
+        client = server.operator();
+        released = new ReleasedClient(server);
+    }
+
+    @AfterAll
+    static void stop() throws IOException {
+        released.close();
+        client.close();
+        server.close();
+    }
+
+    @Test
+    void watchSeesEveryWriteMadeAfterItReturned() {
+        for (int i = 0; i < 50; i++) {
+            watchThenWrite("w/" + i, i % 2 == 0);
+        }
+    }
+
+    @Test
+    void watchOpenedByAListenerSeesEveryLaterWrite() {
+        CompletableFuture<Boolean> done = new CompletableFuture<>();
+        Watch outer = client.watch(Watched.key("outer"), changes -> {
+            watchThenWrite("inner", false);
+            done.complete(true);
+        });
+        try (outer) {
+            client.put("outer", "x");
+            assertThat(done).succeedsWithin(LONG);
+        }
+    }
+
+    private static void watchThenWrite(String key, boolean initial) {
+        CompletableFuture<Long> first = new CompletableFuture<>();
+        Watch watch = client.watch(
+                initial ? Watched.key(key).initial() : Watched.key(key), changes -> first.complete(changes.revision()));
+        try (watch) {
+            long revision = client.put(key, "x").modRevision();
+            assertThat(first).succeedsWithin(LONG).isEqualTo(revision);
+        }
+    }
+
+    @Test
+    void concurrentZeroWaitsGetExactlyTheFreePermits() {
+        Semaphore pool = client.semaphore("zero", 10);
+        List<CompletableFuture<Permit>> all = IntStream.range(0, 13)
+                .mapToObj(i -> RecipeServer.inThread(() -> pool.acquire(Duration.ZERO)))
+                .toList();
+        RecipeServer.eventually(() -> all.stream().allMatch(CompletableFuture::isDone));
+        assertThat(all)
+                .filteredOn(CompletableFuture::isCompletedExceptionally)
+                .hasSize(3)
+                .allSatisfy(
+                        denied -> assertThatThrownBy(denied::join).hasMessageContaining("all 10 permits were in use"));
+    }
+
+    @Test
+    @Tag("slow")
+    void zeroWaitEndsWhenTheQueueIsStuck() {
+        Held stuck = client.lock("semaphores/stuck").acquire(LONG);
+        try (stuck;
+                BalsaClient hasty = server.client()
+                        .token(server.operatorToken)
+                        .deadline(Duration.ofSeconds(3))
+                        .build()) {
+            assertThatThrownBy(() -> hasty.semaphore("stuck", 1).acquire(Duration.ZERO))
+                    .hasMessageContaining("blocks the queue");
+        }
+    }
+
+    @Test
+    void permitsAreCountedBeyondOnePage() {
+        IntStream.range(0, 148)
+                .mapToObj(i -> client.putAsync("semaphores/large/0" + i, "150"))
+                .toList()
+                .forEach(CompletableFuture::join);
+        Semaphore pool = client.semaphore("large", 150);
+        pool.acquire(Duration.ZERO);
+        client.semaphore("large/0", 1).acquire(Duration.ZERO);
+        pool.acquire(Duration.ZERO);
+        assertFails("lock_held", () -> pool.acquire(Duration.ZERO));
+    }
+
+    @Test
+    void differentNumberOfPermitsIsReportedUntilTheSemaphoreIsIdle() {
+        Permit first = client.semaphore("sized", 1).acquire(LONG);
+        CompletableFuture<Permit> second =
+                RecipeServer.inThread(() -> client.semaphore("sized", 1).acquire(LONG));
+        RecipeServer.eventually(() -> client.lock("semaphores/sized").holder().isPresent());
+        assertThatThrownBy(() -> client.semaphore("sized", 3).acquire(LONG))
+                .hasMessage("semaphore sized: the number of permits is 3 in this call, but it is in use with 1");
+        first.close();
+        second.join().close();
+        client.semaphore("sized", 3).acquire(Duration.ZERO);
+        assertFails("count_mismatch", () -> client.semaphore("sized", 1).acquire(LONG));
+    }
+
+    @Test
+    void differentNumberOfPartiesIsReportedAndAnOpenBarrierStaysOpen() {
+        CompletableFuture<Boolean> first =
+                firstParty("round", () -> client.barrier("round", 2).await(LONG));
+        assertFails("count_mismatch", () -> client.barrier("round", 5).await(LONG));
+        assertFails("count_mismatch", () -> client.barrier("round", 1).await(LONG));
+        assertThat(first).isNotDone();
+        client.barrier("round", 2).await(Duration.ZERO);
+        assertThat(first).succeedsWithin(LONG);
+        client.barrier("round", 2).await(Duration.ZERO);
+        assertFails("count_mismatch", () -> client.barrier("round", 5).await(LONG));
+    }
+
+    @Test
+    void releasedAndCurrentClientsShareLocksAndElections() throws Exception {
+        AutoCloseable old = released.lock("mixed", LONG);
+        assertThat(client.lock("mixed").tryAcquire()).isEmpty();
+        assertFails("lock_held", () -> client.lock("mixed").acquire(Duration.ZERO));
+        try (LeaderElection election = client.elect("mixed", "", held -> new CountDownLatch(1).await())) {
+            old.close();
+            RecipeServer.eventually(election::isLeader);
+            assertThatThrownBy(() -> released.lock("mixed", Duration.ZERO)).hasMessageContaining("not held within");
+        }
+        released.lock("mixed", LONG).close();
+    }
+
+    @Test
+    void releasedAndCurrentClientsSharePermits() throws Exception {
+        Semaphore pool = client.semaphore("mixed/pool", 2);
+        AutoCloseable old = released.permit("mixed/pool", 2, LONG);
+        Permit current = pool.acquire(LONG);
+        assertFails("lock_held", () -> pool.acquire(Duration.ZERO));
+        RecipeServer.eventually(() -> client.locks("semaphores/mixed").isEmpty());
+        assertThatThrownBy(() -> released.permit("mixed/pool", 2, Duration.ZERO))
+                .hasMessageContaining("all 2 permits were in use");
+        RecipeServer.eventually(() -> client.locks("semaphores/mixed").isEmpty());
+        // Both versions wait in the same queue.
+        CompletableFuture<Permit> first = RecipeServer.inThread(() -> pool.acquire(LONG));
+        RecipeServer.eventually(() -> !client.locks("semaphores/mixed").isEmpty());
+        assertThatThrownBy(() -> released.permit("mixed/pool", 2, Duration.ZERO))
+                .hasMessageContaining("not held within");
+        CompletableFuture<AutoCloseable> second = RecipeServer.inThread(() -> released.permit("mixed/pool", 2, LONG));
+        old.close();
+        assertThat(first).succeedsWithin(LONG);
+        assertThat(second).isNotDone();
+        current.close();
+        assertThat(second).succeedsWithin(LONG);
+    }
+
+    @Test
+    void releasedAndCurrentClientsMeetAtABarrier() {
+        CompletableFuture<Boolean> old = firstParty("old-first", () -> released.barrier("old-first", 2, LONG));
+        client.barrier("old-first", 2).await(LONG);
+        assertThat(old).succeedsWithin(LONG);
+        CompletableFuture<Boolean> current =
+                firstParty("new-first", () -> client.barrier("new-first", 2).await(LONG));
+        released.barrier("new-first", 2, LONG);
+        assertThat(current).succeedsWithin(LONG);
+    }
+
+    private static CompletableFuture<Boolean> firstParty(String name, Runnable arrive) {
+        CompletableFuture<Boolean> passed = RecipeServer.inThread(() -> {
+            arrive.run();
+            return true;
+        });
+        RecipeServer.eventually(
+                () -> client.count(ListQuery.prefix("barriers/" + name + "/")).keys() == 1);
+        return passed;
+    }
+
+    private static void assertFails(String code, Runnable call) {
+        assertThatThrownBy(call::run)
+                .isInstanceOfSatisfying(
+                        NotAppliedException.class,
+                        failure -> assertThat(failure.code()).isEqualTo(code));
+    }
+}

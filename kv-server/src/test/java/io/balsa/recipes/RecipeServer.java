@@ -1,0 +1,128 @@
+package io.balsa.recipes;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.balsa.InProcess;
+import io.balsa.Main;
+import io.balsa.client.BalsaClient;
+import io.balsa.client.ClientBuilder;
+import io.balsa.process.Ports;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.net.URI;
+import java.net.URLConnection;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+/** A server in this process, with authentication enabled, that can be restarted and restored at the same address. */
+final class RecipeServer implements AutoCloseable {
+    static final Duration LONG = Duration.ofSeconds(60);
+
+    final int port = Ports.free();
+    final String url = "http://127.0.0.1:" + port;
+    final String operatorToken;
+    private final String raft = "127.0.0.1:" + Ports.free();
+    private Path data;
+    private String cluster = "--peers=n1=" + raft;
+    private InProcess running;
+
+    RecipeServer(Path directory) throws Exception {
+        data = directory.resolve("data");
+        start();
+        try (BalsaClient anonymous = client().build()) {
+            operatorToken = anonymous.access().enable().orElseThrow().secret();
+        }
+    }
+
+    static void eventually(Callable<Boolean> condition) {
+        await().atMost(LONG)
+                .pollDelay(Duration.ZERO)
+                .pollInterval(Duration.ofMillis(40))
+                .until(condition);
+    }
+
+    static <T> CompletableFuture<T> inThread(Supplier<T> task) {
+        return CompletableFuture.supplyAsync(task, runnable -> new Thread(runnable).start());
+    }
+
+    void start() throws Exception {
+        running = InProcess.start(
+                "--id=n1",
+                "--raft=" + raft,
+                "--http=127.0.0.1:" + port,
+                "--data-dir=" + data,
+                cluster,
+                "--log-map-gb=1",
+                "--state-map-gb=1",
+                "--min-free-mb=0");
+    }
+
+    void backUpAndRestore() throws Exception {
+        Path backup = data.resolveSibling("backup");
+        try (BalsaClient operator = operator();
+                OutputStream out = Files.newOutputStream(backup)) {
+            operator.backup(out);
+        }
+        close();
+        data = data.resolveSibling("restored");
+        cluster = "--cluster-id=restored";
+        int exit = Main.commandLine()
+                .setOut(new PrintWriter(new StringWriter()))
+                .execute(
+                        "restore",
+                        backup.toString(),
+                        "--data-dir=" + data,
+                        "--raft=" + raft,
+                        "--new-cluster-id=restored");
+        assertThat(exit).isZero();
+        start();
+    }
+
+    ClientBuilder client() {
+        return BalsaClient.builder().endpoints(url).connectTimeout(LONG).deadline(LONG);
+    }
+
+    BalsaClient operator() {
+        return client().token(operatorToken).build();
+    }
+
+    /** Counts the open watches and the requests that wait for a lock. */
+    long waiters() throws IOException {
+        return sum("balsa_watches", "balsa_lock_waits");
+    }
+
+    long leases() throws IOException {
+        return sum("balsa_leases");
+    }
+
+    private long sum(String... gauges) throws IOException {
+        URLConnection request = URI.create(url + "/metrics").toURL().openConnection();
+        request.setRequestProperty("Authorization", "Bearer " + operatorToken);
+        try (InputStream in = request.getInputStream()) {
+            List<String> lines = new String(in.readAllBytes(), StandardCharsets.UTF_8)
+                    .lines()
+                    .filter(line -> Stream.of(gauges).anyMatch(gauge -> line.startsWith(gauge + " ")))
+                    .toList();
+            assertThat(lines).hasSameSizeAs(gauges);
+            return (long) lines.stream()
+                    .mapToDouble(line -> Double.parseDouble(line.substring(line.indexOf(' '))))
+                    .sum();
+        }
+    }
+
+    @Override
+    public void close() {
+        running.close();
+    }
+}

@@ -1,0 +1,2 @@
+/** The recipes of the Java client against a real server. */
+package io.balsa.recipes;
