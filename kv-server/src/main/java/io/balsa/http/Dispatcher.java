@@ -68,6 +68,7 @@ final class Dispatcher {
     /** A connection was accepted, and nothing was read from it. */
     void connected(NetSocket socket) {
         ChannelHandlerContext last = VertxInternals.lastHandler(socket);
+        server.acceptsOn(last.channel().parent());
         ConnectionTimes times = new ConnectionTimes(last.channel(), server.config, nowMillis());
         Client client = server.clients.joins(last.channel().remoteAddress());
         Connection connection = new Connection(this, last, times, client);
@@ -88,7 +89,7 @@ final class Dispatcher {
         int count = server.connections.incrementAndGet();
         last.channel().closeFuture().addListener(closed -> connection.ended());
         socket.shutdownHandler(timeout -> connection.shutDown());
-        if (client == Client.REFUSED || count > server.config.connectionsMax()) {
+        if (stopping || client == Client.REFUSED || count > server.config.connectionsMax()) {
             connection.close();
         }
     }
@@ -96,7 +97,7 @@ final class Dispatcher {
     /** Where there is a place for one more connection beside Raft's turns, which is taken now; null: nowhere. */
     @Nullable
     Dispatcher placeAtRaft() {
-        Dispatcher other = atRaft;
+        Dispatcher other = stopping ? null : atRaft;
         if (other != null && other.placesTaken.incrementAndGet() > Limits.CONNECTIONS_AT_RAFT_MAX) {
             other.placeIsFree();
             return null;
@@ -110,6 +111,9 @@ final class Dispatcher {
 
     void joins(Connection connection) {
         connections.add(connection);
+        if (stopping) {
+            connection.shutDown();
+        }
     }
 
     /** A connection of this loop was closed. */

@@ -5,9 +5,11 @@ import io.balsa.logging.QuietLog;
 import io.balsa.metrics.Metrics;
 import io.balsa.node.SocketFailure;
 import io.balsa.tls.TlsPort;
+import io.netty.channel.Channel;
 import io.vertx.core.Context;
 import io.vertx.core.DeploymentOptions;
 import io.vertx.core.Future;
+import io.vertx.core.Promise;
 import io.vertx.core.VerticleBase;
 import io.vertx.core.Vertx;
 import io.vertx.core.net.NetServer;
@@ -50,6 +52,8 @@ public final class HttpServer {
     private volatile @Nullable TlsPort tls;
     private volatile @Nullable AuditLog audit;
     private volatile @Nullable Dispatcher atRaft;
+    /** The listening socket, which Vert.x reveals only as the parent of a connection. */
+    private volatile @Nullable Channel acceptor;
 
     public HttpServer(HttpConfig config, Metrics metrics, Service service) {
         this.config = config;
@@ -145,6 +149,25 @@ public final class HttpServer {
 
     /** Refuses further requests, and completes when those in flight are answered, or after 10 s. */
     public Future<Void> stop() {
+        return stopAccepting().compose(closed -> drain());
+    }
+
+    void acceptsOn(Channel listening) {
+        acceptor = listening;
+    }
+
+    /** Vert.x would close the socket only after it has removed its event loops, and log a stack trace for each client in between. */
+    private Future<Void> stopAccepting() {
+        Channel listening = acceptor;
+        if (listening == null || !listening.isOpen()) {
+            return Future.succeededFuture();
+        }
+        Promise<Void> closed = Promise.promise();
+        var unused = listening.close().addListener(done -> closed.complete());
+        return closed.future();
+    }
+
+    private Future<Void> drain() {
         List<Future<Void>> stopped =
                 new ArrayList<>(listeners.stream().map(Listener::shutDown).toList());
         Dispatcher further = atRaft;
@@ -181,8 +204,13 @@ public final class HttpServer {
     /** One event loop's share of the connections. */
     private record Listener(Context context, NetServer server, Dispatcher dispatcher) {
         Future<Void> shutDown() {
-            context.runOnContext(nothing -> dispatcher.stop());
-            return server.shutdown(STOP_SECONDS, TimeUnit.SECONDS);
+            Promise<Void> closed = Promise.promise();
+            // On the event loop, after the connections that were accepted last have been registered.
+            context.runOnContext(nothing -> {
+                dispatcher.stop();
+                server.shutdown(STOP_SECONDS, TimeUnit.SECONDS).onComplete(closed);
+            });
+            return closed.future();
         }
     }
 
