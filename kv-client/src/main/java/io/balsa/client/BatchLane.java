@@ -28,6 +28,11 @@ final class BatchLane {
     /** Callers' code that is attached to the futures of one batch and takes longer is not waited for. */
     private static final Duration DELIVERY_MAX = Duration.ofMillis(5);
 
+    /** Keeps the body within 4 KiB, for which an overloaded server has a reserve. */
+    private static final int RENEWALS_MAX = 90;
+
+    private static final int RENEWAL_REQUESTS_MAX = 32;
+
     private final Endpoint endpoint;
     private final BatchForm.Queue queue;
     private final Batching.Opener transport;
@@ -92,7 +97,7 @@ final class BatchLane {
         if (stopped.getAsBoolean() || !mayGo()) {
             return taken;
         }
-        int operationsMax = onlyAlone ? 1 : OPERATIONS_MAX;
+        int operationsMax = onlyAlone ? 1 : queue == BatchForm.Queue.RENEWALS ? RENEWALS_MAX : OPERATIONS_MAX;
         long bytes = 0;
         BatchedExchange first;
         while (taken.size() < operationsMax && (first = waiting.peek()) != null) {
@@ -113,9 +118,11 @@ final class BatchLane {
 
     // Guarded by this.
     private boolean mayGo() {
-        // One stalled request must not delay the renewals of other leases.
-        boolean isDue = queue == BatchForm.Queue.RENEWALS || waiting.size() >= OPERATIONS_MAX;
-        return requests == 0 || onlyAlone || (requests < REQUESTS_MAX && isDue);
+        if (queue == BatchForm.Queue.RENEWALS) {
+            // One stalled request must not delay the renewals of other leases.
+            return onlyAlone || requests < (waiting.size() >= RENEWALS_MAX ? RENEWAL_REQUESTS_MAX : REQUESTS_MAX);
+        }
+        return requests == 0 || onlyAlone || (requests < REQUESTS_MAX && waiting.size() >= OPERATIONS_MAX);
     }
 
     private void sendAlone(BatchedExchange exchange, @Nullable Slot slot) {
