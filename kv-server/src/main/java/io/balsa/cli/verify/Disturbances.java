@@ -11,6 +11,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
@@ -89,6 +90,15 @@ final class Disturbances {
                 }
             }
         }
+    }
+
+    /** Returns the advertised URLs that respond. Behind a load balancer there may be none. */
+    List<String> reachableUrls() {
+        return members.stream()
+                .filter(this::isThere)
+                .map(ClusterStatus.Member::httpUrl)
+                .filter(Objects::nonNull)
+                .toList();
     }
 
     private boolean isThere(ClusterStatus.Member member) {

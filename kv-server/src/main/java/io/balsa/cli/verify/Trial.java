@@ -4,7 +4,6 @@ import io.balsa.cli.ClientOptions;
 import io.balsa.cli.Interruption;
 import io.balsa.cli.load.Corner;
 import io.balsa.client.BalsaClient;
-import io.balsa.client.ClusterStatus;
 import io.balsa.history.History;
 import java.util.ArrayList;
 import java.util.List;
@@ -42,15 +41,16 @@ final class Trial implements AutoCloseable {
         this.endNanos = startNanos + TimeUnit.SECONDS.toNanos(seconds);
     }
 
-    /** Begins the load. Half as many clients as those that read and write take locks. */
-    void start(ClientOptions options, List<ClusterStatus.Member> members, int count) {
+    /** Begins the load. Half as many clients as those that read and write take locks. Without {@code urls}, all use the given endpoints. */
+    void start(ClientOptions options, List<String> urls, int count) {
         int all = count + Math.max(2, count / 2);
         for (int i = 0; i < all; i++) {
-            String server = members.get(i % members.size()).httpUrl();
             clients.add(
-                    server == null
+                    urls.isEmpty()
                             ? options.open()
-                            : options.builder().endpoints(server).build());
+                            : options.builder()
+                                    .endpoints(urls.get(i % urls.size()))
+                                    .build());
         }
         SplittableRandom random = new SplittableRandom();
         for (int i = 0; i < all; i++) {

@@ -142,9 +142,10 @@ public final class VerifyCommand implements Callable<Integer> {
             Corner corner = Corner.take(client, "balsa-verify", sure);
             Disturbances disturbances = new Disturbances(
                     client, members, hook == null ? null : new Hook(hook, options.environment()), actions);
+            List<String> urls = disturbances.reachableUrls();
             Trial trial = new Trial(corner, interruption, rate, seconds);
             try (trial) {
-                trial.start(options, members, clients);
+                trial.start(options, urls, clients);
                 // However short the run is, it has some.
                 Duration often = Duration.ofSeconds(seconds).dividedBy(4);
                 disturbances.run(every.compareTo(often) < 0 ? every : often, trial.endNanos(), interruption);
