@@ -82,13 +82,14 @@ paths:
         - $ref: '#/components/parameters/prev'
         - $ref: '#/components/parameters/ttl'
         - $ref: '#/components/parameters/lease'
-        - $ref: '#/components/parameters/forward'
         - $ref: '#/components/parameters/timeout'
         - $ref: '#/components/parameters/ifMatch'
         - $ref: '#/components/parameters/ifNoneMatchWrite'
         - $ref: '#/components/parameters/idempotencyKey'
         - $ref: '#/components/parameters/idempotencySince'
         - $ref: '#/components/parameters/ifFence'
+        - $ref: '#/components/parameters/forward'
+        - $ref: '#/components/parameters/raftForward'
       requestBody:
         description: The value, at most 1 MiB. Its content type is ignored.
         content:
@@ -132,12 +133,13 @@ paths:
         `deleted` is 0 when there was no such key.
       parameters:
         - $ref: '#/components/parameters/prev'
-        - $ref: '#/components/parameters/forward'
         - $ref: '#/components/parameters/timeout'
         - $ref: '#/components/parameters/ifMatch'
         - $ref: '#/components/parameters/idempotencyKey'
         - $ref: '#/components/parameters/idempotencySince'
         - $ref: '#/components/parameters/ifFence'
+        - $ref: '#/components/parameters/forward'
+        - $ref: '#/components/parameters/raftForward'
       responses:
         '200':
           $ref: '#/components/responses/Deleted'
@@ -178,6 +180,8 @@ paths:
         - $ref: '#/components/parameters/idempotencyKey'
         - $ref: '#/components/parameters/idempotencySince'
         - $ref: '#/components/parameters/ifFence'
+        - $ref: '#/components/parameters/forward'
+        - $ref: '#/components/parameters/raftForward'
       requestBody:
         description: The value, at most 1 MiB. Its content type is ignored.
         content:
@@ -275,13 +279,14 @@ paths:
         - $ref: '#/components/parameters/prev'
         - $ref: '#/components/parameters/ttl'
         - $ref: '#/components/parameters/lease'
-        - $ref: '#/components/parameters/forward'
         - $ref: '#/components/parameters/timeout'
         - $ref: '#/components/parameters/ifMatch'
         - $ref: '#/components/parameters/ifNoneMatchWrite'
         - $ref: '#/components/parameters/idempotencyKey'
         - $ref: '#/components/parameters/idempotencySince'
         - $ref: '#/components/parameters/ifFence'
+        - $ref: '#/components/parameters/forward'
+        - $ref: '#/components/parameters/raftForward'
       requestBody:
         description: The value, at most 1 MiB. Its content type is ignored.
         content:
@@ -335,6 +340,8 @@ paths:
         - $ref: '#/components/parameters/idempotencyKey'
         - $ref: '#/components/parameters/idempotencySince'
         - $ref: '#/components/parameters/ifFence'
+        - $ref: '#/components/parameters/forward'
+        - $ref: '#/components/parameters/raftForward'
       responses:
         '200':
           $ref: '#/components/responses/Deleted'
@@ -374,6 +381,8 @@ paths:
         - $ref: '#/components/parameters/idempotencyKey'
         - $ref: '#/components/parameters/idempotencySince'
         - $ref: '#/components/parameters/ifFence'
+        - $ref: '#/components/parameters/forward'
+        - $ref: '#/components/parameters/raftForward'
       requestBody:
         description: The value, at most 1 MiB. Its content type is ignored.
         content:
@@ -427,6 +436,8 @@ paths:
         - $ref: '#/components/parameters/idempotencyKey'
         - $ref: '#/components/parameters/idempotencySince'
         - $ref: '#/components/parameters/ifFence'
+        - $ref: '#/components/parameters/forward'
+        - $ref: '#/components/parameters/raftForward'
       requestBody:
         description: At most 1.5 MiB, and 128 entries in each list. Its content type is ignored.
         required: true
@@ -478,6 +489,8 @@ paths:
         - $ref: '#/components/parameters/timeout'
         - $ref: '#/components/parameters/idempotencyKey'
         - $ref: '#/components/parameters/idempotencySince'
+        - $ref: '#/components/parameters/forward'
+        - $ref: '#/components/parameters/raftForward'
       requestBody:
         required: true
         content:
@@ -550,6 +563,8 @@ paths:
         - $ref: '#/components/parameters/timeout'
         - $ref: '#/components/parameters/idempotencyKey'
         - $ref: '#/components/parameters/idempotencySince'
+        - $ref: '#/components/parameters/forward'
+        - $ref: '#/components/parameters/raftForward'
       responses:
         '200':
           $ref: '#/components/responses/Deleted'
@@ -586,6 +601,8 @@ paths:
         - $ref: '#/components/parameters/timeout'
         - $ref: '#/components/parameters/idempotencyKey'
         - $ref: '#/components/parameters/idempotencySince'
+        - $ref: '#/components/parameters/forward'
+        - $ref: '#/components/parameters/raftForward'
       responses:
         '200':
           $ref: '#/components/responses/Lease'
@@ -634,6 +651,8 @@ paths:
         - $ref: '#/components/parameters/timeout'
         - $ref: '#/components/parameters/idempotencyKey'
         - $ref: '#/components/parameters/idempotencySince'
+        - $ref: '#/components/parameters/forward'
+        - $ref: '#/components/parameters/raftForward'
       requestBody:
         required: true
         content:
@@ -690,6 +709,8 @@ paths:
         - $ref: '#/components/parameters/lockQueueShown'
         - $ref: '#/components/parameters/consistency'
         - $ref: '#/components/parameters/timeout'
+        - $ref: '#/components/parameters/forward'
+        - $ref: '#/components/parameters/raftForward'
       responses:
         '200':
           $ref: '#/components/responses/Holder'
@@ -726,6 +747,8 @@ paths:
         - $ref: '#/components/parameters/timeout'
         - $ref: '#/components/parameters/idempotencyKey'
         - $ref: '#/components/parameters/idempotencySince'
+        - $ref: '#/components/parameters/forward'
+        - $ref: '#/components/parameters/raftForward'
       responses:
         '200':
           $ref: '#/components/responses/Deleted'
@@ -803,6 +826,8 @@ paths:
         - $ref: '#/components/parameters/idempotencySince'
         - $ref: '#/components/parameters/consistency'
         - $ref: '#/components/parameters/timeout'
+        - $ref: '#/components/parameters/forward'
+        - $ref: '#/components/parameters/raftForward'
       requestBody:
         description: At most 1.5 MiB. Its content type is ignored.
         required: true
@@ -866,6 +891,8 @@ paths:
       parameters:
         - $ref: '#/components/parameters/timeout'
         - $ref: '#/components/parameters/ifMatchMembership'
+        - $ref: '#/components/parameters/forward'
+        - $ref: '#/components/parameters/raftForward'
       requestBody:
         required: true
         content:
@@ -911,6 +938,8 @@ paths:
         - $ref: '#/components/parameters/memberId'
         - $ref: '#/components/parameters/timeout'
         - $ref: '#/components/parameters/ifMatchMembership'
+        - $ref: '#/components/parameters/forward'
+        - $ref: '#/components/parameters/raftForward'
       responses:
         '200':
           $ref: '#/components/responses/Cluster'
@@ -945,6 +974,8 @@ paths:
         - $ref: '#/components/parameters/memberId'
         - $ref: '#/components/parameters/timeout'
         - $ref: '#/components/parameters/ifMatchMembership'
+        - $ref: '#/components/parameters/forward'
+        - $ref: '#/components/parameters/raftForward'
       responses:
         '200':
           $ref: '#/components/responses/Cluster'
@@ -977,6 +1008,8 @@ paths:
         To `target`, or to the server that has caught up best.
       parameters:
         - $ref: '#/components/parameters/timeout'
+        - $ref: '#/components/parameters/forward'
+        - $ref: '#/components/parameters/raftForward'
       requestBody:
         required: false
         content:
@@ -1064,6 +1097,8 @@ paths:
         The answer has a token of the user `operator`, who may do everything. It is told once.
       parameters:
         - $ref: '#/components/parameters/timeout'
+        - $ref: '#/components/parameters/forward'
+        - $ref: '#/components/parameters/raftForward'
       requestBody:
         required: true
         content:
@@ -1153,6 +1188,8 @@ paths:
         A range of keys is allowed where one grant covers all of it.
       parameters:
         - $ref: '#/components/parameters/timeout'
+        - $ref: '#/components/parameters/forward'
+        - $ref: '#/components/parameters/raftForward'
       requestBody:
         required: true
         content:
@@ -1188,6 +1225,8 @@ paths:
       summary: Remove a role that no user has
       parameters:
         - $ref: '#/components/parameters/timeout'
+        - $ref: '#/components/parameters/forward'
+        - $ref: '#/components/parameters/raftForward'
       responses:
         '200':
           $ref: '#/components/responses/Removed'
@@ -1269,6 +1308,8 @@ paths:
         Who shows a certificate with this name is this user, too.
       parameters:
         - $ref: '#/components/parameters/timeout'
+        - $ref: '#/components/parameters/forward'
+        - $ref: '#/components/parameters/raftForward'
       requestBody:
         required: true
         content:
@@ -1306,6 +1347,8 @@ paths:
       summary: Remove a user, with his tokens
       parameters:
         - $ref: '#/components/parameters/timeout'
+        - $ref: '#/components/parameters/forward'
+        - $ref: '#/components/parameters/raftForward'
       responses:
         '200':
           $ref: '#/components/responses/Removed'
@@ -1336,6 +1379,8 @@ paths:
         It is told once. A user has up to 16, so that one can be replaced while both work.
       parameters:
         - $ref: '#/components/parameters/timeout'
+        - $ref: '#/components/parameters/forward'
+        - $ref: '#/components/parameters/raftForward'
       responses:
         '201':
           $ref: '#/components/responses/Token'
@@ -1370,6 +1415,8 @@ paths:
       summary: Make a token worthless
       parameters:
         - $ref: '#/components/parameters/timeout'
+        - $ref: '#/components/parameters/forward'
+        - $ref: '#/components/parameters/raftForward'
       responses:
         '200':
           $ref: '#/components/responses/Removed'
@@ -1700,8 +1747,13 @@ components:
     forward:
       name: forward
       in: query
-      description: "A server that does not lead gives the write to the leader and answers for it, instead of a redirect: for pages in a browser, and whoever reaches one server only."
+      description: A follower forwards the request to the leader and returns the result, instead of redirecting.
       schema: {type: string, enum: ['', 'true', 'false']}
+    raftForward:
+      name: Raft-Forward
+      in: header
+      description: The same as the parameter `forward`, which takes precedence. Older servers ignore this header.
+      schema: {type: string, enum: ['true', 'false']}
     place:
       name: place
       in: query
@@ -1841,6 +1893,7 @@ components:
     Raft-Term: {description: The term of the server that answered., required: true, schema: {type: string, pattern: '^[0-9]+$'}}
     Raft-Term-Optional: {description: The term of the server that answered., schema: {type: string, pattern: '^[0-9]+$'}}
     Raft-Leader: {description: Who leads as far as is known., schema: {type: string, pattern: '^n[0-9]+$'}}
+    Raft-Leader-Url: {description: The leader's advertised URL. A follower sends it if the request asked for forwarding., schema: {type: string}}
     Raft-Node: {description: Who answered., required: true, schema: {type: string, pattern: '^n[0-9]+$'}}
     Raft-Consistency: {description: How fresh the read was., required: true, schema: {type: string, enum: [linearizable, lease, stale]}}
     Raft-Consistency-Optional: {description: How fresh the read was., schema: {type: string, enum: [linearizable, lease, stale]}}
@@ -1866,6 +1919,7 @@ components:
         Raft-Node: {$ref: '#/components/headers/Raft-Node'}
         Raft-Term: {$ref: '#/components/headers/Raft-Term'}
         Raft-Leader: {$ref: '#/components/headers/Raft-Leader'}
+        Raft-Leader-Url: {$ref: '#/components/headers/Raft-Leader-Url'}
         Kv-Revision: {$ref: '#/components/headers/Kv-Revision'}
         Raft-Consistency: {$ref: '#/components/headers/Raft-Consistency'}
         ETag: {$ref: '#/components/headers/ETag-Read'}
@@ -1882,6 +1936,7 @@ components:
         Raft-Node: {$ref: '#/components/headers/Raft-Node'}
         Raft-Term: {$ref: '#/components/headers/Raft-Term'}
         Raft-Leader: {$ref: '#/components/headers/Raft-Leader'}
+        Raft-Leader-Url: {$ref: '#/components/headers/Raft-Leader-Url'}
         Kv-Revision: {$ref: '#/components/headers/Kv-Revision'}
         Raft-Consistency: {$ref: '#/components/headers/Raft-Consistency'}
         ETag: {$ref: '#/components/headers/ETag-Read'}
@@ -1893,6 +1948,7 @@ components:
         Raft-Node: {$ref: '#/components/headers/Raft-Node'}
         Raft-Term: {$ref: '#/components/headers/Raft-Term'}
         Raft-Leader: {$ref: '#/components/headers/Raft-Leader'}
+        Raft-Leader-Url: {$ref: '#/components/headers/Raft-Leader-Url'}
         Kv-Revision: {$ref: '#/components/headers/Kv-Revision'}
         Raft-Consistency: {$ref: '#/components/headers/Raft-Consistency'}
         ETag: {$ref: '#/components/headers/ETag-Optional'}
@@ -1912,6 +1968,7 @@ components:
         Raft-Node: {$ref: '#/components/headers/Raft-Node'}
         Raft-Term: {$ref: '#/components/headers/Raft-Term'}
         Raft-Leader: {$ref: '#/components/headers/Raft-Leader'}
+        Raft-Leader-Url: {$ref: '#/components/headers/Raft-Leader-Url'}
         Kv-Revision: {$ref: '#/components/headers/Kv-Revision'}
         ETag: {$ref: '#/components/headers/ETag'}
       content:
@@ -1923,6 +1980,7 @@ components:
         Raft-Node: {$ref: '#/components/headers/Raft-Node'}
         Raft-Term: {$ref: '#/components/headers/Raft-Term'}
         Raft-Leader: {$ref: '#/components/headers/Raft-Leader'}
+        Raft-Leader-Url: {$ref: '#/components/headers/Raft-Leader-Url'}
         Kv-Revision: {$ref: '#/components/headers/Kv-Revision'}
       content:
         application/json:
@@ -1934,6 +1992,7 @@ components:
         Raft-Node: {$ref: '#/components/headers/Raft-Node'}
         Raft-Term: {$ref: '#/components/headers/Raft-Term'}
         Raft-Leader: {$ref: '#/components/headers/Raft-Leader'}
+        Raft-Leader-Url: {$ref: '#/components/headers/Raft-Leader-Url'}
         Kv-Revision: {$ref: '#/components/headers/Kv-Revision'}
         Raft-Consistency: {$ref: '#/components/headers/Raft-Consistency'}
       content:
@@ -1945,6 +2004,7 @@ components:
         Raft-Node: {$ref: '#/components/headers/Raft-Node'}
         Raft-Term: {$ref: '#/components/headers/Raft-Term'}
         Raft-Leader: {$ref: '#/components/headers/Raft-Leader'}
+        Raft-Leader-Url: {$ref: '#/components/headers/Raft-Leader-Url'}
         Kv-Revision: {$ref: '#/components/headers/Kv-Revision'}
       content:
         application/json:
@@ -1955,6 +2015,7 @@ components:
         Raft-Node: {$ref: '#/components/headers/Raft-Node'}
         Raft-Term: {$ref: '#/components/headers/Raft-Term'}
         Raft-Leader: {$ref: '#/components/headers/Raft-Leader'}
+        Raft-Leader-Url: {$ref: '#/components/headers/Raft-Leader-Url'}
         Kv-Revision: {$ref: '#/components/headers/Kv-Revision'}
       content:
         application/json:
@@ -1966,6 +2027,7 @@ components:
         Raft-Node: {$ref: '#/components/headers/Raft-Node'}
         Raft-Term: {$ref: '#/components/headers/Raft-Term'}
         Raft-Leader: {$ref: '#/components/headers/Raft-Leader'}
+        Raft-Leader-Url: {$ref: '#/components/headers/Raft-Leader-Url'}
         Kv-Revision: {$ref: '#/components/headers/Kv-Revision'}
         Raft-Consistency: {$ref: '#/components/headers/Raft-Consistency'}
       content:
@@ -1978,6 +2040,7 @@ components:
         Raft-Node: {$ref: '#/components/headers/Raft-Node'}
         Raft-Term: {$ref: '#/components/headers/Raft-Term'}
         Raft-Leader: {$ref: '#/components/headers/Raft-Leader'}
+        Raft-Leader-Url: {$ref: '#/components/headers/Raft-Leader-Url'}
         Kv-Revision: {$ref: '#/components/headers/Kv-Revision'}
         Raft-Consistency: {$ref: '#/components/headers/Raft-Consistency'}
       content:
@@ -1989,6 +2052,7 @@ components:
         Raft-Node: {$ref: '#/components/headers/Raft-Node'}
         Raft-Term: {$ref: '#/components/headers/Raft-Term'}
         Raft-Leader: {$ref: '#/components/headers/Raft-Leader'}
+        Raft-Leader-Url: {$ref: '#/components/headers/Raft-Leader-Url'}
         Kv-Revision: {$ref: '#/components/headers/Kv-Revision'}
       content:
         application/json:
@@ -1999,6 +2063,7 @@ components:
         Raft-Node: {$ref: '#/components/headers/Raft-Node'}
         Raft-Term: {$ref: '#/components/headers/Raft-Term'}
         Raft-Leader: {$ref: '#/components/headers/Raft-Leader'}
+        Raft-Leader-Url: {$ref: '#/components/headers/Raft-Leader-Url'}
         Kv-Revision: {$ref: '#/components/headers/Kv-Revision'}
         ETag: {$ref: '#/components/headers/ETag'}
         Location: {$ref: '#/components/headers/Location-Of-Key'}
@@ -2012,6 +2077,7 @@ components:
         Raft-Node: {$ref: '#/components/headers/Raft-Node'}
         Raft-Term: {$ref: '#/components/headers/Raft-Term'}
         Raft-Leader: {$ref: '#/components/headers/Raft-Leader'}
+        Raft-Leader-Url: {$ref: '#/components/headers/Raft-Leader-Url'}
         Kv-Revision: {$ref: '#/components/headers/Kv-Revision'}
       content:
         application/json:
@@ -2028,6 +2094,7 @@ components:
         Raft-Node: {$ref: '#/components/headers/Raft-Node'}
         Raft-Term: {$ref: '#/components/headers/Raft-Term'}
         Raft-Leader: {$ref: '#/components/headers/Raft-Leader'}
+        Raft-Leader-Url: {$ref: '#/components/headers/Raft-Leader-Url'}
         Kv-Revision: {$ref: '#/components/headers/Kv-Revision-Optional'}
         Raft-Consistency: {$ref: '#/components/headers/Raft-Consistency-Optional'}
       content:
@@ -2041,6 +2108,7 @@ components:
         Raft-Node: {$ref: '#/components/headers/Raft-Node'}
         Raft-Term: {$ref: '#/components/headers/Raft-Term'}
         Raft-Leader: {$ref: '#/components/headers/Raft-Leader'}
+        Raft-Leader-Url: {$ref: '#/components/headers/Raft-Leader-Url'}
       content:
         application/json:
           schema: {$ref: '#/components/schemas/Cluster'}
@@ -2051,6 +2119,7 @@ components:
         Raft-Node: {$ref: '#/components/headers/Raft-Node'}
         Raft-Term: {$ref: '#/components/headers/Raft-Term'}
         Raft-Leader: {$ref: '#/components/headers/Raft-Leader'}
+        Raft-Leader-Url: {$ref: '#/components/headers/Raft-Leader-Url'}
         Vary: {$ref: '#/components/headers/Vary'}
       content:
         application/json:
@@ -2063,6 +2132,7 @@ components:
         Raft-Node: {$ref: '#/components/headers/Raft-Node'}
         Raft-Term: {$ref: '#/components/headers/Raft-Term'}
         Raft-Leader: {$ref: '#/components/headers/Raft-Leader'}
+        Raft-Leader-Url: {$ref: '#/components/headers/Raft-Leader-Url'}
         Vary: {$ref: '#/components/headers/Vary'}
       content:
         application/json:
@@ -2074,6 +2144,7 @@ components:
         Raft-Node: {$ref: '#/components/headers/Raft-Node'}
         Raft-Term: {$ref: '#/components/headers/Raft-Term'}
         Raft-Leader: {$ref: '#/components/headers/Raft-Leader'}
+        Raft-Leader-Url: {$ref: '#/components/headers/Raft-Leader-Url'}
       content:
         application/json:
           schema: {$ref: '#/components/schemas/Transferred'}
@@ -2092,6 +2163,7 @@ components:
         Raft-Node: {$ref: '#/components/headers/Raft-Node'}
         Raft-Term: {$ref: '#/components/headers/Raft-Term'}
         Raft-Leader: {$ref: '#/components/headers/Raft-Leader'}
+        Raft-Leader-Url: {$ref: '#/components/headers/Raft-Leader-Url'}
         Kv-Revision: {$ref: '#/components/headers/Kv-Revision'}
       content:
         application/json:
@@ -2162,6 +2234,7 @@ components:
         Raft-Node: {$ref: '#/components/headers/Raft-Node'}
         Raft-Term: {$ref: '#/components/headers/Raft-Term'}
         Raft-Leader: {$ref: '#/components/headers/Raft-Leader'}
+        Raft-Leader-Url: {$ref: '#/components/headers/Raft-Leader-Url'}
       content:
         application/json:
           schema: {$ref: '#/components/schemas/Servers'}
@@ -2193,6 +2266,7 @@ components:
         Raft-Node: {$ref: '#/components/headers/Raft-Node'}
         Raft-Term: {$ref: '#/components/headers/Raft-Term-Optional'}
         Raft-Leader: {$ref: '#/components/headers/Raft-Leader'}
+        Raft-Leader-Url: {$ref: '#/components/headers/Raft-Leader-Url'}
         Kv-Revision: {$ref: '#/components/headers/Kv-Revision-Optional'}
         Raft-Consistency: {$ref: '#/components/headers/Raft-Consistency-Optional'}
         Location: {$ref: '#/components/headers/Location'}
@@ -2206,6 +2280,7 @@ components:
         Raft-Node: {$ref: '#/components/headers/Raft-Node'}
         Raft-Term: {$ref: '#/components/headers/Raft-Term-Optional'}
         Raft-Leader: {$ref: '#/components/headers/Raft-Leader'}
+        Raft-Leader-Url: {$ref: '#/components/headers/Raft-Leader-Url'}
         Kv-Revision: {$ref: '#/components/headers/Kv-Revision-Optional'}
         Raft-Consistency: {$ref: '#/components/headers/Raft-Consistency-Optional'}
         Retry-After: {$ref: '#/components/headers/Retry-After'}
@@ -2219,6 +2294,7 @@ components:
         Raft-Node: {$ref: '#/components/headers/Raft-Node'}
         Raft-Term: {$ref: '#/components/headers/Raft-Term-Optional'}
         Raft-Leader: {$ref: '#/components/headers/Raft-Leader'}
+        Raft-Leader-Url: {$ref: '#/components/headers/Raft-Leader-Url'}
         Kv-Revision: {$ref: '#/components/headers/Kv-Revision-Optional'}
         Raft-Consistency: {$ref: '#/components/headers/Raft-Consistency-Optional'}
         Retry-After: {$ref: '#/components/headers/Retry-After-Optional'}
@@ -2232,6 +2308,7 @@ components:
         Raft-Node: {$ref: '#/components/headers/Raft-Node'}
         Raft-Term: {$ref: '#/components/headers/Raft-Term-Optional'}
         Raft-Leader: {$ref: '#/components/headers/Raft-Leader'}
+        Raft-Leader-Url: {$ref: '#/components/headers/Raft-Leader-Url'}
         Kv-Revision: {$ref: '#/components/headers/Kv-Revision-Optional'}
         Raft-Consistency: {$ref: '#/components/headers/Raft-Consistency-Optional'}
       content:
@@ -2252,6 +2329,7 @@ components:
         Raft-Node: {$ref: '#/components/headers/Raft-Node'}
         Raft-Term: {$ref: '#/components/headers/Raft-Term-Optional'}
         Raft-Leader: {$ref: '#/components/headers/Raft-Leader'}
+        Raft-Leader-Url: {$ref: '#/components/headers/Raft-Leader-Url'}
         Kv-Revision: {$ref: '#/components/headers/Kv-Revision-Optional'}
         Raft-Consistency: {$ref: '#/components/headers/Raft-Consistency-Optional'}
       content:
@@ -2264,6 +2342,7 @@ components:
         Raft-Node: {$ref: '#/components/headers/Raft-Node'}
         Raft-Term: {$ref: '#/components/headers/Raft-Term-Optional'}
         Raft-Leader: {$ref: '#/components/headers/Raft-Leader'}
+        Raft-Leader-Url: {$ref: '#/components/headers/Raft-Leader-Url'}
         Kv-Revision: {$ref: '#/components/headers/Kv-Revision-Optional'}
         Raft-Consistency: {$ref: '#/components/headers/Raft-Consistency-Optional'}
       content:
@@ -2276,6 +2355,7 @@ components:
         Raft-Node: {$ref: '#/components/headers/Raft-Node'}
         Raft-Term: {$ref: '#/components/headers/Raft-Term-Optional'}
         Raft-Leader: {$ref: '#/components/headers/Raft-Leader'}
+        Raft-Leader-Url: {$ref: '#/components/headers/Raft-Leader-Url'}
         Kv-Revision: {$ref: '#/components/headers/Kv-Revision-Optional'}
         Raft-Consistency: {$ref: '#/components/headers/Raft-Consistency-Optional'}
       content:
@@ -2288,6 +2368,7 @@ components:
         Raft-Node: {$ref: '#/components/headers/Raft-Node'}
         Raft-Term: {$ref: '#/components/headers/Raft-Term-Optional'}
         Raft-Leader: {$ref: '#/components/headers/Raft-Leader'}
+        Raft-Leader-Url: {$ref: '#/components/headers/Raft-Leader-Url'}
         Kv-Revision: {$ref: '#/components/headers/Kv-Revision-Optional'}
         Raft-Consistency: {$ref: '#/components/headers/Raft-Consistency-Optional'}
       content:
@@ -2300,6 +2381,7 @@ components:
         Raft-Node: {$ref: '#/components/headers/Raft-Node'}
         Raft-Term: {$ref: '#/components/headers/Raft-Term-Optional'}
         Raft-Leader: {$ref: '#/components/headers/Raft-Leader'}
+        Raft-Leader-Url: {$ref: '#/components/headers/Raft-Leader-Url'}
         Kv-Revision: {$ref: '#/components/headers/Kv-Revision-Optional'}
         Raft-Consistency: {$ref: '#/components/headers/Raft-Consistency-Optional'}
       content:
@@ -2312,6 +2394,7 @@ components:
         Raft-Node: {$ref: '#/components/headers/Raft-Node'}
         Raft-Term: {$ref: '#/components/headers/Raft-Term-Optional'}
         Raft-Leader: {$ref: '#/components/headers/Raft-Leader'}
+        Raft-Leader-Url: {$ref: '#/components/headers/Raft-Leader-Url'}
         Kv-Revision: {$ref: '#/components/headers/Kv-Revision-Optional'}
         Raft-Consistency: {$ref: '#/components/headers/Raft-Consistency-Optional'}
       content:
@@ -2324,6 +2407,7 @@ components:
         Raft-Node: {$ref: '#/components/headers/Raft-Node'}
         Raft-Term: {$ref: '#/components/headers/Raft-Term-Optional'}
         Raft-Leader: {$ref: '#/components/headers/Raft-Leader'}
+        Raft-Leader-Url: {$ref: '#/components/headers/Raft-Leader-Url'}
         Kv-Revision: {$ref: '#/components/headers/Kv-Revision-Optional'}
         Raft-Consistency: {$ref: '#/components/headers/Raft-Consistency-Optional'}
       content:
@@ -2336,6 +2420,7 @@ components:
         Raft-Node: {$ref: '#/components/headers/Raft-Node'}
         Raft-Term: {$ref: '#/components/headers/Raft-Term-Optional'}
         Raft-Leader: {$ref: '#/components/headers/Raft-Leader'}
+        Raft-Leader-Url: {$ref: '#/components/headers/Raft-Leader-Url'}
         Kv-Revision: {$ref: '#/components/headers/Kv-Revision-Optional'}
         Raft-Consistency: {$ref: '#/components/headers/Raft-Consistency-Optional'}
       content:
@@ -2349,6 +2434,7 @@ components:
         Raft-Node: {$ref: '#/components/headers/Raft-Node'}
         Raft-Term: {$ref: '#/components/headers/Raft-Term-Optional'}
         Raft-Leader: {$ref: '#/components/headers/Raft-Leader'}
+        Raft-Leader-Url: {$ref: '#/components/headers/Raft-Leader-Url'}
         Kv-Revision: {$ref: '#/components/headers/Kv-Revision-Optional'}
         Raft-Consistency: {$ref: '#/components/headers/Raft-Consistency-Optional'}
         ETag: {$ref: '#/components/headers/ETag-Optional'}
@@ -3130,6 +3216,7 @@ components:
         role: {enum: [follower, pre-candidate, candidate, leader]}
         leader: {oneOf: [{type: 'null'}, {$ref: '#/components/schemas/NodeId'}]}
         leaderUrl: {type: [string, 'null']}
+        memberUrls: {type: array, items: {type: string}, description: The advertised URLs of the members that this server has been connected to.}
         term: {type: integer, minimum: 0}
         revision: {type: integer, minimum: 0}
         firstLogIndex: {type: integer, minimum: 1, description: The oldest entry that the log has. A follower that needs an older one gets a snapshot.}

@@ -1,6 +1,7 @@
 package io.balsa;
 
 import io.balsa.api.LeaderTransfer;
+import io.balsa.forward.ForwardingNode;
 import io.balsa.node.NodeStatus;
 import io.balsa.node.RaftThread;
 import io.balsa.node.Refusal;
@@ -17,9 +18,12 @@ final class RaftLeaderTransfer implements LeaderTransfer {
     private static final long WATCH_MILLIS = 10;
 
     private final Vertx vertx;
-    private final RaftThread node;
+    private final ForwardingNode node;
+    private final boolean forwards;
 
-    RaftLeaderTransfer(Vertx vertx, RaftThread node) {
+    /** @param forwards whether a follower passes the request to the leader */
+    RaftLeaderTransfer(Vertx vertx, ForwardingNode node, boolean forwards) {
+        this.forwards = forwards;
         this.vertx = vertx;
         this.node = node;
     }
@@ -27,16 +31,20 @@ final class RaftLeaderTransfer implements LeaderTransfer {
     @Override
     public void transfer(@Nullable NodeId target, long timeoutMillis, Consumer<Answer> reply) {
         NodeStatus before = node.status();
-        if (!before.isLeader()) {
+        NodeId leader = before.leader();
+        if (leader == null || !(forwards || before.isLeader())) {
             Refusal reason = before.leader() == null ? Refusal.NO_LEADER : Refusal.NOT_LEADER;
             reply.accept(new Answer.Refused(reason, before.leader(), before.term()));
-        } else if (before.id().equals(target)) {
-            reply.accept(new Answer.Done(before.id(), before.term()));
+        } else if (leader.equals(target)) {
+            reply.accept(new Answer.Done(leader, before.term()));
         } else if (target != null && !before.membership().isVoter(target)) {
             reply.accept(new Answer.NoTarget(target + " is not a voter of this cluster"));
         } else {
-            node.transferLeadership(target, begun -> {
-                if (begun) {
+            node.requestTransfer(target, timeoutMillis, result -> {
+                Refusal refusal = result.refusal();
+                if (refusal != null) {
+                    reply.accept(new Answer.Refused(refusal, leader, before.term()));
+                } else if (result.mayHaveBegun()) {
                     watch(before, System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(timeoutMillis), reply);
                 } else {
                     reply.accept(new Answer.NoTarget("no other server has been heard from"));

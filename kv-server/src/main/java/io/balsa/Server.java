@@ -2,6 +2,8 @@ package io.balsa;
 
 import io.balsa.api.Api;
 import io.balsa.audit.AuditLog;
+import io.balsa.forward.ForwardedRequests;
+import io.balsa.forward.ForwardingNode;
 import io.balsa.http.HttpConfig;
 import io.balsa.http.HttpServer;
 import io.balsa.metrics.Metrics;
@@ -195,17 +197,21 @@ public final class Server implements AutoCloseable {
 
     private Api api() {
         Node node = new SpaceGuard(raftThread, spaceWatch, telemetry);
+        TcpTransport transport = peers.transport();
+        transport.serveForwarded(follower -> new ForwardedRequests(node, transport.thread(), follower));
+        ForwardingNode forwarding = opened.closeLater(new ForwardingNode(
+                node, transport.thread(), transport::linkTo, () -> queuedResultBytes() < QUEUED_RESULT_BYTES_MAX / 4));
         return new Api(
                 new Api.Cluster(store.directory()::clusterId, node, peers::httpUrlOf, peers::removedBy),
                 new Api.Local(store.directory().id(), config.access().limited(), encryption::expiry),
                 new Api.Store(this::storeSizes, spaceWatch)
                         .withQuotaBytes(config.store().space().quotaBytes())
                         .withMinFreeBytes(config.store().space().minFreeBytes()),
-                new RaftLeaderTransfer(vertx, raftThread),
+                new RaftLeaderTransfer(vertx, forwarding, false),
                 new TransportMemberProbe(peers.transport()),
                 raftThread::lastTurnAgeMillis,
                 new TransportJournals(leadership.journal(), peers.transport()),
-                new TransportServers(peers.transport()),
+                new TransportServers(transport, forwarding, new RaftLeaderTransfer(vertx, forwarding, true)),
                 metrics,
                 watches,
                 new StoreBackups(store),

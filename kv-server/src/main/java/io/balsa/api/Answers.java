@@ -4,6 +4,7 @@ import io.balsa.http.Exchange;
 import io.balsa.http.Headers;
 import io.balsa.http.JsonBuffer;
 import io.balsa.http.Problem;
+import io.balsa.http.Route;
 import io.balsa.node.Consistency;
 import io.balsa.node.Node;
 import io.balsa.node.NodeStatus;
@@ -20,6 +21,7 @@ final class Answers {
     private static final CharSequence KV_REVISION = Headers.of("Kv-Revision");
     private static final CharSequence RAFT_TERM = Headers.of("Raft-Term");
     private static final CharSequence RAFT_LEADER = Headers.of("Raft-Leader");
+    private static final CharSequence RAFT_LEADER_URL = Headers.of("Raft-Leader-Url");
     private static final CharSequence RAFT_CONSISTENCY = Headers.of("Raft-Consistency");
     private static final CharSequence LINEARIZABLE = Headers.of("linearizable");
     private static final CharSequence LEASE = Headers.of("lease");
@@ -33,7 +35,7 @@ final class Answers {
 
     private final Api.Cluster cluster;
     private final Room room;
-    private final OtherServers others;
+    final OtherServers others;
 
     /** The last values of the headers, each with its text: most answers share them. */
     private long term = -1;
@@ -68,6 +70,10 @@ final class Answers {
             leaderText = Headers.of(leads.toString());
         }
         exchange.header(RAFT_LEADER, leaderText);
+        String url = forwards(exchange) && !leads.equals(node.status().id()) ? url(leads) : null;
+        if (url != null) {
+            exchange.header(RAFT_LEADER_URL, url);
+        }
     }
 
     /** Says at which revision the store is. Reads see the same one more often than it changes. */
@@ -92,14 +98,16 @@ final class Answers {
 
     /** The node, for what this request asks of it. */
     Node node(Exchange exchange) {
-        return callers.node(exchange);
+        return forwards(exchange)
+                ? new CallersNode(others.forwardingNode(), callers.credential(exchange))
+                : callers.node(exchange);
     }
 
-    /** The same for a write; one that is to be passed on gets to the leader from here. */
-    Node writingNode(Exchange exchange) {
-        return exchange.parameters().flag(Write.FORWARD)
-                ? new CallersNode(new LeadersNode(node, others), callers.credential(exchange))
-                : node(exchange);
+    /** Returns whether the client wants forwarding instead of a redirect. */
+    static boolean forwards(Exchange exchange) {
+        return exchange.parameters().has(Route.FORWARD)
+                ? exchange.parameters().flag(Route.FORWARD)
+                : exchange.head().forward();
     }
 
     /** Whoever reads later what was done finds the user who did it. */
@@ -159,9 +167,7 @@ final class Answers {
     /** Sends the client to the leader when that is another server; false where the node will say what to do. */
     boolean redirects(Exchange exchange) {
         NodeStatus status = node.status();
-        if (status.isLeader()
-                || url(status.leader()) == null
-                || exchange.parameters().flag(Write.FORWARD)) {
+        if (status.isLeader() || url(status.leader()) == null || forwards(exchange)) {
             return false;
         }
         refused(exchange, Refusal.NOT_LEADER, status.leader(), status.term());

@@ -70,6 +70,10 @@ final class BatchOperation {
         return new BatchOperation(null, null, Precondition.NONE, null, false, 0, problem);
     }
 
+    boolean isRenewal() {
+        return isWrite() && key == null;
+    }
+
     boolean isWrite() {
         return command != null;
     }

@@ -9,6 +9,7 @@ import io.balsa.http.Limits;
 import io.balsa.http.Problem;
 import io.balsa.http.Refused;
 import io.balsa.http.RequestHead;
+import io.balsa.http.Route;
 import io.balsa.http.Routes;
 import io.balsa.http.Service;
 import io.balsa.kv.KeyValue;
@@ -48,7 +49,7 @@ final class BatchService implements Service {
     @Override
     public void register(Routes routes) {
         routes.post("/v1/batch", this::begin)
-                .parameters(CONSISTENCY, TIMEOUT)
+                .parameters(CONSISTENCY, TIMEOUT, Route.FORWARD)
                 .takesBody()
                 .writes();
     }
@@ -67,7 +68,12 @@ final class BatchService implements Service {
         long timeoutMillis = Common.timeoutMillis(exchange.parameters());
         Consistency consistency = Common.consistency(exchange.parameters());
         List<BatchOperation> operations = BatchReader.read(body);
-        exchange.admitMoreRequests(Math.max(0, operations.size() - 1));
+        int more = Math.max(0, operations.size() - 1);
+        if (operations.stream().allMatch(BatchOperation::isRenewal)) {
+            exchange.admitMoreRenewals(more);
+        } else {
+            exchange.admitMoreRequests(more);
+        }
         if (operations.stream().noneMatch(BatchOperation::isWrite)) {
             exchange.markReadOnly();
         }

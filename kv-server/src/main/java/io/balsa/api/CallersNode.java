@@ -1,5 +1,6 @@
 package io.balsa.api;
 
+import io.balsa.forward.ForwardingNode;
 import io.balsa.kv.Access;
 import io.balsa.kv.CommandCodec;
 import io.balsa.kv.Credential;
@@ -109,11 +110,13 @@ final class CallersNode extends Relay {
 
     @Override
     public void awaitLock(long lease, boolean keepsPlace, long timeoutMillis, Consumer<ReadResult> reply) {
-        if (!node.access().isOn()) {
+        // A lagging follower may not know that authentication is on.
+        boolean isForwarded = node instanceof ForwardingNode && !node.status().isLeader();
+        if (!node.access().isOn() && !isForwarded) {
             node.awaitLock(lease, keepsPlace, timeoutMillis, reply);
             return;
         }
-        read(new Query.Place(lease), Consistency.LINEARIZABLE, timeoutMillis, result -> {
+        read(new Query.Place(lease), Consistency.LINEARIZABLE, Common.TIMEOUT_MILLIS_DEFAULT, result -> {
             if (result instanceof ReadResult.Served served && !(served.result() instanceof QueryResult.Denied)) {
                 node.awaitLock(lease, keepsPlace, timeoutMillis, reply);
             } else {

@@ -26,7 +26,7 @@ final class FullTtl {
 
     /** Renews the lease and runs {@code respond}, or sends the error. */
     static void renew(Answers answers, Exchange exchange, long lease, Runnable respond) {
-        answers.writingNode(exchange)
+        answers.node(exchange)
                 .write(
                         CommandCodec.encode(new LeaseCommand.KeepAlive(lease, 0)),
                         Common.timeoutMillis(exchange.parameters()),

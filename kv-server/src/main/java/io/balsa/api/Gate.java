@@ -77,7 +77,8 @@ final class Gate {
             return;
         }
         Access access = answers.node.access();
-        if (access.isOn()) {
+        // A lagging follower may not know that authentication is on, and the leader trusts what it forwards.
+        if (access.isOn() || Answers.forwards(exchange)) {
             ReadResult.Refused refused = (ReadResult.Refused) result;
             answers.refused(exchange, refused.reason(), refused.leader(), refused.term());
         } else {

@@ -2,7 +2,6 @@ package io.balsa.api;
 
 import static io.balsa.api.Common.CONSISTENCY;
 import static io.balsa.api.Common.TIMEOUT;
-import static io.balsa.api.Write.FORWARD;
 import static io.balsa.api.Write.PREV;
 
 import io.balsa.http.Accept;
@@ -44,13 +43,13 @@ final class KeyService implements Service {
     public void register(Routes routes) {
         routes.get(KEY, this::get).parameters(RAW, CONSISTENCY, TIMEOUT);
         routes.put(KEY, this::put)
-                .parameters(PREV, TIMEOUT, Lifetime.TTL, Lifetime.LEASE, FORWARD)
+                .parameters(PREV, TIMEOUT, Lifetime.TTL, Lifetime.LEASE)
                 .takesBody()
                 .takesFence()
                 .writesInOrder()
                 .redirectsEarly(answers::redirects);
         routes.delete(KEY, this::delete)
-                .parameters(PREV, TIMEOUT, FORWARD)
+                .parameters(PREV, TIMEOUT)
                 .takesFence()
                 .writesInOrder()
                 .redirectsEarly(answers::redirects);

@@ -42,9 +42,10 @@ final class LeaderService implements Service {
             }
             long timeoutMillis = Common.timeoutMillis(exchange.parameters());
             exchange.delegate();
+            LeaderTransfer transfer = Answers.forwards(exchange) ? answers.others.forwardingTransfer() : leaderTransfer;
             gate.operates(
                     exchange,
-                    () -> leaderTransfer.transfer(
+                    () -> transfer.transfer(
                             target, timeoutMillis, exchange.then(answer -> transferred(exchange, answer))));
         });
     }

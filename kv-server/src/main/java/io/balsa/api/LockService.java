@@ -11,6 +11,7 @@ import io.balsa.http.Parameter;
 import io.balsa.http.Parameters;
 import io.balsa.http.Problem;
 import io.balsa.http.Refused;
+import io.balsa.http.Route;
 import io.balsa.http.Routes;
 import io.balsa.http.Service;
 import io.balsa.kv.Command;
@@ -63,7 +64,8 @@ final class LockService implements Service {
                 .writes()
                 .redirectsEarly(answers::redirects);
         routes.delete(LOCK, this::release).parameters(FENCE, TIMEOUT).writes().redirectsEarly(answers::redirects);
-        routes.get(LOCK, this::get).parameters(PLACE, LockRequest.WAIT, LockRequest.QUEUE, CONSISTENCY, TIMEOUT);
+        routes.get(LOCK, this::get)
+                .parameters(PLACE, Route.FORWARD, LockRequest.WAIT, LockRequest.QUEUE, CONSISTENCY, TIMEOUT);
         routes.get(LOCKS, this::list).parameters(PREFIX, LockRequest.QUEUE, LIMIT, CURSOR, CONSISTENCY, TIMEOUT);
     }
 

@@ -14,6 +14,7 @@ import io.balsa.http.Refused;
 import io.balsa.http.Routes;
 import io.balsa.http.Service;
 import io.balsa.node.ChangeResult;
+import io.balsa.node.Node;
 import io.balsa.node.NodeStatus;
 import io.balsa.node.Refusal;
 import io.balsa.raft.Member;
@@ -154,7 +155,7 @@ final class MemberService implements Service {
         long revision = expectedRevision(exchange);
         long timeoutMillis = Common.timeoutMillis(exchange.parameters());
         NodeStatus status = answers.node.status();
-        if (!status.isLeader()) {
+        if (!status.isLeader() && (status.leader() == null || !Answers.forwards(exchange))) {
             Refusal reason = status.leader() == null ? Refusal.NO_LEADER : Refusal.NOT_LEADER;
             answers.refused(exchange, reason, status.leader(), status.term());
             return;
@@ -165,11 +166,12 @@ final class MemberService implements Service {
             return;
         }
         exchange.delegate();
+        Node node = answers.node(exchange);
         Consumer<ChangeResult> changed = exchange.then(result -> changed(exchange, 201, result));
         memberProbe.probe(draft.id(), draft.address(), Math.min(timeoutMillis, PROBE_MILLIS_MAX), found -> {
             if (found instanceof MemberProbe.Answer.Found server) {
                 MembershipChange change = new MembershipChange.Add(draft.learner(server.directoryId()));
-                answers.node.change(change, revision, timeoutMillis, changed);
+                node.change(change, revision, timeoutMillis, changed);
             } else {
                 exchange.resume(() -> unusable(exchange, ((MemberProbe.Answer.Unusable) found).reason()));
             }
@@ -189,8 +191,12 @@ final class MemberService implements Service {
         long timeoutMillis = Common.timeoutMillis(exchange.parameters());
         gate.operates(
                 exchange,
-                () -> answers.node.change(
-                        change, revision, timeoutMillis, exchange.then(result -> changed(exchange, 200, result))));
+                () -> answers.node(exchange)
+                        .change(
+                                change,
+                                revision,
+                                timeoutMillis,
+                                exchange.then(result -> changed(exchange, 200, result))));
     }
 
     private long expectedRevision(Exchange exchange) {

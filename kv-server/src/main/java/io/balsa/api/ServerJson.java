@@ -8,6 +8,7 @@ import io.balsa.metrics.StoreSizes;
 import io.balsa.node.NodeStatus;
 import java.lang.management.ManagementFactory;
 import java.util.List;
+import java.util.Objects;
 
 /** What this server tells of itself, as JSON. Thread-safe. */
 final class ServerJson {
@@ -33,6 +34,12 @@ final class ServerJson {
         json.nullable("leader", status.leader());
         json.nullable(
                 "leaderUrl", status.leader() == null ? null : cluster.httpUrl().apply(status.leader()));
+        json.beginArray("memberUrls");
+        status.members().stream()
+                .map(member -> cluster.httpUrl().apply(member.id()))
+                .filter(Objects::nonNull)
+                .forEach(json::textElement);
+        json.endArray();
         json.field("term", status.term());
         json.field("revision", status.state().revision());
         json.field("firstLogIndex", status.log().firstIndex());

@@ -32,9 +32,6 @@ final class Write implements Consumer<WriteResult>, Runnable {
     /** Whether the answer has what was there before. */
     static final Parameter PREV = new Parameter("prev");
 
-    /** A server that does not lead gives the write to the leader, and answers for it. */
-    static final Parameter FORWARD = new Parameter("forward");
-
     private final Answers answers;
     private final Exchange exchange;
     /** Null: of a range. */
@@ -113,7 +110,10 @@ final class Write implements Consumer<WriteResult>, Runnable {
         boolean repeatable = id != null || (isRepeatable(condition) && underAnother == null) || renews;
         Write write = new Write(answers, exchange, key, underAnother, repeatable, answer);
         exchange.delegate();
-        Node node = answers.writingNode(exchange);
+        if (Answers.forwards(exchange)) {
+            exchange.holdBackOthers(); // Forwarding does not keep the order of pipelined writes.
+        }
+        Node node = answers.node(exchange);
         long since = id == null ? -1 : exchange.head().idempotencySince();
         if (WriteWeight.isHeavy(command)) {
             exchange.holdBackOthers(); // A pipelined write must not overtake this one.
@@ -188,7 +188,7 @@ final class Write implements Consumer<WriteResult>, Runnable {
 
     private @Nullable NodeId leader() {
         NodeStatus status = answers.node.status();
-        return exchange.parameters().flag(FORWARD) ? status.leader() : status.id();
+        return Answers.forwards(exchange) ? status.leader() : status.id();
     }
 
     /** Makes another attempt where one failed and the key is at a revision that the client has named, too. */
@@ -200,8 +200,7 @@ final class Write implements Consumer<WriteResult>, Runnable {
             return false;
         }
         Command next = Fences.guard(exchange, underAnother.apply(new Precondition.ModRevision(failed.modRevision())));
-        answers.writingNode(exchange)
-                .write(CommandCodec.encode(next), Common.timeoutMillis(exchange.parameters()), this);
+        answers.node(exchange).write(CommandCodec.encode(next), Common.timeoutMillis(exchange.parameters()), this);
         return true;
     }
 

@@ -10,6 +10,7 @@ final class Admission {
     private final int requestsMax;
     private final long bytesMax;
     private final AtomicInteger requests = new AtomicInteger();
+    private final AtomicInteger renewals = new AtomicInteger();
     private final AtomicLong bytes = new AtomicLong();
 
     Admission(int requestsMax, long bytesMax) {
@@ -40,6 +41,19 @@ final class Admission {
             requests.addAndGet(-more);
             throw new Refused(Problem.busy("too many requests are in flight", requestsMax, now));
         }
+    }
+
+    /** Like {@link #enterMore}, for batched lease renewals. They have a separate budget, which other batches cannot use up. */
+    void enterRenewals(int count) {
+        int now = renewals.addAndGet(count);
+        if (now > requestsMax / 2) {
+            leaveRenewals(count);
+            throw new Refused(Problem.busy("too many lease renewals are in flight", requestsMax / 2, now));
+        }
+    }
+
+    void leaveRenewals(int count) {
+        renewals.addAndGet(-count);
     }
 
     /** More bytes of a body whose length was not announced. Throws {@link Refused}, having counted nothing. */

@@ -5,6 +5,7 @@ final class AdmittedRequest {
     private final Admission admission;
     private final Client client;
     private int requests;
+    private int renewals;
     private long bytes;
 
     AdmittedRequest(Admission admission, Client client) {
@@ -32,7 +33,17 @@ final class AdmittedRequest {
         requests += more;
     }
 
+    void addRenewals(int more) {
+        admission.enterRenewals(more);
+        renewals += more;
+        client.hasMore(more);
+    }
+
     void leave() {
+        if (renewals > 0) {
+            admission.leaveRenewals(renewals);
+            renewals = 0;
+        }
         if (requests > 0) {
             admission.leave(requests, bytes);
             requests = 0;

@@ -222,6 +222,11 @@ public final class Exchange {
         admitted.addRequests(more);
     }
 
+    /** The same for lease renewals. */
+    public void admitMoreRenewals(int more) {
+        admitted.addRenewals(more);
+    }
+
     /** For who reads later what was done: the user whose token came with it. */
     public void isOf(@Nullable String user) {
         this.user = user;

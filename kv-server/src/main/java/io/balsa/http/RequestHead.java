@@ -21,6 +21,7 @@ public final class RequestHead {
     private @Nullable String contentType;
     private boolean expectsContinue;
     private boolean partial;
+    private boolean forward;
     private boolean chunked;
     private long contentLength = -1;
     private int hosts;
@@ -108,6 +109,11 @@ public final class RequestHead {
         return contentType;
     }
 
+    /** Returns whether {@code Raft-Forward} is set, the header form of {@link Route#FORWARD}. */
+    public boolean forward() {
+        return forward;
+    }
+
     /** The body is a part of something. */
     public boolean isPartial() {
         return partial;
@@ -155,11 +161,7 @@ public final class RequestHead {
                 }
             }
             case 8 -> takeIf(name, value);
-            case 12 -> {
-                if (name.equalsIgnoreCase("Content-Type")) {
-                    contentType = value;
-                }
-            }
+            case 12 -> takeOfTwelve(name, value);
             case 13 -> takeOfThirteen(name, value);
             case 14 -> {
                 if (name.equalsIgnoreCase("Content-Length")) {
@@ -193,6 +195,17 @@ public final class RequestHead {
             char c = host.charAt(i);
             if (c <= ' ' || c == '/' || c == '?' || c == '#' || c == '@' || c == '\\') {
                 throw bad("the Host header is a name or an address, with or without a port");
+            }
+        }
+    }
+
+    private void takeOfTwelve(String name, String value) {
+        if (name.equalsIgnoreCase("Content-Type")) {
+            contentType = value;
+        } else if (name.equalsIgnoreCase("Raft-Forward")) {
+            forward = value.equals("true");
+            if (!forward && !value.equals("false")) {
+                throw bad("the Raft-Forward header must be true or false");
             }
         }
     }

@@ -7,6 +7,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -14,6 +15,9 @@ import org.jspecify.annotations.Nullable;
  * {@link Routes} and described by the methods here while a {@link Service} registers; never changed afterwards.
  */
 public final class Route {
+    /** Asks a follower to forward the request to the leader instead of redirecting it. */
+    public static final Parameter FORWARD = new Parameter("forward");
+
     /** A connection has requests of one kind under way side by side; those of {@code OTHER} go alone. */
     enum Kind {
         READ,
@@ -46,7 +50,7 @@ public final class Route {
 
     /** The query parameters that it understands. A request with any other one is refused: it might be a safeguard. */
     public Route parameters(Parameter... known) {
-        parameters = List.of(known);
+        parameters = Stream.concat(parameters.stream(), Stream.of(known)).toList();
         return this;
     }
 
@@ -98,11 +102,11 @@ public final class Route {
 
     /**
      * Asks {@code redirect} before a client is told to send its body ({@code Expect: 100-continue}), which it may have only once,
-     * say from a pipe. True: it has answered the request.
+     * say from a pipe. True: it has answered the request. Such a route also takes {@link #FORWARD}.
      */
     public Route redirectsEarly(Predicate<Exchange> redirect) {
         this.redirect = redirect;
-        return this;
+        return parameters(FORWARD);
     }
 
     Kind kind() {

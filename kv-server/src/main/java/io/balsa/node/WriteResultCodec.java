@@ -19,6 +19,7 @@ import org.jspecify.annotations.Nullable;
  *   kind:1 = 2  NotApplied  reason, text | leader:4 (0: none) | term:8
  *   kind:1 = 3  Unknown     as with 2
  *   kind:1 = 4  Applied     index:8 | term:8 | revision:8 | known:1, of an Outcome.Denied, which no state keeps
+ *   kind:1 = 5  Applied     index:8 | term:8 | revision:8 | result, text, of an Outcome.AccessChanged, likewise
  *
  *   text        length:2 | ASCII
  * </pre>
@@ -28,6 +29,7 @@ public final class WriteResultCodec {
     private static final byte NOT_APPLIED = 2;
     private static final byte UNKNOWN = 3;
     private static final byte DENIED = 4;
+    private static final byte ACCESS_CHANGED = 5;
 
     private WriteResultCodec() {}
 
@@ -40,6 +42,13 @@ public final class WriteResultCodec {
                 out.writeLong(applied.term());
                 out.writeLong(denied.revision());
                 out.writeBoolean(denied.known());
+            } else if (result instanceof WriteResult.Applied applied
+                    && applied.outcome() instanceof Outcome.AccessChanged changed) {
+                out.writeByte(ACCESS_CHANGED);
+                out.writeLong(applied.index());
+                out.writeLong(applied.term());
+                out.writeLong(changed.revision());
+                out.writeUTF(changed.result().name());
             } else if (result instanceof WriteResult.Applied applied) {
                 out.writeByte(APPLIED);
                 out.writeLong(applied.index());
@@ -72,7 +81,8 @@ public final class WriteResultCodec {
                 case APPLIED -> {
                     long index = in.readLong();
                     long term = in.readLong();
-                    yield new WriteResult.Applied(outcome(ByteBuffer.wrap(in.readAllBytes())), index, term);
+                    yield new WriteResult.Applied(
+                            outcome(ByteBuffer.wrap(bytes).position(bytes.length - in.available())), index, term);
                 }
                 case NOT_APPLIED ->
                     new WriteResult.NotApplied(Refusal.valueOf(in.readUTF()), leader(in.readInt()), in.readLong());
@@ -82,6 +92,13 @@ public final class WriteResultCodec {
                     long index = in.readLong();
                     long term = in.readLong();
                     yield new WriteResult.Applied(new Outcome.Denied(in.readLong(), in.readBoolean()), index, term);
+                }
+                case ACCESS_CHANGED -> {
+                    long index = in.readLong();
+                    long term = in.readLong();
+                    Outcome changed = new Outcome.AccessChanged(
+                            in.readLong(), Outcome.AccessChanged.Result.valueOf(in.readUTF()));
+                    yield new WriteResult.Applied(changed, index, term);
                 }
                 default -> throw new IllegalArgumentException("a write's result of kind " + kind);
             };

@@ -8,7 +8,10 @@ import io.vertx.core.buffer.Buffer;
 import io.vertx.core.net.NetSocket;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
+import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,6 +31,8 @@ final class AcceptedConnection {
     /** Questions that this server works on. */
     private int asked;
 
+    private @Nullable Consumer<ByteBuffer> forwarded;
+
     /** Takes in messages and questions. */
     interface Receiver {
         /** Messages of one peer to this server, in the order in which they were sent. Must return quickly. */
@@ -35,6 +40,10 @@ final class AcceptedConnection {
 
         /** See {@link LocalServer#answer}. */
         byte[] answer(byte[] question);
+
+        /** See {@link TcpTransport#serveForwarded}; null if that was not called. */
+        @Nullable
+        UnaryOperator<Consumer<ByteBuffer>> forwarding();
     }
 
     AcceptedConnection(Vertx vertx, NetSocket socket, Acceptor acceptor) {
@@ -84,6 +93,8 @@ final class AcceptedConnection {
                     pong();
                 } else if (isQuestion(frame)) {
                     answer(frame);
+                } else if (forwarded != null && isForwarded(frame)) {
+                    ForwardLink.deliver(frame.position(frame.position() + 2), forwarded);
                 } else {
                     envelopes.add(new Envelope(peer, directoryId, acceptor.self(), MessageCodec.decode(frame)));
                 }
@@ -135,6 +146,16 @@ final class AcceptedConnection {
                 && frame.get(at + 1) == Frame.QUESTION;
     }
 
+    private static boolean isForwarded(ByteBuffer frame) {
+        return frame.get(frame.position()) == Frame.VERSION && frame.get(frame.position() + 1) == Frame.FORWARD;
+    }
+
+    private void sendResults(ByteBuffer results) {
+        if (!closedHere) {
+            ForwardLink.write(socket, Frame.RESULTS, results, acceptor.counters());
+        }
+    }
+
     /** More questions than a peer of this build has open are not answered. */
     private void answer(ByteBuffer frame) {
         if (asked >= Questions.OPEN_MAX) {
@@ -143,6 +164,12 @@ final class AcceptedConnection {
         long id = frame.getLong(frame.position() + 2);
         byte[] question = new byte[frame.remaining() - 2 - Long.BYTES];
         frame.get(frame.position() + 2 + Long.BYTES, question);
+        UnaryOperator<Consumer<ByteBuffer>> forwarding = acceptor.receiver().forwarding();
+        if (forwarding != null && Arrays.equals(question, ForwardLink.OFFER)) {
+            forwarded = forwarding.apply(this::sendResults);
+            Wire.write(socket, Frame.questionBytes(question), out -> Frame.question(out, Frame.ANSWER, id, question));
+            return;
+        }
         asked++;
         vertx.executeBlocking(() -> acceptor.receiver().answer(question), false).onComplete(answered -> {
             asked--;

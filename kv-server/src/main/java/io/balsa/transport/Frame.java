@@ -51,6 +51,11 @@ final class Frame {
 
     static final int ASKED_SINCE = 2;
 
+    /** Requests for the leader; sent only after {@link ForwardLink#OFFER} was accepted. */
+    static final byte FORWARD = 21;
+    /** Their results, on the same connection. */
+    static final byte RESULTS = 22;
+
     private Frame() {}
 
     /** Starts a frame at the writer index of {@code out}; the body follows, then {@link #end}. Returns where it starts. */

@@ -1,6 +1,7 @@
 package io.balsa.transport;
 
 import io.balsa.logging.QuietLog;
+import io.balsa.node.PeerLink;
 import io.balsa.node.Shortage;
 import io.balsa.node.SocketFailure;
 import io.balsa.raft.Envelope;
@@ -79,6 +80,7 @@ final class PeerConnection {
     private volatile HostAndPort address;
 
     private @Nullable NetSocket socket;
+    private @Nullable ForwardLink link;
     /** Why the socket closes when it does, as far as is known. */
     private String ending = "";
 
@@ -175,6 +177,15 @@ final class PeerConnection {
         return target == null || state != State.ESTABLISHED
                 ? Future.failedFuture(new IOException("it is not connected"))
                 : questions.ask(target, question, timeoutMillis);
+    }
+
+    /** See {@link TcpTransport#linkTo}. */
+    @Nullable
+    PeerLink link(boolean takesQuestions) {
+        if (link == null && socket != null && state == State.ESTABLISHED) {
+            link = new ForwardLink(socket, questions, counters, takesQuestions);
+        }
+        return link;
     }
 
     /** Hands queued messages to the socket as long as it takes them. */
@@ -316,6 +327,10 @@ final class PeerConnection {
         byte kind = frame.get();
         if (version == Frame.VERSION && kind == Frame.ANSWER) {
             questions.answered(frame);
+        } else if (version == Frame.VERSION && kind == Frame.RESULTS && link != null) {
+            // The peer skips a pong while results fill its socket.
+            pingUnanswered = false;
+            link.received(frame);
         } else if (version == Frame.VERSION && kind == Frame.PONG && frame.remaining() == Frame.PONG_BYTES) {
             pong(frame);
         } else {
@@ -395,6 +410,10 @@ final class PeerConnection {
         }
         counters.messagesDropped.add(outbox.clear());
         questions.lost();
+        if (link != null) {
+            link.close();
+            link = null;
+        }
     }
 
     private void cancelTimer() {

@@ -7,9 +7,9 @@ import java.io.IOException;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 
 /** What was asked on one connection and has no answer yet. Owned by the event loop. */
@@ -17,7 +17,9 @@ final class Questions {
     /** More at once are not asked. */
     static final int OPEN_MAX = 64;
 
-    private final Map<Long, Promise<byte[]>> open = new HashMap<>();
+    /** Timeouts fire on another thread. */
+    private final Map<Long, Promise<byte[]>> open = new ConcurrentHashMap<>();
+
     private long lastId;
 
     /** Fails with an IOException whose message can be shown to an operator. */

@@ -1,6 +1,7 @@
 package io.balsa.transport;
 
 import io.balsa.logging.QuietLog;
+import io.balsa.node.PeerLink;
 import io.balsa.node.Shortage;
 import io.balsa.node.SocketFailure;
 import io.balsa.node.Transport;
@@ -20,6 +21,7 @@ import io.vertx.core.net.NetClientOptions;
 import io.vertx.core.net.NetServer;
 import io.vertx.core.net.NetServerOptions;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -31,6 +33,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -81,6 +84,7 @@ public final class TcpTransport implements Transport {
 
     private volatile Membership membership = Membership.NONE;
     private boolean listening;
+    private volatile @Nullable UnaryOperator<Consumer<ByteBuffer>> forwarding;
 
     /** In plain text. */
     public TcpTransport(Vertx vertx, TransportConfig config, LocalServer local) {
@@ -290,6 +294,17 @@ public final class TcpTransport implements Transport {
         return answer.future();
     }
 
+    /** Returns the connection on which to forward requests to {@code peer}, or null while there is none. On {@link #thread}. */
+    public @Nullable PeerLink linkTo(NodeId peer) {
+        PeerConnection connection = connections.get(peer);
+        return connection == null ? null : connection.link(commandVersionOf(peer) >= Frame.ASKED_SINCE);
+    }
+
+    /** Accepts forwarded requests. For each connection, {@code open} gets the sink of result frames and returns that of request frames. */
+    public void serveForwarded(UnaryOperator<Consumer<ByteBuffer>> open) {
+        forwarding = open;
+    }
+
     /** The event loop that all sockets and timers here belong to, for Raft's turns. */
     public ScheduledExecutorService thread() {
         return ((ContextInternal) context).nettyEventLoop();
@@ -440,6 +455,11 @@ public final class TcpTransport implements Transport {
         @Override
         public byte[] answer(byte[] question) {
             return local.answer(question);
+        }
+
+        @Override
+        public @Nullable UnaryOperator<Consumer<ByteBuffer>> forwarding() {
+            return forwarding;
         }
     }
 }

@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.balsa.api.TestServer.Answer;
 import io.balsa.node.Refusal;
 import io.balsa.raft.NodeId;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -93,6 +94,44 @@ class ServersContractTest {
             assertThat(elsewhere.json().path("outcome").asText()).isEqualTo("not_applied");
             assertThat(elsewhere.headers()).doesNotContainKey("location");
         }
+    }
+
+    @Test
+    void forwardingIsRequestedByParameterOrHeader() {
+        try (InProcessNode leader = new InProcessNode()) {
+            server.others.leader = leader;
+            server.node.refuse(Refusal.NOT_LEADER, InProcessNode.OTHER);
+            for (Answer response : List.of(
+                    server.put("/v1/kv/a", "1", "Raft-Forward", "true"),
+                    server.send("POST", "/v1/kv/queue/?forward", TestServer.utf8("1")),
+                    server.delete("/v1/kv?prefix=queue/&forward"),
+                    server.send("POST", "/v1/txn?forward", TestServer.utf8("{\"then\":[{\"incr\":{\"key\":\"n\"}}]}")),
+                    server.send(
+                            "POST",
+                            "/v1/batch?forward",
+                            TestServer.utf8("{\"operations\":[{\"op\":\"delete\",\"key\":\"n\"}]}")),
+                    server.send("POST", "/v1/leases?forward", TestServer.utf8("{\"ttl\":\"60m\"}")),
+                    server.send("POST", "/v1/locks/job?forward", TestServer.utf8("{\"ttl\":\"60m\"}")))) {
+                assertThat(response.status()).isBetween(200, 201);
+                assertThat(response.header("raft-leader-url")).isEqualTo(TestServer.OTHER_URL);
+            }
+            assertThat(server.put("/v1/kv/a?forward=false", "1", "Raft-Forward", "true")
+                            .status())
+                    .isEqualTo(307);
+            assertThat(server.put("/v1/kv/a", "1", "Raft-Forward", "yes").status())
+                    .isEqualTo(400);
+        }
+    }
+
+    @Test
+    void aFollowerThatCannotCheckPermissionsForwardsNoClusterChangeOrLockWait() {
+        server.node.refuse(Refusal.TIMEOUT, InProcessNode.OTHER);
+        assertThat(server.delete("/v1/cluster/members/n3?forward").code()).isEqualTo("read_timeout");
+        assertThat(server.send("POST", "/v1/cluster/leader?forward", TestServer.utf8(""))
+                        .code())
+                .isEqualTo("read_timeout");
+        assertThat(server.get("/v1/locks/job?place=1&forward").code()).isEqualTo("read_timeout");
+        assertThat(server.others.asked).isNull();
     }
 
     @Test

@@ -2,14 +2,17 @@ package io.balsa.api;
 
 import static io.balsa.api.TestServer.utf8;
 
-import io.balsa.node.Uncertainty;
-import io.balsa.node.WriteResult;
+import io.balsa.forward.ForwardingNode;
+import io.balsa.forward.TestLink;
+import io.balsa.node.Node;
+import io.balsa.node.PeerLink;
 import io.balsa.raft.NodeId;
-import java.nio.ByteBuffer;
+import io.netty.util.concurrent.GlobalEventExecutor;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ScheduledExecutorService;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -25,6 +28,13 @@ final class TestOthers implements OtherServers {
 
     private final List<Runnable> held = new ArrayList<>();
     private boolean holding;
+
+    private final ScheduledExecutorService thread = GlobalEventExecutor.INSTANCE;
+    private final Node forwarding;
+
+    TestOthers(Node local) {
+        forwarding = new ForwardingNode(local, thread, this::connect, () -> true);
+    }
 
     @Override
     public void ask(NodeId server, Consumer<Answer> reply) {
@@ -61,17 +71,19 @@ final class TestOthers implements OtherServers {
         }
     }
 
-    @Override
-    public void write(NodeId to, ByteBuffer command, long since, long timeoutMillis, Consumer<WriteResult> reply) {
+    private PeerLink connect(NodeId to) {
         asked = to;
-        InProcessNode node = leader;
-        if (node == null) {
-            reply.accept(new WriteResult.Unknown(Uncertainty.LEADER_CHANGED, to, 7));
-        } else if (since < 0) {
-            node.write(command, timeoutMillis, reply);
-        } else {
-            node.writeOnce(command, since, timeoutMillis, reply);
-        }
+        return new TestLink(leader, thread);
+    }
+
+    @Override
+    public Node forwardingNode() {
+        return forwarding;
+    }
+
+    @Override
+    public LeaderTransfer forwardingTransfer() {
+        return (target, timeoutMillis, reply) -> reply.accept(new LeaderTransfer.Answer.Done(new NodeId(3), 8));
     }
 
     /** As at first. */

@@ -73,7 +73,7 @@ final class TestServer implements AutoCloseable, AfterEachCallback, AfterAllCall
     volatile @Nullable Shortage shortage;
     volatile @Nullable String otherUrl = OTHER_URL;
     final TestJournals journals = new TestJournals();
-    final TestOthers others = new TestOthers();
+    final TestOthers others = new TestOthers(node);
 
     private final HttpClient client = HttpClient.newBuilder()
             .version(HttpClient.Version.HTTP_1_1)

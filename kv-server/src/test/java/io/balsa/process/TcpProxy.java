@@ -12,6 +12,7 @@ import java.util.EnumSet;
 import java.util.HashSet;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.function.IntSupplier;
 
 /**
  * Stands between a server that dials and the port of the one that it dials. A cut direction swallows nothing and tells
@@ -27,7 +28,7 @@ public final class TcpProxy implements Closeable {
 
     private static final int CHUNK_BYTES = 64 << 10;
 
-    private final int targetPort;
+    private final IntSupplier targetPort;
     private final ServerSocket listening;
     private final Set<Direction> cut = EnumSet.noneOf(Direction.class);
     private final Set<Socket> open = new HashSet<>();
@@ -37,6 +38,11 @@ public final class TcpProxy implements Closeable {
     private boolean closed;
 
     public TcpProxy(int port, int targetPort) throws IOException {
+        this(port, () -> targetPort);
+    }
+
+    /** A load balancer, which picks the target for each connection. */
+    TcpProxy(int port, IntSupplier targetPort) throws IOException {
         this.targetPort = targetPort;
         listening = new ServerSocket();
         listening.setReuseAddress(true);
@@ -92,7 +98,7 @@ public final class TcpProxy implements Closeable {
     }
 
     private void spawn(String name, Runnable task) {
-        Thread thread = new Thread(task, "proxy-" + name + "-" + targetPort);
+        Thread thread = new Thread(task, "proxy-" + name + "-" + port());
         thread.setDaemon(true);
         thread.start();
     }
@@ -114,7 +120,7 @@ public final class TcpProxy implements Closeable {
         Socket target = new Socket();
         remember(target);
         try {
-            target.connect(new InetSocketAddress(InetAddress.getLoopbackAddress(), targetPort), 1000);
+            target.connect(new InetSocketAddress(InetAddress.getLoopbackAddress(), targetPort.getAsInt()), 1000);
             dialler.setTcpNoDelay(true);
             target.setTcpNoDelay(true);
             spawn("forward", () -> pump(dialler, target, Direction.FORWARD));

@@ -12,8 +12,8 @@ import io.balsa.leadership.Election;
 import io.balsa.leadership.JournalQuestion;
 import io.balsa.metrics.Metrics;
 import io.balsa.metrics.StoreSizes;
+import io.balsa.node.Node;
 import io.balsa.node.Room;
-import io.balsa.node.WriteResult;
 import io.balsa.raft.NodeId;
 import io.balsa.watch.Watches;
 import io.vertx.core.Vertx;
@@ -23,7 +23,6 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.net.InetAddress;
 import java.net.Socket;
-import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -75,8 +74,12 @@ public class HttpBenchmark {
         }
 
         @Override
-        public void write(
-                NodeId leader, ByteBuffer command, long since, long timeoutMillis, Consumer<WriteResult> reply) {
+        public Node forwardingNode() {
+            throw new IllegalStateException("alone");
+        }
+
+        @Override
+        public LeaderTransfer forwardingTransfer() {
             throw new IllegalStateException("alone");
         }
     };

@@ -1,0 +1,96 @@
+package io.balsa.forward;
+
+import io.balsa.node.Node;
+import io.balsa.node.NodeStatus;
+import io.balsa.node.Refusal;
+import io.balsa.node.Uncertainty;
+import io.balsa.raft.NodeId;
+import java.nio.ByteBuffer;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** One request for the leader, through all of its attempts. Used by one thread at a time. */
+abstract class Call<R> {
+    static final byte WRITE = 1;
+    static final byte LOCK_WAIT = 2;
+    static final byte CHANGE = 3;
+    static final byte TRANSFER = 4;
+
+    /** Enough for any result that contains no value of a key. */
+    static final int SMALL_RESULT_BYTES = 2 << 10;
+
+    final byte kind;
+    private final long deadlineNanos;
+    private final Consumer<R> reply;
+
+    /** How often it was found not to have reached a leader. */
+    int retries;
+
+    Call(byte kind, long timeoutMillis, Consumer<R> reply) {
+        this.kind = kind;
+        this.deadlineNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(timeoutMillis);
+        this.reply = reply;
+    }
+
+    /** Negative after the deadline. */
+    final long remainingMillis() {
+        return TimeUnit.NANOSECONDS.toMillis(deadlineNanos - System.nanoTime());
+    }
+
+    final void complete(R result) {
+        reply.accept(result);
+    }
+
+    final void reject(Refusal reason, NodeStatus status) {
+        complete(notApplied(reason, reason == Refusal.NO_LEADER ? null : status.leader(), status.term()));
+    }
+
+    /** The request's numeric argument on the wire. */
+    abstract long argument();
+
+    /** The rest of the request on the wire. */
+    abstract ByteBuffer body();
+
+    /** Requests wait only behind those of the same class, so a flood of writes does not delay lease renewals. */
+    enum Traffic {
+        URGENT,
+        SMALL,
+        LARGE
+    }
+
+    /** @param resultBytes the memory to reserve for the result */
+    record Cost(Traffic traffic, int resultBytes) {}
+
+    Cost cost() {
+        return new Cost(Traffic.URGENT, SMALL_RESULT_BYTES);
+    }
+
+    abstract void runOn(Node node, long timeoutMillis, Consumer<R> then);
+
+    /** Throws IllegalArgumentException for malformed bytes. */
+    abstract R decode(byte[] result);
+
+    /** Returns why the request was certainly not executed; null for any other result. */
+    abstract @Nullable Refusal refusal(R result);
+
+    abstract R notApplied(Refusal reason, @Nullable NodeId leader, long term);
+
+    /** Completes it with the leader's result. */
+    void received(R result, Node local) {
+        complete(result);
+    }
+
+    /** Returns whether it may be sent as one of the {@link SingleWrites}. */
+    boolean fitsSingleWrite() {
+        return false;
+    }
+
+    /** Completes a request that was sent and got no result. */
+    abstract void lost(Uncertainty reason, NodeStatus status);
+
+    /** Completes a request that the leader's release does not accept from a follower. */
+    void unsupported(Forwarder forwarder) {
+        reject(Refusal.NOT_LEADER, forwarder.node.status());
+    }
+}

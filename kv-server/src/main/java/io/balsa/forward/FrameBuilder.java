@@ -1,0 +1,56 @@
+package io.balsa.forward;
+
+import java.nio.ByteBuffer;
+import java.util.function.Consumer;
+
+/**
+ * Packs requests or results into frames.
+ *
+ * <pre>
+ *   request   id:8 | kind:1 | argument:8 | timeoutMillis:4 | length:4 | body
+ *   result    id:8 | length:4 | body
+ * </pre>
+ */
+final class FrameBuilder {
+    static final int REQUEST_HEAD_BYTES = 25;
+    static final int RESULT_HEAD_BYTES = 12;
+
+    /** A larger item gets a frame of its own. */
+    private static final int FRAME_BYTES = 256 << 10;
+
+    private final Consumer<ByteBuffer> sink;
+    private final ByteBuffer reused = ByteBuffer.allocate(FRAME_BYTES);
+    private ByteBuffer frame = reused;
+
+    /** @param sink must copy a frame before it returns */
+    FrameBuilder(Consumer<ByteBuffer> sink) {
+        this.sink = sink;
+    }
+
+    /** Returns the buffer to write the next item to. */
+    ByteBuffer reserve(int bytes) {
+        if (frame.remaining() < bytes) {
+            flush();
+            frame = bytes > FRAME_BYTES ? ByteBuffer.allocate(bytes) : reused;
+        }
+        return frame;
+    }
+
+    void flush() {
+        if (frame.position() > 0) {
+            sink.accept(frame.flip());
+            frame = reused.clear();
+        }
+    }
+
+    /** Copies {@code length | body} out of a frame. */
+    static byte[] readBody(ByteBuffer frame) {
+        int length = frame.getInt();
+        if (length < 0 || length > frame.remaining()) {
+            throw new IllegalArgumentException("a forwarded message claims " + length + " bytes");
+        }
+        byte[] body = new byte[length];
+        frame.get(body);
+        return body;
+    }
+}

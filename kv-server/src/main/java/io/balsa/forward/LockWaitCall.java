@@ -1,0 +1,140 @@
+package io.balsa.forward;
+
+import io.balsa.kv.Holder;
+import io.balsa.kv.Key;
+import io.balsa.kv.Query;
+import io.balsa.kv.QueryResult;
+import io.balsa.node.Consistency;
+import io.balsa.node.Node;
+import io.balsa.node.NodeStatus;
+import io.balsa.node.ReadResult;
+import io.balsa.node.Refusal;
+import io.balsa.node.Uncertainty;
+import io.balsa.raft.NodeId;
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** A forwarded {@link Node#awaitLock}. The argument is the lease, and the body is {@code keepsPlace:1}. */
+final class LockWaitCall extends Call<ReadResult> {
+    private static final int REFUSED = 1;
+    private static final int SERVED = 2;
+    private static final long POLL_MILLIS = 100;
+    private static final long READ_MILLIS_MAX = 5_000;
+
+    private final long lease;
+    private final boolean keepsPlace;
+
+    LockWaitCall(long lease, boolean keepsPlace, long timeoutMillis, Consumer<ReadResult> reply) {
+        super(LOCK_WAIT, timeoutMillis, reply);
+        this.lease = lease;
+        this.keepsPlace = keepsPlace;
+    }
+
+    @Override
+    long argument() {
+        return lease;
+    }
+
+    @Override
+    ByteBuffer body() {
+        return ByteBuffer.wrap(new byte[] {(byte) (keepsPlace ? 1 : 0)});
+    }
+
+    /** Waits must not use up the window of renewals. {@link Node#LOCK_WAITS_MAX} bounds their results. */
+    @Override
+    Cost cost() {
+        return new Cost(Traffic.URGENT, 0);
+    }
+
+    @Override
+    void runOn(Node node, long timeoutMillis, Consumer<ReadResult> then) {
+        node.awaitLock(lease, keepsPlace, timeoutMillis, then);
+    }
+
+    static byte[] encode(ReadResult result) {
+        return Fields.encode(out -> {
+            if (result instanceof ReadResult.Refused refused) {
+                Fields.writeHead(out, REFUSED, refused.leader(), refused.term());
+                out.writeUTF(refused.reason().name());
+            } else if (result instanceof ReadResult.Served served) {
+                Fields.writeHead(out, SERVED, served.leader(), served.term());
+                write(out, (QueryResult.Place) served.result());
+            }
+        });
+    }
+
+    private static void write(DataOutputStream out, QueryResult.Place place) throws IOException {
+        out.writeLong(place.revision());
+        out.writeLong(place.ttlMillis());
+        out.writeLong(place.remainingMillis());
+        Holder holder = place.holder();
+        out.writeBoolean(holder != null);
+        if (holder != null) {
+            Fields.writeBytes(out, ByteBuffer.wrap(holder.name().toBytes()));
+            out.writeLong(holder.fence());
+            Fields.writeBytes(out, holder.value());
+            out.writeLong(holder.ttlMillis());
+            out.writeLong(holder.remainingMillis());
+        }
+    }
+
+    @Override
+    ReadResult decode(byte[] result) {
+        return Fields.decode(result, in -> {
+            int form = in.readByte();
+            NodeId leader = Fields.nodeId(in.readInt());
+            long term = in.readLong();
+            if (form == REFUSED) {
+                return new ReadResult.Refused(Refusal.valueOf(in.readUTF()), leader, term);
+            }
+            QueryResult place = new QueryResult.Place(
+                    in.readLong(), lease, in.readLong(), in.readLong(), in.readBoolean() ? readHolder(in) : null);
+            return new ReadResult.Served(place, Consistency.LINEARIZABLE, leader, term);
+        });
+    }
+
+    private static Holder readHolder(DataInputStream in) throws IOException {
+        return new Holder(
+                Key.of(Fields.readBytes(in)),
+                in.readLong(),
+                ByteBuffer.wrap(Fields.readBytes(in)).asReadOnlyBuffer(),
+                in.readLong(),
+                in.readLong(),
+                List.of());
+    }
+
+    @Override
+    @Nullable
+    Refusal refusal(ReadResult result) {
+        return result instanceof ReadResult.Refused refused ? refused.reason() : null;
+    }
+
+    @Override
+    ReadResult notApplied(Refusal reason, @Nullable NodeId leader, long term) {
+        return new ReadResult.Refused(reason, leader, term);
+    }
+
+    @Override
+    void lost(Uncertainty reason, NodeStatus status) {
+        reject(Refusal.NO_LEADER, status);
+    }
+
+    /** Polls instead, which works with any leader. */
+    @Override
+    void unsupported(Forwarder forwarder) {
+        forwarder.node.read(new Query.Place(lease), Consistency.LINEARIZABLE, READ_MILLIS_MAX, result -> {
+            if (!(result instanceof ReadResult.Served served)) {
+                reject(Refusal.NO_LEADER, forwarder.node.status());
+            } else if (((QueryResult.Place) served.result()).waits() && remainingMillis() > 0) {
+                forwarder.after(POLL_MILLIS, () -> forwarder.submit(this));
+            } else {
+                complete(result);
+            }
+        });
+    }
+}

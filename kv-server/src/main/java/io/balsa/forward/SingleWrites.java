@@ -1,0 +1,55 @@
+package io.balsa.forward;
+
+import io.balsa.node.Node;
+import io.balsa.node.NodeStatus;
+import io.balsa.node.Refusal;
+import io.balsa.node.WriteResult;
+import io.balsa.node.WriteResultCodec;
+import java.nio.ByteBuffer;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Semaphore;
+
+/**
+ * Forwarding as release 3fc103a does it, for rolling upgrades: one question per write, which blocks a thread of the leader.
+ *
+ * <pre>
+ *   kind:1 = -2 | since:8 | timeoutMillis:4 | command
+ * </pre>
+ */
+public final class SingleWrites {
+    /** The first byte of such a question. */
+    public static final byte KIND = -2;
+
+    private static final int AT_ONCE_MAX = 10;
+    /** Besides these, each lane may always have one in flight. */
+    static final int PER_FOLLOWER_MAX = 4;
+
+    private final Semaphore threads = new Semaphore(AT_ONCE_MAX);
+
+    static byte[] request(Call<?> write, int timeoutMillis) {
+        return ByteBuffer.allocate(1 + Long.BYTES + Integer.BYTES + write.body().remaining())
+                .put(KIND)
+                .putLong(write.argument())
+                .putInt(timeoutMillis)
+                .put(write.body().duplicate())
+                .array();
+    }
+
+    /** Executes the write of an older follower, and blocks until it has a result. */
+    public byte[] serve(Node node, byte[] question) {
+        if (!threads.tryAcquire()) {
+            NodeStatus now = node.status();
+            return WriteResultCodec.encode(new WriteResult.NotApplied(Refusal.BUSY, now.leader(), now.term()));
+        }
+        try {
+            ByteBuffer in = ByteBuffer.wrap(question, 1, question.length - 1);
+            long since = in.getLong();
+            int timeoutMillis = in.getInt();
+            CompletableFuture<WriteResult> result = new CompletableFuture<>();
+            WriteCall.run(node, in.slice().asReadOnlyBuffer(), since, timeoutMillis, result::complete);
+            return WriteResultCodec.encode(result.join());
+        } finally {
+            threads.release();
+        }
+    }
+}

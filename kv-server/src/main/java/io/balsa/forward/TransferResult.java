@@ -1,0 +1,12 @@
+package io.balsa.forward;
+
+import io.balsa.node.Refusal;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The result of a request to transfer leadership.
+ *
+ * @param mayHaveBegun false if it certainly did not
+ * @param refusal why no leader handled the request; null if one did, or may have
+ */
+public record TransferResult(boolean mayHaveBegun, @Nullable Refusal refusal) {}

@@ -1,0 +1,140 @@
+package io.balsa.forward;
+
+import io.balsa.kv.AccessCommand;
+import io.balsa.kv.Command;
+import io.balsa.kv.CommandCodec;
+import io.balsa.kv.LeaseCommand;
+import io.balsa.kv.MalformedCommandException;
+import io.balsa.kv.Outcome;
+import io.balsa.kv.Query;
+import io.balsa.kv.Role;
+import io.balsa.kv.TxnOperation;
+import io.balsa.node.Consistency;
+import io.balsa.node.Node;
+import io.balsa.node.NodeStatus;
+import io.balsa.node.Refusal;
+import io.balsa.node.Uncertainty;
+import io.balsa.node.WriteResult;
+import io.balsa.node.WriteResultCodec;
+import io.balsa.node.WriteWeight;
+import io.balsa.raft.NodeId;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** A forwarded command, which already names its caller. The argument is {@code since} of {@link Node#writeOnce}, or -1. */
+final class WriteCall extends Call<WriteResult> {
+    private static final int VALUE_BYTES_MAX = 1 << 20;
+    private static final int LARGE_BYTES = 16 << 10;
+    private static final int TXN_RESULT_BYTES = 64;
+
+    private final ByteBuffer command;
+    private final long since;
+
+    WriteCall(ByteBuffer command, long since, long timeoutMillis, Consumer<WriteResult> reply) {
+        super(WRITE, timeoutMillis, reply);
+        this.command = command;
+        this.since = since;
+    }
+
+    static void run(Node node, ByteBuffer command, long since, long timeoutMillis, Consumer<WriteResult> reply) {
+        if (since < 0) {
+            node.write(command, timeoutMillis, reply);
+        } else {
+            node.writeOnce(command, since, timeoutMillis, reply);
+        }
+    }
+
+    @Override
+    long argument() {
+        return since;
+    }
+
+    @Override
+    ByteBuffer body() {
+        return command;
+    }
+
+    @Override
+    Cost cost() {
+        Command decoded;
+        try {
+            decoded = CommandCodec.decode(command).unwrapped();
+        } catch (MalformedCommandException malformed) {
+            return new Cost(Traffic.LARGE, SMALL_RESULT_BYTES);
+        }
+        if (decoded instanceof LeaseCommand.KeepAlive) {
+            return super.cost();
+        }
+        int resultBytes = SMALL_RESULT_BYTES + returnedBytesMax(decoded);
+        boolean isLarge = Math.max(command.remaining(), resultBytes) > LARGE_BYTES || WriteWeight.isHeavy(decoded);
+        return new Cost(isLarge ? Traffic.LARGE : Traffic.SMALL, resultBytes);
+    }
+
+    private static int returnedBytesMax(Command command) {
+        if (command instanceof Command.Put put) {
+            return put.returnPrevious() ? VALUE_BYTES_MAX : 0;
+        } else if (command instanceof Command.Delete delete) {
+            return delete.returnPrevious() ? VALUE_BYTES_MAX : 0;
+        } else if (command instanceof Command.Txn txn) {
+            return Math.max(returnedBytesMax(txn.then()), returnedBytesMax(txn.otherwise()));
+        }
+        return 0;
+    }
+
+    private static int returnedBytesMax(List<TxnOperation> branch) {
+        long gets = branch.stream().filter(TxnOperation.Get.class::isInstance).count();
+        return branch.size() * TXN_RESULT_BYTES + (int) Math.min(gets * VALUE_BYTES_MAX, Command.Txn.ANSWER_BYTES_MAX);
+    }
+
+    @Override
+    void runOn(Node node, long timeoutMillis, Consumer<WriteResult> then) {
+        run(node, command, since, timeoutMillis, then);
+    }
+
+    @Override
+    WriteResult decode(byte[] result) {
+        return WriteResultCodec.decode(result);
+    }
+
+    @Override
+    @Nullable
+    Refusal refusal(WriteResult result) {
+        return result instanceof WriteResult.NotApplied refused ? refused.reason() : null;
+    }
+
+    @Override
+    WriteResult notApplied(Refusal reason, @Nullable NodeId leader, long term) {
+        return new WriteResult.NotApplied(reason, leader, term);
+    }
+
+    /** Release 3fc103a would apply an access command, and then fail to encode its result. */
+    @Override
+    boolean fitsSingleWrite() {
+        try {
+            return !(CommandCodec.decode(command).unwrapped() instanceof AccessCommand);
+        } catch (MalformedCommandException malformed) {
+            return false;
+        }
+    }
+
+    @Override
+    void received(WriteResult result, Node local) {
+        if (result instanceof WriteResult.Applied applied && applied.outcome() instanceof Outcome.AccessChanged) {
+            // Some routes use this server's copy of the users and tokens, so let it catch up first.
+            local.read(
+                    new Query.May(Role.OfCluster.NOTHING),
+                    Consistency.LINEARIZABLE,
+                    remainingMillis() / 4,
+                    read -> complete(result));
+        } else {
+            complete(result);
+        }
+    }
+
+    @Override
+    void lost(Uncertainty reason, NodeStatus status) {
+        complete(new WriteResult.Unknown(reason, status.leader(), status.term()));
+    }
+}

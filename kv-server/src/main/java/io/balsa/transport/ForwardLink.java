@@ -1,0 +1,105 @@
+package io.balsa.transport;
+
+import io.balsa.node.PeerLink;
+import io.vertx.core.net.NetSocket;
+import java.nio.BufferUnderflowException;
+import java.nio.ByteBuffer;
+import java.util.Arrays;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** The {@link PeerLink} of one established connection. Owned by the event loop. */
+final class ForwardLink implements PeerLink {
+    /**
+     * Asks whether the peer knows {@link Frame#FORWARD}, on which an older one would close the connection. A peer that does echoes these
+     * bytes; release 3fc103a reads only the first, and responds with its status report.
+     */
+    static final byte[] OFFER = {-1, 1};
+
+    private static final int OFFER_MILLIS_MAX = 2_000;
+
+    private final NetSocket socket;
+    private final Questions questions;
+    private final Counters counters;
+    private State state = State.NEGOTIATING;
+    private Consumer<ByteBuffer> receiver = results -> {};
+
+    ForwardLink(NetSocket socket, Questions questions, Counters counters, boolean takesQuestions) {
+        this.socket = socket;
+        this.questions = questions;
+        this.counters = counters;
+        if (takesQuestions) {
+            negotiate();
+        } else {
+            state = State.UNSUPPORTED;
+        }
+    }
+
+    private void negotiate() {
+        if (state != State.NEGOTIATING) {
+            return;
+        }
+        ask(OFFER, OFFER_MILLIS_MAX, response -> {
+            if (response == null) {
+                var unused = Wire.channel(socket).eventLoop().schedule(this::negotiate, 100, TimeUnit.MILLISECONDS);
+            } else if (state == State.NEGOTIATING) {
+                state = Arrays.equals(response, OFFER) ? State.BATCHES : State.SINGLE_WRITES;
+            }
+        });
+    }
+
+    @Override
+    public State state() {
+        return state;
+    }
+
+    @Override
+    public boolean isWritable() {
+        return !socket.writeQueueFull();
+    }
+
+    @Override
+    public void send(ByteBuffer requests) {
+        write(socket, Frame.FORWARD, requests, counters);
+    }
+
+    static void write(NetSocket socket, byte kind, ByteBuffer body, Counters counters) {
+        int bytes = Frame.HEADER_BYTES + body.remaining();
+        counters.bytesSent.add(bytes);
+        Wire.write(socket, bytes, out -> {
+            int start = Frame.begin(out, kind);
+            out.writeBytes(body);
+            Frame.end(out, start);
+        });
+    }
+
+    static void deliver(ByteBuffer body, Consumer<ByteBuffer> receiver) throws MalformedFrameException {
+        try {
+            receiver.accept(body);
+        } catch (IllegalArgumentException | BufferUnderflowException malformed) {
+            throw new MalformedFrameException("an invalid forwarding frame: " + malformed);
+        }
+    }
+
+    @Override
+    public void onResults(Consumer<ByteBuffer> newReceiver) {
+        receiver = newReceiver;
+    }
+
+    void received(ByteBuffer results) throws MalformedFrameException {
+        deliver(results, receiver);
+    }
+
+    @Override
+    public void ask(byte[] request, long timeoutMillis, Consumer<byte @Nullable []> reply) {
+        questions
+                .ask(socket, request, timeoutMillis)
+                .onComplete(
+                        response -> Wire.channel(socket).eventLoop().execute(() -> reply.accept(response.result())));
+    }
+
+    void close() {
+        state = State.CLOSED;
+    }
+}

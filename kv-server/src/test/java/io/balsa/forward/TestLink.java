@@ -1,0 +1,66 @@
+package io.balsa.forward;
+
+import io.balsa.node.Node;
+import io.balsa.node.PeerLink;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.Executor;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** A connection to a leader's node without a network. Without a node it is lost after the first frame. */
+public final class TestLink implements PeerLink {
+    State state = State.BATCHES;
+    int requestFrames;
+    int resultFrames;
+    /** Each blocks until the leader has replied. */
+    final List<Runnable> questions = new ArrayList<>();
+
+    private final @Nullable Node leader;
+    private final @Nullable ForwardedRequests requests;
+    private Consumer<ByteBuffer> receiver = frame -> {};
+
+    public TestLink(@Nullable Node leader, Executor thread) {
+        this.leader = leader;
+        this.requests = leader == null
+                ? null
+                : new ForwardedRequests(leader, thread, frame -> {
+                    resultFrames++;
+                    ByteBuffer copy =
+                            ByteBuffer.allocate(frame.remaining()).put(frame).flip();
+                    thread.execute(() -> receiver.accept(copy));
+                });
+    }
+
+    @Override
+    public State state() {
+        return state;
+    }
+
+    @Override
+    public boolean isWritable() {
+        return true;
+    }
+
+    @Override
+    public void send(ByteBuffer frame) {
+        requestFrames++;
+        if (requests == null) {
+            state = State.CLOSED;
+        } else {
+            requests.accept(frame);
+        }
+    }
+
+    @Override
+    public void onResults(Consumer<ByteBuffer> newReceiver) {
+        receiver = newReceiver;
+    }
+
+    @Override
+    public void ask(byte[] request, long timeoutMillis, Consumer<byte @Nullable []> reply) {
+        questions.add(() -> reply.accept(new SingleWrites().serve(Objects.requireNonNull(leader), request)));
+    }
+}
