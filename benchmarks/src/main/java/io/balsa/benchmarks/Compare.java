@@ -52,6 +52,7 @@ public final class Compare implements Callable<Integer> {
                     + " balsa-wrk, etcd-wrk, etcd-h2load-apart: puts by C load generators; balsa-pipelined,"
                     + " etcd-pipelined, etcd-h2load: the same, many requests under way on each of few connections;"
                     + " balsa-tls, etcd-tls: through their clients, with TLS; balsa-other: see --other-balsa-jar;"
+                    + " balsa-follower: the client reaches only one follower, which forwards;"
                     + " redis-alone: one server without a copy, which flushes each write;"
                     + " kafka (its controllers), redis (with Sentinel), mongodb: for"
                     + " --fail-over alone")
@@ -297,6 +298,8 @@ public final class Compare implements Callable<Integer> {
                 new MeasuredSystem(
                         name, balsa(name, balsaJar, balsaJavaOptions).encrypted(), DriverKind.BALSA_CLIENT_TLS, null);
             case "balsa-other" -> new MeasuredSystem(name, otherBalsa(name), DriverKind.BALSA_CLIENT, null);
+            case "balsa-follower" ->
+                new MeasuredSystem(name, balsa(name, balsaJar, balsaJavaOptions), DriverKind.BALSA_FOLLOWER, null);
             case "balsa-http" -> new MeasuredSystem(name, balsa, DriverKind.BALSA_HTTP, null);
             case "balsa-wrk" -> new MeasuredSystem(name, balsa, DriverKind.BALSA_HTTP, Tool.WRK);
             case "etcd" -> new MeasuredSystem(name, etcd, DriverKind.JETCD, null);

@@ -22,8 +22,15 @@ record MeasuredSystem(
     boolean failOverOnly() {
         return switch (driver) {
             case JEDIS, KAFKA_ADMIN, MONGODB_SYNC -> true;
-            case BALSA_CLIENT, BALSA_CLIENT_TLS, BALSA_HTTP, JETCD, JETCD_TLS, ETCD_HTTP, LETTUCE, ZOOKEEPER_ASYNC ->
-                false;
+            case BALSA_CLIENT,
+                    BALSA_CLIENT_TLS,
+                    BALSA_FOLLOWER,
+                    BALSA_HTTP,
+                    JETCD,
+                    JETCD_TLS,
+                    ETCD_HTTP,
+                    LETTUCE,
+                    ZOOKEEPER_ASYNC -> false;
         };
     }
 

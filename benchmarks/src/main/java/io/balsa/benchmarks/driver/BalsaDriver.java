@@ -40,8 +40,11 @@ final class BalsaDriver implements Driver, Reader {
      * @param authority of servers with https; null: they have none
      */
     BalsaDriver(List<String> endpoints, @Nullable Path authority, Duration deadline, Values values) {
-        ClientBuilder builder =
-                BalsaClient.builder().endpoints(endpoints).deadline(deadline).callbackExecutor(Runnable::run);
+        this(BalsaClient.builder().endpoints(endpoints), authority, deadline, values);
+    }
+
+    BalsaDriver(ClientBuilder routed, @Nullable Path authority, Duration deadline, Values values) {
+        ClientBuilder builder = routed.deadline(deadline).callbackExecutor(Runnable::run);
         this.client =
                 authority == null ? builder.build() : builder.trust(authority).build();
         this.values = values;

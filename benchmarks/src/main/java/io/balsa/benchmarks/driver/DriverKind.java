@@ -5,6 +5,8 @@ import io.balsa.benchmarks.cluster.Certificates;
 import io.balsa.benchmarks.cluster.EtcdServers;
 import io.balsa.benchmarks.load.Driver;
 import io.balsa.benchmarks.load.Values;
+import io.balsa.client.BalsaClient;
+import io.balsa.http.Route;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
@@ -36,6 +38,24 @@ public enum DriverKind {
         @Override
         public Reader openReader(Route route) {
             return encryptedBalsa(route, NOTHING);
+        }
+    },
+    BALSA_FOLLOWER {
+        @Override
+        public Driver open(Route route, int clients, Values values) {
+            Address follower = route.all()
+                    .get((route.all().indexOf(route.preferred().get(0)) + 1)
+                            % route.all().size());
+            return new BalsaDriver(
+                    BalsaClient.builder().endpoints(follower.clientUrl()).discovery(false),
+                    null,
+                    Duration.ofMillis(route.operationTimeoutMillis()),
+                    values);
+        }
+
+        @Override
+        public Reader openReader(Route route) {
+            return balsa(route, NOTHING);
         }
     },
     BALSA_HTTP {
