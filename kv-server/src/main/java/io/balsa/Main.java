@@ -7,7 +7,6 @@ import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Stream;
 import picocli.CommandLine;
 
 /** The command line: {@code balsa server} runs a server, {@code balsa recover} mends a data directory, all else talks to servers. */
@@ -39,22 +38,10 @@ public final class Main {
         CommandLine server = Balsa.alone(new ServerCommand()).setExpandAtFiles(true);
         try {
             Settings.apply(server, List.of(args), System.getenv());
-            if (Stream.of(args).anyMatch(argument -> argument.startsWith("@"))) {
-                readArgumentFiles(server, args);
-            }
             return server.execute(args);
         } catch (CommandLine.InitializationException | IllegalArgumentException unusableFile) {
             server.getErr().println("balsa: " + unusableFile.getMessage());
             return server.getCommandSpec().exitCodeOnInvalidInput();
-        }
-    }
-
-    /** When it executes a command itself, picocli answers a file that it cannot read with a stack trace. */
-    private static void readArgumentFiles(CommandLine server, String... args) {
-        try {
-            server.parseArgs(args);
-        } catch (CommandLine.ParameterException wrongUsage) {
-            // Of which it tells when it executes the command.
         }
     }
 

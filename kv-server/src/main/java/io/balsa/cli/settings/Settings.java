@@ -5,12 +5,14 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.IDefaultValueProvider;
 import picocli.CommandLine.IParameterExceptionHandler;
 import picocli.CommandLine.Model.ArgSpec;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 
 /** What a command's options are where its command line does not say. */
@@ -25,8 +27,13 @@ public final class Settings implements IDefaultValueProvider {
 
     private final @Nullable SettingsFile file;
     private final Map<String, String> environment;
+    private final Set<String> known;
+    private final List<String> arguments;
 
-    private Settings(@Nullable SettingsFile file, Map<String, String> environment) {
+    private Settings(
+            @Nullable SettingsFile file, Map<String, String> environment, Set<String> known, List<String> arguments) {
+        this.known = known;
+        this.arguments = arguments;
         this.file = file;
         this.environment = environment;
     }
@@ -34,9 +41,10 @@ public final class Settings implements IDefaultValueProvider {
     /**
      * Has {@code command} take them. Throws IllegalArgumentException for a file that cannot be used.
      *
-     * @param arguments what the command is going to be executed with
+     * @param typed what the command is going to be executed with
      */
-    public static void apply(CommandLine command, List<String> arguments, Map<String, String> environment) {
+    public static void apply(CommandLine command, List<String> typed, Map<String, String> environment) {
+        List<String> arguments = expand(typed);
         Set<String> known = new TreeSet<>();
         for (OptionSpec option : command.getCommandSpec().options()) {
             if (!option.usageHelp()
@@ -47,7 +55,7 @@ public final class Settings implements IDefaultValueProvider {
         }
         String path = file(arguments, environment);
         SettingsFile file = path == null || path.isEmpty() ? null : SettingsFile.read(Path.of(path), known);
-        Settings settings = new Settings(file, environment);
+        Settings settings = new Settings(file, environment, known, arguments);
         command.setDefaultValueProvider(settings);
         IParameterExceptionHandler usual = command.getParameterExceptionHandler();
         command.setParameterExceptionHandler((error, args) -> {
@@ -58,6 +66,35 @@ public final class Settings implements IDefaultValueProvider {
             }
             return exitCode;
         });
+    }
+
+    /** Replaces each {@code @FILE} with the arguments in that file. */
+    private static List<String> expand(List<String> arguments) {
+        if (arguments.stream().noneMatch(argument -> argument.startsWith("@"))) {
+            return arguments;
+        }
+        try {
+            return new CommandLine(CommandSpec.create())
+                    .setUnmatchedArgumentsAllowed(true)
+                    .parseArgs(arguments.toArray(String[]::new))
+                    .expandedArgs();
+        } catch (CommandLine.PicocliException unreadable) {
+            throw new IllegalArgumentException(unreadable.getMessage(), unreadable);
+        }
+    }
+
+    /** Returns the environment variables that only look like settings, each with the most similar real one. */
+    public Map<String, String> unknownVariables() {
+        Map<String, String> unknown = new TreeMap<>();
+        for (String variable : environment.keySet()) {
+            if (variable.startsWith(VARIABLE_PREFIX)
+                    && known.stream().noneMatch(name -> variable(name).equals(variable))) {
+                String name = variable.substring(VARIABLE_PREFIX.length());
+                unknown.put(
+                        variable, name.equals("CONFIG") ? FILE_VARIABLE : variable(SettingsFile.closest(name, known)));
+            }
+        }
+        return unknown;
     }
 
     private static String option(ArgSpec argument) {
@@ -81,13 +118,13 @@ public final class Settings implements IDefaultValueProvider {
         return option.longestName().substring(2);
     }
 
-    private static String variable(OptionSpec option) {
-        return VARIABLE_PREFIX + name(option).toUpperCase(Locale.ROOT).replace('-', '_');
+    private static String variable(String name) {
+        return VARIABLE_PREFIX + name.toUpperCase(Locale.ROOT).replace('-', '_');
     }
 
     /** Where the value of an option is from; null: from neither. */
     private @Nullable String origin(OptionSpec option) {
-        String variable = variable(option);
+        String variable = variable(name(option));
         if (!environment.getOrDefault(variable, "").isEmpty()) {
             return "the variable " + variable;
         }
@@ -100,7 +137,7 @@ public final class Settings implements IDefaultValueProvider {
         if (!(argument instanceof OptionSpec option) || option.longestName().equals(FILE_OPTION)) {
             return null;
         }
-        String value = environment.getOrDefault(variable(option), "");
+        String value = environment.getOrDefault(variable(name(option)), "");
         SettingsFile.Setting setting = file == null ? null : file.get(name(option));
         if (value.isEmpty() && setting != null) {
             value = setting.value();
@@ -109,6 +146,9 @@ public final class Settings implements IDefaultValueProvider {
             return null;
         }
         boolean isFlag = option.type() == boolean.class || option.type() == Boolean.class;
+        if (isFlag && arguments.contains(option.longestName())) {
+            return null; // Picocli sets a flag on the command line to the opposite of its default.
+        }
         return isFlag ? flag(option, value) : value;
     }
 

@@ -110,7 +110,7 @@ final class SettingsFile {
         return settings.get(setting);
     }
 
-    private static String closest(String wrong, Collection<String> known) {
+    static String closest(String wrong, Collection<String> known) {
         String closest = "";
         int least = Integer.MAX_VALUE;
         for (String candidate : known) {

@@ -129,6 +129,26 @@ class SettingsTest {
     }
 
     @Test
+    void aFlagThatIsSetTwiceStaysOn() throws Exception {
+        assertThat(read(GOOD, StandardCharsets.UTF_8, Map.of(), "--auth")).endsWith("|true");
+        assertThat(read("data-dir = x", StandardCharsets.UTF_8, Map.of("BALSA_SERVER_AUTH", "yes"), "--auth"))
+                .endsWith("|true");
+        assertThat(read(GOOD, StandardCharsets.UTF_8, Map.of(), "--auth=false")).endsWith("|false");
+    }
+
+    @Test
+    void anArgumentFileCanNameTheConfigFile() throws Exception {
+        Path file = Files.writeString(directory.resolve("balsa.conf"), GOOD);
+        String argument =
+                "@" + Files.writeString(directory.resolve("arguments"), "--data-dir x --auth --config '" + file + "'");
+        Server server = new Server();
+        CommandLine command = new CommandLine(server);
+        Settings.apply(command, List.of(argument), Map.of());
+        command.parseArgs(argument);
+        assertThat(server.toString()).endsWith("|12|true");
+    }
+
+    @Test
     void aFileThatIsNotThereIsSaid() {
         CommandLine command = new CommandLine(new Server());
         assertThatThrownBy(() -> Settings.apply(command, List.of("--config=" + directory + "/none"), Map.of()))
