@@ -4,7 +4,9 @@ import io.balsa.cli.Balsa;
 import io.balsa.cli.doctor.Doctor;
 import io.balsa.cli.doctor.ServerPlan;
 import io.balsa.cli.settings.Settings;
+import io.balsa.health.Finding;
 import io.vertx.core.net.HostAndPort;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -19,25 +21,37 @@ final class DoctorCommand extends Doctor {
         Settings.apply(line, arguments, System.getenv());
         try {
             line.parseArgs(arguments.toArray(String[]::new));
-            return plan(command.config());
+            ServerConfig config = command.config();
+            return plan(config, command.check(config));
         } catch (CommandLine.PicocliException unusable) {
             throw new IllegalArgumentException("no server could be started so: " + unusable.getMessage(), unusable);
         }
     }
 
-    private static ServerPlan plan(ServerConfig config) {
+    private static ServerPlan plan(ServerConfig config, StartupReport report) {
+        List<Finding> findings = new ArrayList<>();
+        Map<String, String> notes = new TreeMap<>();
+        for (StartupReport.Item item : report.items()) {
+            if (item.severity() == StartupReport.Severity.NOTE) {
+                notes.put(item.setting(), item.problem());
+            } else {
+                String prefix = item.severity() == StartupReport.Severity.ERROR ? "the server cannot start: " : "";
+                findings.add(new Finding(item.name(), item.setting(), prefix + item.problem(), item.advice()));
+            }
+        }
         Map<String, String> peers = new TreeMap<>();
         config.cluster().peers().forEach((id, address) -> peers.put(id.toString(), address.host()));
         ServerConfig.Addresses addresses = config.addresses();
         return new ServerPlan(
                 config.id().toString(),
                 config.dataDirectory(),
-                address(addresses.http()),
                 address(addresses.raft()),
                 addresses.advertisedRaft().host(),
                 peers,
                 config.timeouts().electionMillisFloor(),
-                config.store().space().minFreeBytes());
+                config.store().space().minFreeBytes(),
+                findings,
+                notes);
     }
 
     private static ServerPlan.Address address(HostAndPort address) {

@@ -8,16 +8,12 @@ import java.net.Socket;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Where a server listens, for clients and for other servers, and where both are told to find it. Where any port will do, the
  * system picks one here, before anybody is told, and a socket holds it until the server listens there.
  */
 final class Doors implements AutoCloseable {
-    private static final Logger LOG = LoggerFactory.getLogger(Doors.class);
-
     /** {@code 0.0.0.0} or {@code [::]}: to listen on all of a machine's addresses, not to be called. */
     private static final Pattern EVERY_ADDRESS = Pattern.compile("[0.]+|\\[[0:.]+]");
 
@@ -39,33 +35,13 @@ final class Doors implements AutoCloseable {
         }
         HostAndPort told = config.addresses().advertisedRaft();
         raftAddress = told.port() == 0 ? HostAndPort.create(told.host(), raft.port()) : told;
-        String url = config.addresses().httpUrl();
+        httpUrl = httpUrl(config, http.port());
+    }
+
+    /** While plain text is accepted too, some clients may speak nothing else. */
+    static boolean isHttpsOnly(ServerConfig config) {
         TlsConfig tls = config.tls().http();
-        // While plain text is taken, too, some clients may speak nothing else.
-        boolean onlyHttps = tls != null && !tls.optional();
-        httpUrl = url == null ? (onlyHttps ? "https://" : "http://") + clientsHost() + ":" + http.port() : url;
-        if (onlyHttps && httpUrl.startsWith("http://")) {
-            LOG.warn(
-                    "{} tells clients to come to {}, and speaks HTTPS only: --advertise-http must begin with https://",
-                    config.id(),
-                    httpUrl);
-        }
-        if (isEveryAddress(raftAddress)) {
-            LOG.warn(
-                    "{} tells other servers to reach it at {}, which leads each of them to itself: --advertise-raft says where"
-                            + " they do",
-                    config.id(),
-                    raftAddress);
-        }
-        if (url == null
-                && isEveryAddress(http)
-                && THIS_MACHINE.matcher(clientsHost()).matches()) {
-            LOG.warn(
-                    "{} listens for clients on every address, but tells them to come to {}, which other machines cannot reach:"
-                            + " --advertise-http says where they do",
-                    config.id(),
-                    httpUrl);
-        }
+        return tls != null && !tls.optional();
     }
 
     /** Bound and never connected; with this option the server may bind the same port meanwhile, and nobody else gets it. */
@@ -89,13 +65,8 @@ final class Doors implements AutoCloseable {
         return THIS_MACHINE.matcher(address.host()).matches();
     }
 
-    private static boolean isEveryAddress(HostAndPort address) {
+    static boolean isEveryAddress(HostAndPort address) {
         return EVERY_ADDRESS.matcher(address.host()).matches();
-    }
-
-    /** For a server that listens on every address, the one at which other servers reach it. */
-    private String clientsHost() {
-        return isEveryAddress(http) ? raftAddress.host() : http.host();
     }
 
     HostAndPort http() {
@@ -114,6 +85,14 @@ final class Doors implements AutoCloseable {
     /** For clients, like {@code http://10.0.0.4:8081}. */
     String httpUrl() {
         return httpUrl;
+    }
+
+    /** A server that listens on every address advertises the host at which other servers reach it. */
+    static String httpUrl(ServerConfig config, int port) {
+        ServerConfig.Addresses addresses = config.addresses();
+        String url = addresses.httpUrl();
+        String host = (isEveryAddress(addresses.http()) ? addresses.advertisedRaft() : addresses.http()).host();
+        return url != null ? url : (isHttpsOnly(config) ? "https://" : "http://") + host + ":" + port;
     }
 
     /** Lets go of the ports that were held. */

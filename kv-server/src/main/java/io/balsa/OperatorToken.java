@@ -56,7 +56,7 @@ final class OperatorToken {
         this.limits = access.limited();
     }
 
-    private static String read(Path file) throws IOException {
+    static String read(Path file) throws IOException {
         PrivateFile.check(file, "token");
         byte[] bytes;
         try (var in = Files.newInputStream(file)) {

@@ -9,6 +9,7 @@ import io.balsa.node.RaftThread;
 import io.balsa.node.Room;
 import io.balsa.node.Shortage;
 import io.balsa.raft.Envelope;
+import io.balsa.raft.Member;
 import io.balsa.raft.Membership;
 import io.balsa.raft.NodeId;
 import io.balsa.storage.DataDirectory;
@@ -20,6 +21,7 @@ import io.balsa.transport.TcpTransport;
 import io.balsa.transport.TransportConfig;
 import io.balsa.transport.TransportStats;
 import io.vertx.core.Vertx;
+import io.vertx.core.net.HostAndPort;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -193,6 +195,18 @@ final class Peers implements Room {
     @Nullable
     String httpUrlOf(NodeId server) {
         return server.equals(config.id()) ? doors.httpUrl() : transport.httpUrlOf(server);
+    }
+
+    /** Returns a member's new address, or null. A sole voter reports its own, since no other leader will ever discover it. */
+    @Nullable
+    String movedTo(Member member) {
+        if (!member.id().equals(config.id())) {
+            return transport.movedTo(member);
+        }
+        HostAndPort own = config.addresses().advertisedRaft();
+        boolean hasMoved =
+                own.port() != 0 && !Doors.isEveryAddress(own) && !own.toString().equals(member.address());
+        return hasMoved && node.get().status().membership().voters().size() == 1 ? own.toString() : null;
     }
 
     /** Who says that this server was removed from the cluster; null: nobody does. */

@@ -9,6 +9,7 @@ import io.balsa.storage.Space;
 import io.balsa.storage.Store;
 import io.vertx.core.net.HostAndPort;
 import java.nio.file.Path;
+import java.util.Locale;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
@@ -50,6 +51,8 @@ import picocli.CommandLine.Spec;
             "Exit codes: 0 ended as told, 2 wrong usage, 4 could not start, 70 halted: a failed disk or a broken invariant."
         })
 final class ServerCommand implements Callable<Integer> {
+    static final long QUOTA_MIB_DEFAULT = 4096;
+
     @Spec
     @SuppressWarnings("NullAway.Init") // Set by picocli.
     private CommandSpec spec;
@@ -75,7 +78,11 @@ final class ServerCommand implements Callable<Integer> {
             })
     private @Nullable Path settings;
 
-    @Option(names = "--check", description = "Only say whether a server could be started so.")
+    @Option(
+            names = "--check",
+            description =
+                    "Validate the settings, the files they name and the data directory as a start does, then exit. Changes nothing,"
+                            + " and works while the server is running.")
     private boolean checkOnly;
 
     @Option(
@@ -178,7 +185,7 @@ final class ServerCommand implements Callable<Integer> {
 
     @Option(
             names = "--quota-mb",
-            defaultValue = "4096",
+            defaultValue = "" + QUOTA_MIB_DEFAULT,
             paramLabel = "MIB",
             description =
                     "What the state may take: beyond it writes are refused (507) until deletes have made room. The same"
@@ -286,16 +293,44 @@ final class ServerCommand implements Callable<Integer> {
         Logging.use(logFormat);
         ServerConfig config = config();
         if (checkOnly) {
-            spec.commandLine()
-                    .getOut()
-                    .println("these settings can be used" + (settings == null ? "" : ": " + settings));
-            return 0;
+            return print(check(config));
         }
+        StartupCheck.log(withUnknownVariables(new StartupReport()));
         ServerRun run = new ServerRun(config);
         // Beside the start, which others wait for.
         new Thread(() -> EndSignals.exitWith(ServerRun.EXIT_ENDED), "signals").start();
         Runtime.getRuntime().addShutdownHook(new Thread(run::stop, "shutdown"));
         return run.untilEnd();
+    }
+
+    /** Returns what a start would report. */
+    StartupReport check(ServerConfig config) {
+        StartupReport report = StartupCheck.run(config);
+        ServiceUserCheck.run(config, report);
+        return withUnknownVariables(report);
+    }
+
+    /** Only a warning, because Kubernetes sets variables such as BALSA_SERVER_PORT for a service named balsa-server. */
+    private StartupReport withUnknownVariables(StartupReport report) {
+        if (spec.defaultValueProvider() instanceof Settings sources) {
+            sources.unknownVariables()
+                    .forEach((name, closest) -> report.ignored(
+                            name, "this environment variable is not a setting", "Did you mean " + closest + "?"));
+        }
+        return report;
+    }
+
+    private int print(StartupReport report) {
+        for (StartupReport.Item item : report.items()) {
+            spec.commandLine()
+                    .getErr()
+                    .println("balsa: " + item.severity().name().toLowerCase(Locale.ROOT) + ": " + item.text());
+        }
+        if (!report.of(StartupReport.Severity.ERROR).isEmpty()) {
+            return ServerRun.EXIT_COULD_NOT_START;
+        }
+        spec.commandLine().getOut().println("these settings can be used" + (settings == null ? "" : ": " + settings));
+        return 0;
     }
 
     ServerConfig config() {

@@ -16,7 +16,7 @@ import org.slf4j.LoggerFactory;
 final class ServerRun {
     private static final Logger LOG = LoggerFactory.getLogger(ServerRun.class);
     static final int EXIT_ENDED = 0;
-    private static final int EXIT_COULD_NOT_START = 4;
+    static final int EXIT_COULD_NOT_START = 4;
 
     private final ServerConfig config;
     private int storesSetAside;

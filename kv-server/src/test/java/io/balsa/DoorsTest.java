@@ -2,9 +2,6 @@ package io.balsa;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import ch.qos.logback.classic.Logger;
-import ch.qos.logback.classic.spi.ILoggingEvent;
-import ch.qos.logback.core.read.ListAppender;
 import io.balsa.http.ClientLimits;
 import io.balsa.node.Compaction;
 import io.balsa.node.Timeouts;
@@ -18,40 +15,23 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.slf4j.LoggerFactory;
 
 /** What others are told of where a server is. */
 final class DoorsTest {
     private static final NodeId SELF = new NodeId(1);
 
-    private final Logger logger = (Logger) LoggerFactory.getLogger(Doors.class);
-    private final ListAppender<ILoggingEvent> logged = new ListAppender<>();
+    private StartupReport report = new StartupReport();
 
-    @BeforeEach
-    void listen() {
-        logged.start();
-        logger.addAppender(logged);
-    }
-
-    @AfterEach
-    void leave() {
-        logger.detachAppender(logged);
-    }
-
-    private static Doors doors(String http, @Nullable String httpUrl, String raft, String raftAddress)
-            throws IOException {
+    private Doors doors(String http, @Nullable String httpUrl, String raft, String raftAddress) throws IOException {
         return doors(http, httpUrl, raft, raftAddress, ServerConfig.Tls.NONE);
     }
 
-    private static Doors doors(
-            String http, @Nullable String httpUrl, String raft, String raftAddress, ServerConfig.Tls tls)
+    private Doors doors(String http, @Nullable String httpUrl, String raft, String raftAddress, ServerConfig.Tls tls)
             throws IOException {
         TreeMap<NodeId, HostAndPort> peers = new TreeMap<>();
         peers.put(SELF, HostAndPort.parseAuthority(raftAddress, -1));
-        return new Doors(new ServerConfig(
+        ServerConfig config = new ServerConfig(
                 SELF,
                 new ServerConfig.Cluster("test", false, peers),
                 new ServerConfig.Addresses(
@@ -69,11 +49,15 @@ final class DoorsTest {
                 false,
                 new Compaction.Limits(100, 1, 1, 100, 10, 1),
                 1,
-                1));
+                1);
+        new AddressCheck(config, report).checkAdvertised();
+        return new Doors(config);
     }
 
     private List<String> warnings() {
-        return logged.list.stream().map(ILoggingEvent::getFormattedMessage).toList();
+        return report.of(StartupReport.Severity.WARNING).stream()
+                .map(StartupReport.Item::text)
+                .toList();
     }
 
     @Test
@@ -107,7 +91,7 @@ final class DoorsTest {
                         .httpUrl())
                 .isEqualTo("http://127.0.0.1:8081");
         assertThat(warnings()).singleElement().asString().contains("http://127.0.0.1:8081", "--advertise-http");
-        logged.list.clear();
+        report = new StartupReport();
         assertThat(doors("10.0.0.4:8081", null, "0.0.0.0:9081", "0.0.0.0:9081").httpUrl())
                 .isEqualTo("http://10.0.0.4:8081");
         assertThat(warnings()).singleElement().asString().contains("0.0.0.0:9081", "--advertise-raft");
@@ -122,7 +106,7 @@ final class DoorsTest {
         assertThat(warnings()).singleElement().asString().contains("http://db.example", "begin with https://");
     }
 
-    private static String httpUrl(@Nullable String told, boolean optional) throws IOException {
+    private String httpUrl(@Nullable String told, boolean optional) throws IOException {
         TlsConfig http = TlsConfig.forClients(Path.of("n1.crt"), Path.of("n1.key"), null, optional);
         return doors("10.0.0.4:8081", told, "10.0.0.4:9081", "10.0.0.4:9081", new ServerConfig.Tls(http, null))
                 .httpUrl();

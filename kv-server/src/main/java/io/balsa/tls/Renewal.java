@@ -13,7 +13,7 @@ import org.slf4j.LoggerFactory;
  */
 final class Renewal {
     /** The log warns of an end that is nearer than this. */
-    private static final Duration SOON = Duration.ofDays(7);
+    static final Duration SOON = Duration.ofDays(7);
 
     private static final Logger LOG = LoggerFactory.getLogger(Renewal.class);
 

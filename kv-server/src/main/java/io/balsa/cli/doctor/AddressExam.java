@@ -1,16 +1,13 @@
 package io.balsa.cli.doctor;
 
-import java.io.IOException;
 import java.net.InetAddress;
-import java.net.InetSocketAddress;
-import java.net.ServerSocket;
 import java.net.UnknownHostException;
 import java.util.Arrays;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
-/** Whether a server can listen where it should, and whether the servers can find each other. It sends nothing to them. */
+/** Whether the servers can find each other. It sends nothing to them. */
 final class AddressExam {
     private final ServerPlan plan;
     private final Resolver resolver;
@@ -25,29 +22,7 @@ final class AddressExam {
         this.resolver = resolver;
     }
 
-    /** @param isRunning the ports are the server's own */
-    void run(boolean isRunning, Diagnosis diagnosis) {
-        if (!isRunning) {
-            listen("--http", plan.http(), diagnosis);
-            listen("--raft", plan.raft(), diagnosis);
-        }
-        peers(diagnosis);
-    }
-
-    private void listen(String option, ServerPlan.Address address, Diagnosis diagnosis) {
-        try (ServerSocket socket = new ServerSocket()) {
-            socket.setReuseAddress(true); // As the server does: what is left of closed connections is in nobody's way.
-            socket.bind(new InetSocketAddress(address.host(), address.port()));
-        } catch (IOException refused) {
-            diagnosis.finding(
-                    "port-taken",
-                    option + " " + address,
-                    "nobody can listen there: " + refused.getMessage(),
-                    "Choose an address of this machine and a free port; ss -ltnp tells who has this one.");
-        }
-    }
-
-    private void peers(Diagnosis diagnosis) {
+    void run(Diagnosis diagnosis) {
         Map<String, Boolean> loopback = new TreeMap<>();
         for (Map.Entry<String, String> peer : new TreeMap<>(plan.peers()).entrySet()) {
             String host = peer.getValue();

@@ -138,9 +138,11 @@ public abstract class Doctor implements Callable<Integer> {
         String process = RunningServer.process(plan.dataDirectory());
         boolean isRunning = !process.equals("self");
         diagnosis.fact("server", plan.id() + (isRunning ? ", running as process " + process : ", not running"));
+        plan.notes().forEach(diagnosis::fact);
+        plan.findings().forEach(found -> diagnosis.finding(found.name(), found.where(), found.what(), found.mend()));
         new HostExam(Path.of("/"), process).run(diagnosis);
         new DiskExam(plan.dataDirectory(), plan.silenceMillis(), plan.minFreeBytes()).run(diagnosis);
-        new AddressExam(plan, InetAddress::getAllByName).run(isRunning, diagnosis);
+        new AddressExam(plan, InetAddress::getAllByName).run(diagnosis);
     }
 
     private void cluster(Diagnosis diagnosis) throws IOException, InterruptedException {

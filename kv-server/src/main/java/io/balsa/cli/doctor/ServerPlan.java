@@ -1,27 +1,31 @@
 package io.balsa.cli.doctor;
 
+import io.balsa.health.Finding;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 
 /**
  * How a server on this machine is set up, or is going to be.
  *
- * @param http where it listens for clients
  * @param raft where it listens for other servers
  * @param advertised the host at which others reach it
  * @param peers all servers by their ids, each with its host, this one included
  * @param silenceMillis after which other servers may elect another leader
  * @param minFreeBytes that must stay free on its disk
+ * @param findings the errors and warnings of a start
+ * @param notes by setting, why it has no effect
  */
 public record ServerPlan(
         String id,
         Path dataDirectory,
-        Address http,
         Address raft,
         String advertised,
         Map<String, String> peers,
         int silenceMillis,
-        long minFreeBytes) {
+        long minFreeBytes,
+        List<Finding> findings,
+        Map<String, String> notes) {
     public ServerPlan {
         peers = Map.copyOf(peers);
     }

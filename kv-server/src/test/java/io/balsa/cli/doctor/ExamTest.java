@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import io.balsa.health.Finding;
 import java.io.IOException;
 import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.net.UnknownHostException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -135,16 +134,17 @@ class ExamTest {
         Files.writeString(path, text + "\n");
     }
 
-    private static ServerPlan plan(String http, int httpPort, String raft, Map<String, String> peers) {
+    private static ServerPlan plan(String raft, Map<String, String> peers) {
         return new ServerPlan(
                 "n1",
                 Path.of("data"),
-                new ServerPlan.Address(http, httpPort),
                 new ServerPlan.Address(raft, 0),
                 peers.getOrDefault("n1", raft),
                 peers,
                 150,
-                0);
+                0,
+                List.of(),
+                Map.of());
     }
 
     /** Without the DNS, which is another machine. */
@@ -158,27 +158,15 @@ class ExamTest {
     }
 
     @Test
-    void aPortThatIsTaken() throws IOException {
-        try (ServerSocket other = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            ServerPlan plan = plan("127.0.0.1", other.getLocalPort(), "127.0.0.1", Map.of("n1", "127.0.0.1"));
-            new AddressExam(plan, ExamTest::resolve).run(false, diagnosis);
-            assertThat(names()).containsExactly("port-taken");
-            diagnosis.findings().clear();
-            new AddressExam(plan, ExamTest::resolve).run(true, diagnosis);
-            assertThat(names()).as("it is the server's own").isEmpty();
-        }
-    }
-
-    @Test
     void peersThatCannotBeFound() {
-        ServerPlan plan = plan("127.0.0.1", 0, "127.0.0.1", Map.of("n1", "db1", "n2", "db2", "n3", "db3"));
-        new AddressExam(plan, ExamTest::resolve).run(false, diagnosis);
+        ServerPlan plan = plan("127.0.0.1", Map.of("n1", "db1", "n2", "db2", "n3", "db3"));
+        new AddressExam(plan, ExamTest::resolve).run(diagnosis);
         assertThat(diagnosis.findings())
                 .extracting(finding -> finding.name() + " " + finding.where())
                 .containsExactly("peer-unknown n3=db3", "peer-loopback n2=db2", "raft-loopback --raft 127.0.0.1:0");
         diagnosis.findings().clear();
         Map<String, String> atHome = Map.of("n1", "127.0.0.1", "n2", "localhost", "n3", "db2");
-        new AddressExam(plan("127.0.0.1", 0, "127.0.0.1", atHome), ExamTest::resolve).run(false, diagnosis);
+        new AddressExam(plan("127.0.0.1", atHome), ExamTest::resolve).run(diagnosis);
         assertThat(names()).as("a cluster on one machine").isEmpty();
     }
 

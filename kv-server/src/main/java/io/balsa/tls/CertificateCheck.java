@@ -1,0 +1,30 @@
+package io.balsa.tls;
+
+import java.io.IOException;
+import java.time.Instant;
+import java.util.Comparator;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The result of loading a port's files as {@link TlsPort} does, without opening the port.
+ *
+ * @param expiry of the port's own certificate
+ * @param caExpiry of the CA certificate that is valid longest; null without a CA file
+ */
+public record CertificateCheck(Instant expiry, @Nullable Instant caExpiry) {
+    /** Throws an IOException that names the file and the cause if the port cannot use its files. */
+    public static CertificateCheck of(TlsConfig config) throws IOException {
+        Credentials credentials = Credentials.of(Credentials.Files.read(config), Instant.now());
+        return new CertificateCheck(
+                Contexts.of(config, credentials).certificate().getNotAfter().toInstant(),
+                credentials.authorities().stream()
+                        .map(ca -> ca.getNotAfter().toInstant())
+                        .max(Comparator.naturalOrder())
+                        .orElse(null));
+    }
+
+    /** Returns whether an expiry is near enough for a warning. */
+    public static boolean isSoon(Instant expiry) {
+        return Instant.now().plus(Renewal.SOON).isAfter(expiry);
+    }
+}
