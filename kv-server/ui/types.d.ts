@@ -7,6 +7,7 @@ interface Member {
   role: 'voter' | 'learner';
   httpUrl: string | null;
   isLeader: boolean;
+  health?: 'up' | 'behind' | 'cut-off' | 'down' | 'unknown';
 }
 
 interface Cluster {
@@ -14,6 +15,9 @@ interface Cluster {
   leader: ServerId | null;
   term: number;
   members: Member[];
+  health?: 'healthy' | 'degraded' | 'unavailable' | 'unknown';
+  healthSummary?: string;
+  findings?: { name: string; where: string; what: string; mend: string }[];
 }
 
 interface Status {

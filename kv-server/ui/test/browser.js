@@ -20,7 +20,11 @@ export async function open(url, options = {}) {
   /** @type {string[]} */
   const faults = [];
   page.on('pageerror', (error) => faults.push(String(error)));
+  let expectsDialog = false;
   page.on('dialog', (dialog) => {
+    if (expectsDialog) {
+      return;
+    }
     faults.push(`a dialog: ${dialog.message()}`);
     void dialog.dismiss();
   });
@@ -32,6 +36,22 @@ export async function open(url, options = {}) {
   await page.goto(url);
   return {
     page,
+    /**
+     * Responds to the dialog that an action must open, and returns its type.
+     *
+     * @param {'accept' | 'dismiss'} response
+     * @param {() => Promise<unknown>} action
+     */
+    async respond(response, action) {
+      expectsDialog = true;
+      const handled = page.waitForEvent('dialog').then(async (dialog) => {
+        await dialog[response]();
+        return dialog.type();
+      });
+      const [type] = await Promise.all([handled, action()]);
+      expectsDialog = false;
+      return type;
+    },
     /** @param {string} [name] of a picture */
     async picture(name) {
       if (pictures && name) {

@@ -2,6 +2,7 @@
 
 import assert from 'node:assert/strict';
 import { execFile } from 'node:child_process';
+import { randomUUID } from 'node:crypto';
 import { promisify } from 'node:util';
 
 const run = promisify(execFile);
@@ -53,7 +54,7 @@ export async function roles() {
 }
 
 /**
- * What another client does meanwhile.
+ * Sends a request as another client, and retries it after an election. Idempotency keys make that safe for keys and locks.
  *
  * @param {string} server
  * @param {string} method
@@ -63,10 +64,20 @@ export async function roles() {
  * @returns {Promise<any>}
  */
 export async function ask(server, method, target, body = null, headers = {}) {
-  const answer = await fetch(urlOf(server) + target, { method, body, headers });
-  const told = await answer.text();
-  assert(answer.ok, `${method} ${target}: ${answer.status} ${told}`);
-  return JSON.parse(told);
+  const isDeduplicated = method !== 'GET' && /^\/v1\/(kv|locks)/.test(target);
+  const request = { method, body, headers: isDeduplicated ? { 'Idempotency-Key': randomUUID(), ...headers } : headers };
+  let url = urlOf(server) + target;
+  for (let left = TRIES; ; left--) {
+    // fetch would drop the Authorization header when it follows a redirect to the new leader.
+    const response = await fetch(url, { ...request, redirect: 'manual' });
+    const text = await response.text();
+    if (response.ok) {
+      return JSON.parse(text);
+    }
+    assert(left > 0 && [307, 503, 504].includes(response.status), `${method} ${target}: ${response.status} ${text}`);
+    url = response.headers.get('Location') ?? url;
+    await new Promise((resolve) => setTimeout(resolve, 100));
+  }
 }
 
 /**

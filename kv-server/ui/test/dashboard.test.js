@@ -4,6 +4,7 @@ import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
 import { browser, fitsItsWidth, isAccessible, open } from './browser.js';
 import { ask, cluster, put, roles, until, urlOf, valueOf } from './cluster.js';
+import { checkUnsavedEdits } from './unsaved-edits.js';
 
 /** The view of keys looks at its server as often. */
 const KEYS_EVERY_MILLIS = 5_000;
@@ -52,6 +53,33 @@ test('the first view says who leads, what may fail, and how leadership went', as
   await close();
 });
 
+test('the header and the tab name the cluster', async () => {
+  const { page, close } = await open(`${urlOf(follower)}/ui/#locks`);
+  const { clusterId } = await ask(follower, 'GET', '/version');
+  await page.getByRole('banner').getByText(`cluster: ${clusterId}`).waitFor();
+  assert.equal(await page.title(), `Locks · ${clusterId} · Balsa`);
+  await close();
+});
+
+test('free space is the smaller of free quota and free disk', async () => {
+  const { page, close } = await open('about:blank');
+  await page.route('**/v1/cluster/servers', async (route) => {
+    /** @type {Servers} */
+    const json = await ask(follower, 'GET', '/v1/cluster/servers');
+    // The quota is the real one, 4 GiB. Only the disks are simulated.
+    json.servers.forEach((server) => Object.assign(server, { roomBytes: server.status.id === 'n1' ? 300 * 2 ** 20 : 76 * 2 ** 30 }));
+    await route.fulfill({ json });
+  });
+  await page.goto(`${urlOf(follower)}/ui/`);
+  const cells = page.locator('td[data-head="Room left"]');
+  await cells.nth(0).getByText(/^300\sMiB$/).waitFor();
+  await cells.nth(1).getByText(/^4(\.0)?\sGiB$/).waitFor();
+  await page.unrouteAll({ behavior: 'wait' });
+  await close();
+});
+
+test('unsaved edits are discarded only after confirmation', () => checkUnsavedEdits(follower));
+
 test('keys are browsed, changed through any server, and watched', async () => {
   const { page, picture, close } = await open(`${urlOf(follower)}/ui/#keys`);
   await page.getByRole('link', { name: 'app/' }).click();
@@ -79,7 +107,7 @@ test('a page that nobody looks at costs its server nothing', async () => {
     Object.defineProperty(document, 'hidden', { value: hidden, configurable: true });
     document.dispatchEvent(new Event('visibilitychange'));
   }, away);
-  await page.getByText('none since you look').waitFor();
+  await page.getByText('no changes yet').waitFor();
   await look(true);
   await until(async () => (await watches()) === '0');
   /** @type {string[]} */
@@ -207,18 +235,18 @@ test('a leader is killed while the page is open, then another server', async () 
   await page.getByRole('heading', { name: `${leader} leads` }).waitFor();
   await cluster('kill', leader);
   await page.getByRole('heading', { name: new RegExp(`^(${own}|${other}) leads`) }).waitFor();
-  await page.getByText(`${leader} does not answer. No other may fail now.`).waitFor();
+  await page.getByText(`${leader} is down. No other voter may fail now.`).waitFor();
   await page.locator('.timeline li', { hasText: `took over from ${leader}` }).waitFor();
   await picture('one-away');
   await cluster('kill', other);
   await page.getByRole('heading', { name: 'Nobody leads' }).waitFor();
-  await page.getByText(`${own} reaches no other server, and 2 are needed.`).waitFor();
+  await page.getByText('There is no leader. Voters up: 1 of 3; needed: 2.').waitFor();
   await isAccessible(page);
   await picture('nobody-leads');
   await page.getByRole('link', { name: 'Keys' }).click();
   await page.getByText('Nobody leads: these are the keys that this server has').waitFor();
   await picture('stale-keys');
-  await page.getByRole('link', { name: 'Cluster' }).click();
+  await page.getByRole('link', { name: 'Cluster', exact: true }).click();
   await cluster('restart', leader);
   await cluster('restart', other);
   await page.getByText('All 3 servers are up.').waitFor({ timeout: 20_000 });
@@ -246,8 +274,11 @@ test('where access is limited the page shows what its token may see', async () =
     await page.locator('.keys a').click();
     await page.getByRole('link', { name: /^later/ }).click();
     await page.getByText('This token may read the key, not change it.').waitFor();
-    await page.getByRole('link', { name: 'Cluster' }).click();
+    await page.getByRole('link', { name: 'Locks' }).click();
+    await page.getByText('No lock is held under “app/”. Other locks are not shown for this token.').waitFor();
+    await page.getByRole('link', { name: 'Cluster', exact: true }).click();
     await page.getByText('This token shows no more of the cluster.').waitFor();
+    assert.equal(await page.locator('.headline').getAttribute('data-tone'), 'risk');
     await isAccessible(page);
     await picture('limited');
     const elsewhere = await page.context().newPage();

@@ -9,6 +9,7 @@ import { healthOf } from './health.js';
 import { OperationHistory } from './operations.js';
 import { repeat } from './repeat.js';
 import { serverTable } from './servers.js';
+import { setTitle } from './title.js';
 
 const EVERY_MILLIS = 2_000;
 /** Stories gain details for a moment after an election, and servers that were away tell theirs later. */
@@ -38,9 +39,9 @@ function leaderAlone(root) {
       /** @type {Status} */
       const { leader, term } = await get('v1/status');
       headline.update({
-        tone: leader ? 'well' : 'down',
+        tone: leader ? 'risk' : 'down',
         title: leader ? `${leader} leads` : 'Nobody leads',
-        detail: 'This token shows no more of the cluster.',
+        detail: 'Health could not be checked. This token shows no more of the cluster.',
         advice: 'Its user would need a role with the right “view” on the cluster.',
       }, `term ${term}`);
     } catch (failure) {
@@ -72,7 +73,7 @@ function wholeCluster(root) {
     history.add(reports.servers, now);
     servers.update(cluster, reports, status.id);
     operations.update();
-    const health = healthOf(cluster, reports, status.id);
+    const health = healthOf(cluster);
     headline.update(health, sinceWhen(cluster));
     if (cluster.term !== electionsTerm || now - electionsAt > ELECTIONS_EVERY_MILLIS) {
       await elections.load(cluster);
@@ -124,7 +125,7 @@ function headlineOf() {
      */
     update(health, when) {
       node.dataset.tone = health.tone;
-      document.title = `${health.title} · Balsa`;
+      setTitle(health.title);
       text(title, health.title);
       text(since, when);
       text(detail, health.detail);
@@ -134,12 +135,14 @@ function headlineOf() {
     fail(failure) {
       if (failure instanceof Silent) {
         node.dataset.tone = 'down';
+        setTitle('No response');
         text(title, 'This server does not answer');
         text(since, '');
         text(detail, 'What is below is what it said last. The page goes on asking.');
         text(advice, 'The links in the table lead to the pages of the other servers.');
       } else if (failure instanceof Refused && failure.status !== 401) {
-        text(detail, `The server refused to tell: ${failure.message}.`);
+        node.dataset.tone = 'risk';
+        text(detail, `Health could not be checked: ${failure.message}.`);
       } else if (!(failure instanceof Refused)) {
         throw failure;
       }

@@ -30,7 +30,7 @@ export function feed(prefix, changed) {
       text(state, 'this server is cut off; they go on once it is not');
     } else if (told.length > 0 || events.some((event) => event.type === 'progress')) {
       seen += told.length;
-      text(state, seen > 0 ? `${number(seen)} since you look` : 'none since you look');
+      text(state, seen > 0 ? `${number(seen)} since you opened this view` : 'no changes yet');
     }
     if (told.length > 0) {
       items.prepend(...told.slice(-SHOWN_MAX).reverse().map((change) => entry(change, prefix)));

@@ -5,6 +5,7 @@ import { el, fill } from './dom.js';
 import { bytes, line, number } from './format.js';
 import { keyEditor } from './key-editor.js';
 import { may } from './rights.js';
+import { forgetEdits } from './unsaved.js';
 import { showValue, sizeOf, whyNotEdited } from './value.js';
 import { read, remove } from './writing.js';
 
@@ -67,6 +68,7 @@ export function keyDetail(key, access, close) {
 
   function edit() {
     editor = keyEditor(key, item ?? null, () => {
+      forgetEdits();
       editor = null;
       item = undefined;
       void refresh().then(() => title.focus());

@@ -2,6 +2,7 @@
 
 import { el, fill } from './dom.js';
 import { number } from './format.js';
+import { confirmDiscard, trackEdits } from './unsaved.js';
 import { showValue, withLineEnds } from './value.js';
 import { put } from './writing.js';
 
@@ -16,11 +17,11 @@ export function keyEditor(key, item, done) {
     if (event.key === 'Enter' && (event.ctrlKey || event.metaKey)) {
       form.requestSubmit();
     } else if (event.key === 'Escape') {
-      event.stopPropagation();
-      done();
+      cancelByKey(event, done);
     }
   } });
   area.value = item?.value ?? '';
+  trackEdits(area);
   const save = el('button', { class: 'main' }, 'Save');
   const notice = el('div', { class: 'notice', role: 'alert', hidden: true });
   const form = el(
@@ -77,6 +78,19 @@ export function keyEditor(key, item, done) {
       }
     },
   };
+}
+
+/**
+ * Unlike the Cancel button, Escape is easily pressed by accident.
+ *
+ * @param {KeyboardEvent} event
+ * @param {() => void} cancel
+ */
+function cancelByKey(event, cancel) {
+  event.stopPropagation();
+  if (confirmDiscard()) {
+    cancel();
+  }
 }
 
 /** @param {KeyValue | null} now */

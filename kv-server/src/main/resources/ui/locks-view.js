@@ -2,7 +2,7 @@
 
 import { Refused, Silent, get } from './api.js';
 import { el, fill, rows, text } from './dom.js';
-import { counted, duration, line } from './format.js';
+import { counted, duration, line, list } from './format.js';
 import { here, linkTo } from './place.js';
 import { repeat } from './repeat.js';
 import { may, prefixesWith } from './rights.js';
@@ -60,6 +60,10 @@ function words(locks, areMore, prefix, asked) {
   if (asked.length === 0) {
     return 'This token may see no locks.';
   }
+  if (!asked.includes(prefix)) {
+    const held = locks.length === 0 ? 'No lock is' : `${areMore ? 'More than ' : ''}${counted(locks.length, 'lock is', 'locks are')}`;
+    return `${held} held under ${list(asked.map((one) => `“${line(one)}”`), 'or')}. Other locks are not shown for this token.`;
+  }
   if (locks.length > 0) {
     return areMore ? `The first ${locks.length}; say how the one you look for begins.` : `${counted(locks.length, 'lock is', 'locks are')} held.`;
   }
@@ -77,8 +81,8 @@ function lockRow() {
     node: el('li', {}, name, el('div', {}, holder, left, queue, more)),
     update(lock) {
       text(name, line(lock.name));
-      text(holder, lock.value ? line(lock.value) : 'held, by whom is not said');
-      text(left, `holds it for ${duration(lock.remainingMillis)} yet, unless renewed; fence ${lock.fence}${lock.queue.length > 0 ? '. Next:' : ''}`);
+      text(holder, lock.value ? line(lock.value) : 'Held (no holder value)');
+      text(left, `Expires in ${duration(lock.remainingMillis)} unless renewed; fencing token ${lock.fence}${lock.queue.length > 0 ? '. Next:' : ''}`);
       rows(queue, lock.queue, (place) => String(place.lease), placeRow);
       text(more, lock.queueIsLonger ? 'and more behind them' : '');
     },

@@ -2,13 +2,15 @@
 
 import { Refused, Silent, get } from './api.js';
 import { clusterView } from './cluster-view.js';
-import { el, fill, text } from './dom.js';
+import { el, fill } from './dom.js';
 import { listenToKeys, showHelp } from './keyboard.js';
 import { keysView } from './keys-view.js';
 import { locksView } from './locks-view.js';
 import { here } from './place.js';
 import { signIn } from './sign-in.js';
+import { setTitle, showClusterName } from './title.js';
 import { keepToken, token } from './token.js';
+import { confirmDiscard, hasUnsavedEdits } from './unsaved.js';
 
 /** @typedef {{ stop: () => void, close?: () => void, follow?: () => boolean }} View `follow`: it can show the new address itself */
 
@@ -18,7 +20,6 @@ const AGAIN_MILLIS = 2_000;
 
 const main = /** @type {HTMLElement} */ (document.getElementById('main'));
 const who = /** @type {HTMLElement} */ (document.getElementById('who'));
-const cluster = /** @type {HTMLElement} */ (document.getElementById('cluster-name'));
 
 /** @type {View | null} */
 let shown = null;
@@ -40,6 +41,7 @@ async function show() {
     return;
   }
   markView(name);
+  void showClusterName();
   showWho(access);
   if (access.enabled && access.user === null) {
     signIn(main, () => void show());
@@ -62,7 +64,7 @@ async function accessNow() {
 
 /** @param {string} name */
 function markView(name) {
-  document.title = `${name[0]?.toUpperCase()}${name.slice(1)} · Balsa`;
+  setTitle(`${name[0]?.toUpperCase()}${name.slice(1)}`);
   for (const link of document.querySelectorAll('header nav a')) {
     if (link.getAttribute('href') === `#${name}`) {
       link.setAttribute('aria-current', 'page');
@@ -74,20 +76,22 @@ function markView(name) {
 
 /** @param {Access} access */
 function showWho(access) {
-  if (!cluster.textContent) {
-    void nameCluster();
-  }
   const out = el('button', { type: 'button', class: 'quiet', onclick: () => {
-    keepToken(null);
-    void show();
+    if (confirmDiscard()) {
+      keepToken(null);
+      void show();
+    }
   } }, 'Sign out');
   fill(who, access.enabled ? access.user : el('span', { class: 'note', title: 'Whoever reaches this server may read and change everything.' }, 'access is open'), token() !== null && access.user !== null && out);
 }
 
-/** Whoever has several clusters sees which one this is; one that has no name of its own needs none here. */
-async function nameCluster() {
-  const { clusterId } = await /** @type {Promise<{ clusterId: string }>} */ (get('version')).catch(() => ({ clusterId: '' }));
-  text(cluster, clusterId === 'balsa' ? '' : clusterId);
+/** @param {HashChangeEvent} event */
+function navigate(event) {
+  if (!confirmDiscard()) {
+    history.pushState(null, '', event.oldURL); // The address has already changed, and this fires no event.
+  } else if (!shown?.follow?.()) {
+    void show();
+  }
 }
 
 document.querySelector('.skip')?.addEventListener('click', (event) => {
@@ -96,6 +100,12 @@ document.querySelector('.skip')?.addEventListener('click', (event) => {
 });
 document.getElementById('help')?.addEventListener('click', showHelp);
 listenToKeys(() => shown?.close?.());
-addEventListener('hashchange', () => shown?.follow?.() || void show());
-addEventListener('stranger', () => void show());
+addEventListener('hashchange', navigate);
+addEventListener('beforeunload', (event) => {
+  if (hasUnsavedEdits()) {
+    event.preventDefault();
+  }
+});
+// If the token is revoked during an edit, the editor stays open so that its text can be copied.
+addEventListener('stranger', () => hasUnsavedEdits() || void show());
 void show();

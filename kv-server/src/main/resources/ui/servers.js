@@ -23,7 +23,7 @@ export function serverTable() {
         member,
         report: servers.servers.find((server) => server.status.id === member.id) ?? null,
         reason: servers.unreachable.find((server) => server.node === member.id)?.reason ?? null,
-        lag: leader?.followers.find((follower) => follower.id === member.id)?.lag ?? null,
+        lag: member.health === 'cut-off' ? null : leader?.followers.find((follower) => follower.id === member.id)?.lag ?? null,
         isOwn: member.id === own,
       }));
       rows(body, lines, (line) => line.member.id, serverRow);
@@ -40,7 +40,7 @@ function serverRow() {
     node,
     update(line) {
       const { member, report, reason } = line;
-      node.className = report?.status.role === 'leader' ? 'leads' : report ? '' : 'away';
+      node.className = report?.status.role === 'leader' ? 'leads' : report && member.health === 'up' ? '' : 'away';
       nameServer(name, line);
       const told = report ? figures(report, line.lag) : ['', '', '', '', ''];
       [report ? roleOf(member, report) : `no answer: ${reason}`, ...told].forEach((value, i) => text(/** @type {Element} */ (cells[i]), value));
@@ -67,6 +67,12 @@ function nameServer(cell, { member, isOwn }) {
  * @param {ServerReport} report
  */
 function roleOf(member, { status }) {
+  if (member.health === 'cut-off') {
+    return 'cut off from the leader';
+  }
+  if (member.health === 'behind') {
+    return 'catching up';
+  }
   if (member.role === 'learner') {
     return 'learner, without a vote yet';
   }

@@ -1,0 +1,22 @@
+/** Protects the text in the open editor from being discarded without confirmation. */
+
+/** @type {{ area: HTMLTextAreaElement, original: string } | null} */
+let editor = null;
+
+/** @param {HTMLTextAreaElement} area contains the stored value */
+export function trackEdits(area) {
+  editor = { area, original: area.value };
+}
+
+export function forgetEdits() {
+  editor = null;
+}
+
+export function hasUnsavedEdits() {
+  return editor !== null && editor.area.isConnected && editor.area.value !== editor.original;
+}
+
+/** Returns whether the editor may be closed. Asks the user if that would lose changes. */
+export function confirmDiscard() {
+  return !hasUnsavedEdits() || confirm('Discard your unsaved changes?');
+}
