@@ -478,6 +478,31 @@ paths:
         default:
           $ref: '#/components/responses/Problem'
   /v1/leases:
+    get:
+      operationId: listLeases
+      tags: [leases]
+      summary: List leases
+      description: |
+        In the order of their ids, including those of locks and of keys with a ttl. Only operators see other users' leases.
+        `limit` bounds how many are examined, so a page can be short or empty although `more` is true.
+      parameters:
+        - $ref: '#/components/parameters/limit'
+        - $ref: '#/components/parameters/cursor'
+        - $ref: '#/components/parameters/consistency'
+        - $ref: '#/components/parameters/timeout'
+      responses:
+        '200':
+          $ref: '#/components/responses/LeasePage'
+        '307':
+          $ref: '#/components/responses/NotLeader'
+        '400':
+          $ref: '#/components/responses/Problem'
+        '429':
+          $ref: '#/components/responses/Busy'
+        '503':
+          $ref: '#/components/responses/Unavailable'
+        default:
+          $ref: '#/components/responses/Problem'
     post:
       operationId: grantLease
       tags: [leases]
@@ -1184,7 +1209,7 @@ paths:
       summary: Make a role, or change what it may do
       description: |
         `read`, `write` and `watch` are for keys that begin with the prefix, `lock` is to take locks whose names do; `read` and `watch` also show who holds those.
-        `cluster` is `view` (metrics, members, elections) or `operate` (changes all of it, and who may do what).
+        `cluster` is `view` (metrics, members, elections), `backup` (also backups) or `operate` (changes all of it, and who may do what).
         A range of keys is allowed where one grant covers all of it.
       parameters:
         - $ref: '#/components/parameters/timeout'
@@ -1371,6 +1396,28 @@ paths:
   /v1/users/{name}/tokens:
     parameters:
       - $ref: '#/components/parameters/userOrRole'
+    get:
+      operationId: listTokens
+      tags: [access]
+      summary: List a user's tokens, oldest first
+      parameters:
+        - $ref: '#/components/parameters/consistency'
+        - $ref: '#/components/parameters/timeout'
+      responses:
+        '200':
+          $ref: '#/components/responses/TokenList'
+        '307':
+          $ref: '#/components/responses/NotLeader'
+        '400':
+          $ref: '#/components/responses/Problem'
+        '404':
+          $ref: '#/components/responses/Problem'
+        '429':
+          $ref: '#/components/responses/Busy'
+        '503':
+          $ref: '#/components/responses/Unavailable'
+        default:
+          $ref: '#/components/responses/Problem'
     post:
       operationId: newToken
       tags: [access]
@@ -1381,6 +1428,17 @@ paths:
         - $ref: '#/components/parameters/timeout'
         - $ref: '#/components/parameters/forward'
         - $ref: '#/components/parameters/raftForward'
+      requestBody:
+        required: false
+        content:
+          application/json:
+            schema:
+              type: object
+              additionalProperties: false
+              description: Without a `ttl` the token does not expire.
+              properties:
+                label: {type: string, maxLength: 64, description: Up to 64 bytes without control characters.}
+                ttl: {$ref: '#/components/schemas/Ttl'}
       responses:
         '201':
           $ref: '#/components/responses/Token'
@@ -1519,6 +1577,7 @@ paths:
       description: |
         Whatever was acknowledged before the request is in it. It comes as fast as the client takes it, one at a time from each server, and
         ends with four zero bytes: without them it is not whole. `balsa backup` checks that, `balsa restore` makes a new cluster of it.
+        Needs the cluster permission `backup` or `operate`, and is written to the audit log.
       parameters:
         - $ref: '#/components/parameters/timeout'
       responses:
@@ -1912,6 +1971,32 @@ components:
     Retry-After-Optional: {description: Seconds to wait., schema: {type: string, pattern: '^[0-9]+$'}}
     Allow: {description: With 405., schema: {type: string}}
   responses:
+    LeasePage:
+      description: A page of leases.
+      headers:
+        Cache-Control: {$ref: '#/components/headers/No-Cache'}
+        Raft-Node: {$ref: '#/components/headers/Raft-Node'}
+        Raft-Term: {$ref: '#/components/headers/Raft-Term'}
+        Raft-Leader: {$ref: '#/components/headers/Raft-Leader'}
+        Raft-Leader-Url: {$ref: '#/components/headers/Raft-Leader-Url'}
+        Kv-Revision: {$ref: '#/components/headers/Kv-Revision'}
+        Raft-Consistency: {$ref: '#/components/headers/Raft-Consistency'}
+      content:
+        application/json:
+          schema: {$ref: '#/components/schemas/LeasePage'}
+    TokenList:
+      description: The tokens, without their secrets.
+      headers:
+        Cache-Control: {$ref: '#/components/headers/No-Cache'}
+        Raft-Node: {$ref: '#/components/headers/Raft-Node'}
+        Raft-Term: {$ref: '#/components/headers/Raft-Term'}
+        Raft-Leader: {$ref: '#/components/headers/Raft-Leader'}
+        Raft-Leader-Url: {$ref: '#/components/headers/Raft-Leader-Url'}
+        Kv-Revision: {$ref: '#/components/headers/Kv-Revision'}
+        Raft-Consistency: {$ref: '#/components/headers/Raft-Consistency'}
+      content:
+        application/json:
+          schema: {$ref: '#/components/schemas/TokenList'}
     Key:
       description: "The key."
       headers:
@@ -2444,6 +2529,39 @@ components:
         application/problem+json:
           schema: {$ref: '#/components/schemas/Problem'}
   schemas:
+    LeasePage:
+      type: object
+      required: [items, more, revision]
+      properties:
+        items:
+          type: array
+          items:
+            type: object
+            required: [lease, ttlMillis, remainingMillis, keys, owner, lock]
+            properties:
+              lease: {type: integer, format: int64}
+              ttlMillis: {type: integer, format: int64}
+              remainingMillis: {type: integer, format: int64}
+              keys: {type: integer}
+              owner: {type: [string, 'null'], description: The user who created it.}
+              lock: {type: [string, 'null'], description: The lock that it holds or waits for.}
+        more: {type: boolean}
+        cursor: {type: string, description: Requests the next page.}
+        revision: {type: integer, format: int64}
+    TokenList:
+      type: object
+      required: [items]
+      properties:
+        items:
+          type: array
+          items:
+            type: object
+            required: [id, label, created, expires]
+            properties:
+              id: {type: string}
+              label: {type: string}
+              created: {type: [string, 'null'], format: date-time, description: Null for tokens from before command version 5.}
+              expires: {type: [string, 'null'], format: date-time}
     Name: {description: Of a user or role., type: string, pattern: '^[A-Za-z0-9._@-]{1,64}$'}
     Access:
       type: object
@@ -2454,7 +2572,7 @@ components:
         user: {description: "Null: nobody that is known here.", type: [string, 'null']}
         roles: {type: array, items: {$ref: '#/components/schemas/Name'}}
         grants: {description: "What you may do with keys and locks: while access is not limited, everything.", type: array, items: {$ref: '#/components/schemas/Grant'}}
-        cluster: {description: The same for the cluster., enum: [view, operate, null]}
+        cluster: {description: The same for the cluster., enum: [view, backup, operate, null]}
     AccessTurn:
       type: object
       additionalProperties: false
@@ -2481,7 +2599,7 @@ components:
       additionalProperties: false
       properties:
         grants: {type: array, maxItems: 64, items: {$ref: '#/components/schemas/Grant'}}
-        cluster: {enum: [view, operate, null]}
+        cluster: {enum: [view, backup, operate, null]}
     Role:
       type: object
       additionalProperties: false
@@ -2489,7 +2607,7 @@ components:
       properties:
         name: {$ref: '#/components/schemas/Name'}
         grants: {type: array, items: {$ref: '#/components/schemas/Grant'}}
-        cluster: {enum: [view, operate, null]}
+        cluster: {enum: [view, backup, operate, null]}
     Roles:
       type: object
       additionalProperties: false

@@ -2,31 +2,43 @@ package io.balsa;
 
 import static io.balsa.ServerLog.LOG;
 
+import io.balsa.api.AccessWrites;
 import io.balsa.api.Tokens;
+import io.balsa.audit.AuditEntry;
 import io.balsa.cli.TextFile;
 import io.balsa.kv.Access;
 import io.balsa.kv.AccessCommand;
 import io.balsa.kv.Command;
-import io.balsa.kv.CommandCodec;
 import io.balsa.kv.Credential;
 import io.balsa.kv.Outcome;
+import io.balsa.kv.Query;
+import io.balsa.kv.QueryResult;
 import io.balsa.kv.Role;
+import io.balsa.kv.TokenDetails;
+import io.balsa.node.Consistency;
 import io.balsa.node.Node;
+import io.balsa.node.ReadResult;
 import io.balsa.node.WriteResult;
 import io.balsa.tls.PrivateFile;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Sees to it that there is an operator. Access to a new cluster is limited once, if that is asked for. Each server that leads it meanwhile
- * has a token of its own for him, and the state takes the first; only that one is printed, once the state has it. A token that was given to
- * a server is the operator's whenever that server leads.
+ * Carries out {@code --auth} and {@code --operator-token} while this server leads. Without a token file, each server generates a
+ * token, and only the one that the state accepts is printed. The file's token is given to the operator unless it was revoked.
  */
 final class OperatorToken {
     /** Between two looks. */
     static final int INTERVAL_MILLIS = 200;
+
+    static final int RELOAD_MILLIS = 2_000;
+
+    /** After 10 s without the leader turning authentication on. */
+    private static final int WARN_AFTER_INTERVALS = 50;
 
     private static final int TIMEOUT_MILLIS = 5_000;
     private static final int FILE_BYTES_MAX = 4_096;
@@ -35,11 +47,22 @@ final class OperatorToken {
 
     private final Node node;
     private final PrintStream console;
-    private final String token;
-    private final boolean isGiven;
-    private final boolean limits;
-    private boolean asks;
-    private boolean over;
+    private final Consumer<AuditEntry> audit;
+    private final @Nullable Path file;
+    private final boolean required;
+
+    /** Until it is printed. */
+    private @Nullable String generated;
+
+    private Credential fromFile = Credential.NOBODY;
+
+    /** The file's token, once it is known to be revoked or another user's. */
+    private Credential unusable = Credential.NOBODY;
+
+    private boolean inFlight;
+    private boolean wasTurnedOff;
+    private int pendingIntervals;
+    private String lastWarning = "";
 
     /**
      * Has nothing done yet.
@@ -47,13 +70,16 @@ final class OperatorToken {
      * @param access names a file with the token, or else one is drawn
      * @throws IOException when the file cannot be used; the message says why
      */
-    OperatorToken(Node node, PrintStream console, ServerConfig.Access access) throws IOException {
-        Path file = access.operatorToken();
+    OperatorToken(Node node, PrintStream console, Consumer<AuditEntry> audit, ServerConfig.Access access)
+            throws IOException {
         this.node = node;
         this.console = console;
-        this.isGiven = file != null;
-        this.token = file == null ? Tokens.draw() : read(file);
-        this.limits = access.limited();
+        this.audit = audit;
+        this.file = access.operatorToken();
+        this.required = access.limited();
+        if (file != null) {
+            fromFile = Tokens.credential(read(file));
+        }
     }
 
     static String read(Path file) throws IOException {
@@ -75,45 +101,135 @@ final class OperatorToken {
         return token;
     }
 
-    /** Does what is to be done next, if anything. */
+    /** Reads the token file again. Blocks. */
+    void reload() {
+        try {
+            if (file != null) {
+                Credential current = Tokens.credential(read(file));
+                synchronized (this) {
+                    fromFile = current;
+                }
+            }
+        } catch (IOException unreadable) {
+            warn("cannot reload --operator-token: " + unreadable.getMessage());
+        }
+    }
+
+    /** Takes the next step, if there is one. */
     synchronized void proceed() {
-        if (over) {
+        Access access = node.access();
+        report(access);
+        if (!inFlight && node.status().isLeader() && (isPending(access) || lacksFileToken(access))) {
+            inFlight = true;
+            // After a restart the local state may not yet show that authentication was turned off.
+            node.read(new Query.AccessNow(), Consistency.LINEARIZABLE, TIMEOUT_MILLIS, this::decide);
+        }
+    }
+
+    private boolean isPending(Access access) {
+        return required && AuthenticationGuard.isPending(access);
+    }
+
+    private boolean hasFileToken() {
+        return file != null && !fromFile.equals(unusable);
+    }
+
+    /** The limit is checked here so that a rejected command is not written again and again. */
+    private boolean lacksFileToken(Access access) {
+        if (!hasFileToken() || access.userOf(fromFile) != null) {
+            return false;
+        }
+        if (!access.users().containsKey(Role.OPERATOR)) {
+            return false;
+        }
+        boolean full = access.tokens().values().stream()
+                        .filter(token -> token.user().equals(Role.OPERATOR))
+                        .count()
+                >= AccessCommand.TOKENS_OF_USER_MAX;
+        if (full) {
+            warn("--operator-token is ignored: the operator has too many tokens; delete one with 'balsa token delete'");
+        }
+        return !full;
+    }
+
+    private void report(Access access) {
+        if (generated != null && access.userOf(Tokens.credential(generated)) != null) {
+            console.println("Access is limited. This is the operator's token; it is shown once:");
+            console.println(generated);
+            generated = null;
+        }
+        String user = access.userOf(fromFile);
+        if (hasFileToken() && user != null && !user.equals(Role.OPERATOR)) {
+            unusable = fromFile;
+            warn("--operator-token is ignored: its token belongs to the user " + user);
+        }
+        if (access.isTurnedOff() && !wasTurnedOff) {
+            LOG.warn(
+                    "authentication was turned off with 'balsa access off'{}: anyone can read and write. Run 'balsa access on'",
+                    required ? ", which overrides --auth" : "");
+        }
+        wasTurnedOff = access.isTurnedOff();
+        pendingIntervals = (isPending(access) && node.status().leader() != null) ? pendingIntervals + 1 : 0;
+        if (pendingIntervals == WARN_AFTER_INTERVALS) {
+            warn(
+                    "--auth: this server serves no data until the leader has turned authentication on. Start every member with --auth, or run 'balsa access on'");
+        }
+    }
+
+    private synchronized void decide(ReadResult result) {
+        inFlight = false;
+        if (!(result instanceof ReadResult.Served served)) {
             return;
         }
-        Access access = node.access();
-        Credential credential = Tokens.credential(token);
-        boolean isNew =
-                access.users().isEmpty(); // Else it was limited before; it may have been opened since, and stays so.
-        if (access.userOf(credential) != null) {
-            if (!isGiven) {
-                over = true;
-                console.println("Access is limited. This is the operator's token; it is shown once:");
-                console.println(token);
-            }
-        } else if (isNew && limits) {
-            ask(new AccessCommand.Switch(true, credential));
-        } else if (!isNew && isGiven) {
-            ask(new AccessCommand.PutToken(credential, Role.OPERATOR));
-        } else {
-            over = !isGiven;
+        Access access = ((QueryResult.AccessNow) served.result()).access();
+        TokenDetails details = new TokenDetails(
+                hasFileToken() ? "--operator-token" : "--auth", System.currentTimeMillis(), TokenDetails.NEVER);
+        if (isPending(access)) {
+            Credential token = hasFileToken() ? fromFile : generate();
+            write(new AccessCommand.Switch(true, token, details), token, "turn authentication on");
+        } else if (lacksFileToken(access)) {
+            write(new AccessCommand.PutToken(fromFile, Role.OPERATOR, details), fromFile, "add operator token");
         }
     }
 
-    private void ask(AccessCommand command) {
-        if (!asks && node.status().isLeader()) {
-            asks = true;
-            Command own = new Command.By(Credential.SERVER, command);
-            node.write(CommandCodec.encode(own), TIMEOUT_MILLIS, this::answered);
+    /** Always the same one: an attempt with an unknown outcome may still take effect. */
+    private Credential generate() {
+        if (generated == null) {
+            generated = Tokens.draw();
         }
+        return Tokens.credential(generated);
     }
 
-    private synchronized void answered(WriteResult result) {
-        asks = false;
+    private void write(AccessCommand command, Credential token, String action) {
+        inFlight = true;
+        AccessWrites.write(
+                node,
+                new Command.By(Credential.SERVER, command),
+                new Command.By(Credential.SERVER, command.withoutDetails()),
+                TIMEOUT_MILLIS,
+                result -> written(result, token, action));
+    }
+
+    private synchronized void written(WriteResult result, Credential token, String action) {
+        inFlight = false;
         if (result instanceof WriteResult.Applied applied
-                && applied.outcome() instanceof Outcome.AccessChanged changed
-                && changed.result() == Outcome.AccessChanged.Result.FULL) {
-            over = true;
-            LOG.warn("the operator has too many tokens for one more, that of --operator-token; delete some first");
+                && applied.outcome() instanceof Outcome.AccessChanged changed) {
+            switch (changed.result()) {
+                case CREATED, REPLACED -> audit.accept(AuditEntry.ofServer(action, Tokens.id(token)));
+                case REVOKED -> {
+                    unusable = token;
+                    warn("--operator-token is ignored: token " + Tokens.id(token)
+                            + " was revoked. Write a new token to " + file);
+                }
+                default -> {}
+            }
+        }
+    }
+
+    private synchronized void warn(String warning) {
+        if (!warning.equals(lastWarning)) {
+            lastWarning = warning;
+            LOG.warn("{}", warning);
         }
     }
 }

@@ -1,6 +1,7 @@
 package io.balsa;
 
 import io.balsa.api.Api;
+import io.balsa.audit.AuditEntry;
 import io.balsa.audit.AuditLog;
 import io.balsa.forward.ForwardedRequests;
 import io.balsa.forward.ForwardingNode;
@@ -34,6 +35,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -86,6 +88,7 @@ public final class Server implements AutoCloseable {
     private final Api api;
     private final TransportServers.Asked asked = new TransportServers.Asked();
     private final HttpServer http;
+    private final AuditLog audit;
     private @Nullable Thread closing;
 
     /** @param opened takes what is to be closed, also when this fails half way */
@@ -132,8 +135,8 @@ public final class Server implements AutoCloseable {
         api = api();
         HttpConfig httpConfig = HttpConfig.at(doors.http().host(), doors.http().port());
         http = new HttpServer(httpConfig.withPerClient(config.perClient()), metrics, api);
-        http.audits(
-                opened.closeLater(new AuditLog(config.auditLog(), config.id().toString())));
+        audit = opened.closeLater(new AuditLog(config.auditLog(), config.id().toString()));
+        http.audits(audit);
         TlsPort https = encryption.http();
         if (https != null) {
             http.speaks(https);
@@ -196,7 +199,8 @@ public final class Server implements AutoCloseable {
     }
 
     private Api api() {
-        Node node = new SpaceGuard(raftThread, spaceWatch, telemetry);
+        Node node = new SpaceGuard(
+                config.access().limited() ? new AuthenticationGuard(raftThread) : raftThread, spaceWatch, telemetry);
         TcpTransport transport = peers.transport();
         transport.serveForwarded(follower -> new ForwardedRequests(node, transport.thread(), follower));
         ForwardingNode forwarding = opened.closeLater(new ForwardingNode(
@@ -253,10 +257,7 @@ public final class Server implements AutoCloseable {
         opened.closeLater(() -> await(http.stop(), STOP_SECONDS_MAX));
         Moves moves = new Moves(raftThread, transport::movedTo);
         vertx.setPeriodic(Moves.INTERVAL_MILLIS, timer -> moves.record());
-        if (!config.access().equals(ServerConfig.Access.OPEN)) {
-            OperatorToken token = new OperatorToken(raftThread, Logging.console(), config.access());
-            vertx.setPeriodic(OperatorToken.INTERVAL_MILLIS, timer -> token.proceed());
-        }
+        manageTokens();
         vertx.setPeriodic(WATCHES_RELAX_MILLIS, timer -> watches.relax());
         vertx.setTimer(JVM_METERS_MILLIS, timer -> vertx.executeBlocking(Executors.callable(metrics::addJvm)));
         LOG.info(
@@ -271,6 +272,19 @@ public final class Server implements AutoCloseable {
                 raftPort,
                 config.dataDirectory(),
                 vertx.isNativeTransportEnabled() ? "epoll" : "the JDK");
+    }
+
+    private void manageTokens() throws IOException {
+        // The first entry opens the file, which Raft's thread must not wait for.
+        Consumer<AuditEntry> record = entry -> vertx.executeBlocking(Executors.callable(() -> audit.record(entry)));
+        OperatorToken token = new OperatorToken(raftThread, System.out, record, config.access());
+        vertx.setPeriodic(OperatorToken.INTERVAL_MILLIS, timer -> token.proceed());
+        if (config.access().operatorToken() != null) {
+            vertx.setPeriodic(
+                    OperatorToken.RELOAD_MILLIS, timer -> vertx.executeBlocking(Executors.callable(token::reload)));
+        }
+        TokenExpiry expiry = new TokenExpiry(raftThread, record);
+        vertx.setPeriodic(TokenExpiry.INTERVAL_MILLIS, timer -> expiry.deleteExpired(System.currentTimeMillis()));
     }
 
     /** Whose threads do all of its work but for that on disks. */

@@ -8,7 +8,14 @@ import io.balsa.kv.AccessCommand;
 import io.balsa.kv.Command;
 import io.balsa.kv.CommandCodec;
 import io.balsa.kv.Credential;
+import io.balsa.kv.Key;
+import io.balsa.kv.LeaseCommand;
+import io.balsa.kv.Query;
 import io.balsa.kv.Reference;
+import io.balsa.node.Consistency;
+import io.balsa.node.Node;
+import io.balsa.node.ReadResult;
+import io.balsa.node.WriteResult;
 import io.balsa.watch.MachineNode;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -18,6 +25,8 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.ArrayList;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -35,7 +44,7 @@ class OperatorTokenTest {
 
     private OperatorToken token(@Nullable Path file, boolean limited) throws IOException {
         PrintStream out = new PrintStream(console, true, StandardCharsets.UTF_8);
-        return new OperatorToken(node, out, new ServerConfig.Access(limited, file));
+        return new OperatorToken(node, out, entry -> {}, new ServerConfig.Access(limited, file));
     }
 
     private Path file(String text, Charset charset) throws IOException {
@@ -107,5 +116,25 @@ class OperatorTokenTest {
         Files.setPosixFilePermissions(open, PosixFilePermissions.fromString("rw-r--r--"));
         assertThatThrownBy(() -> token(open, false)).hasMessageContaining("chmod o-rwx " + open);
         assertThatThrownBy(() -> token(directory.resolve("none"), false)).hasMessageContaining("none");
+    }
+
+    @Test
+    void noDataIsServedBeforeAuthenticationIsOn() throws Exception {
+        node.lead();
+        Node guarded = new AuthenticationGuard(node);
+        List<Object> results = new ArrayList<>();
+        Runnable requests = () -> {
+            guarded.read(new Query.Get(Key.of("a")), Consistency.STALE, 1_000, results::add);
+            guarded.write(CommandCodec.encode(new LeaseCommand.Grant(1_000)), 1_000, results::add);
+        };
+        requests.run();
+        token(null, true).proceed();
+        requests.run();
+        assertThat(results)
+                .hasExactlyElementsOfTypes(
+                        ReadResult.Refused.class,
+                        WriteResult.NotApplied.class,
+                        ReadResult.Served.class,
+                        WriteResult.Applied.class);
     }
 }

@@ -1,7 +1,9 @@
 package io.balsa.client;
 
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Who may do what. It changes roles, users and their tokens, for which {@link ClusterRight#OPERATE} is needed once access is controlled.
@@ -76,7 +78,28 @@ public final class Access {
      * user_not_found} when there is no such user.
      */
     public NewToken newToken(String user, CallOption... options) {
-        return calls.await(AccessCalls.newToken(user, calls.options(options)));
+        return calls.await(AccessCalls.newToken(user, "", null, calls.options(options)));
+    }
+
+    /**
+     * Creates a token with a label and an optional expiry.
+     *
+     * @param label up to 64 bytes that say where the token is used; may be empty
+     * @param ttl from 1 s to 365 days; null: it does not expire
+     * @return the token, which the servers do not show again
+     * @throws NotAppliedException if the user does not exist, or a server is too old for labels and expiry
+     */
+    public NewToken newToken(String user, String label, @Nullable Duration ttl, CallOption... options) {
+        return calls.await(AccessCalls.newToken(user, label, ttl, calls.options(options)));
+    }
+
+    /**
+     * Returns a user's tokens, oldest first.
+     *
+     * @throws NotAppliedException with {@code user_not_found} if the user does not exist
+     */
+    public List<TokenInfo> tokens(String user, CallOption... options) {
+        return calls.await(AccessCalls.tokens(user, calls.options(options)));
     }
 
     /**

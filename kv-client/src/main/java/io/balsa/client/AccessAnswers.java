@@ -3,6 +3,8 @@ package io.balsa.client;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
 import java.io.IOException;
+import java.time.Instant;
+import java.time.format.DateTimeParseException;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Locale;
@@ -31,6 +33,19 @@ final class AccessAnswers {
     static NewToken token(HttpTransport.Reply reply, String user) throws IOException {
         Members answer = one(reply, Members::read);
         return new NewToken(user, need("id", answer.id), need("token", answer.token));
+    }
+
+    static TokenInfo tokenInfo(JsonParser json) throws IOException {
+        Members token = Members.read(json);
+        return new TokenInfo(need("id", token.id), token.label, token.created, token.expires);
+    }
+
+    private static Instant instant(JsonParser json) throws IOException {
+        try {
+            return Instant.parse(text(json));
+        } catch (DateTimeParseException malformed) {
+            throw new IOException("expected a date and time", malformed);
+        }
     }
 
     static User user(JsonParser json) throws IOException {
@@ -103,6 +118,9 @@ final class AccessAnswers {
         private @Nullable String id;
         private @Nullable String token;
         private @Nullable String prefix;
+        private String label = "";
+        private @Nullable Instant created;
+        private @Nullable Instant expires;
         private List<String> roles = List.of();
         private List<String> tokens = List.of();
         private List<Role.Grant> grants = List.of();
@@ -125,6 +143,9 @@ final class AccessAnswers {
                 case "user" -> user = text(json);
                 case "id" -> id = text(json);
                 case "token" -> token = text(json);
+                case "label" -> label = text(json);
+                case "created" -> created = instant(json);
+                case "expires" -> expires = instant(json);
                 case "prefix" -> prefix = text(json);
                 case "roles" -> roles = Answers.array(json, AccessAnswers::text);
                 case "tokens" -> tokens = Answers.array(json, AccessAnswers::text);

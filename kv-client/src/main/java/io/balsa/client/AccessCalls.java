@@ -1,5 +1,6 @@
 package io.balsa.client;
 
+import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -86,9 +87,25 @@ final class AccessCalls {
                 "put user", name, "PUT", path, body, options, reply -> AccessAnswers.one(reply, AccessAnswers::user));
     }
 
-    static Calls.Call<NewToken> newToken(String user, CallOptions options) {
+    static Calls.Call<NewToken> newToken(String user, String label, @Nullable Duration ttl, CallOptions options) {
         String path = path("user", "/v1/users/", user) + "/tokens";
-        return change("new token", user, "POST", path, NO_BYTES, options, reply -> AccessAnswers.token(reply, user));
+        JsonBytes json = new JsonBytes(128).raw("{\"label\":");
+        json.text(Utf8.encode(Objects.requireNonNull(label, "label is null"), "label"), Integer.MAX_VALUE);
+        json.raw(ttl == null ? "}" : ",\"ttl\":\"" + Lifetime.text(ttl) + "\"}");
+        boolean isPlain = label.isEmpty() && ttl == null; // Older servers accept no body.
+        return change(
+                "new token",
+                user,
+                "POST",
+                path,
+                isPlain ? NO_BYTES : json.toBytes(),
+                options,
+                reply -> AccessAnswers.token(reply, user));
+    }
+
+    static Calls.Call<List<TokenInfo>> tokens(String user, CallOptions options) {
+        RequestTarget target = list(path("user", "/v1/users/", user) + "/tokens", options);
+        return read("tokens", target, options, reply -> AccessAnswers.items(reply, AccessAnswers::tokenInfo));
     }
 
     /** @param what {@code role}, {@code user} or {@code token} */

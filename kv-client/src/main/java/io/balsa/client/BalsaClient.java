@@ -142,6 +142,19 @@ public final class BalsaClient extends KeysClient implements AutoCloseable {
         return calls.start(LeaseCalls.info(lease, calls.options(options)));
     }
 
+    /**
+     * Returns a page of up to 1,000 leases, including those of locks and of keys with a ttl. Only operators see other users' leases.
+     *
+     * @param cursor null for the first page, then {@link LeasePage#cursor} until that is null
+     */
+    public LeasePage listLeases(@Nullable String cursor, CallOption... options) {
+        return calls.await(LeaseCalls.list(cursor, calls.options(options)));
+    }
+
+    public CompletableFuture<LeasePage> listLeasesAsync(@Nullable String cursor, CallOption... options) {
+        return calls.start(LeaseCalls.list(cursor, calls.options(options)));
+    }
+
     /** Ends a lease, whoever made it, and answers how many keys ended with it; {@code lease_not_found} if it was over. */
     public long endLease(long lease, CallOption... options) {
         return calls.await(LeaseCalls.end(lease, calls.options(options)));

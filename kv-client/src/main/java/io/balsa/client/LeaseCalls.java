@@ -1,14 +1,18 @@
 package io.balsa.client;
 
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonToken;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /** The requests about leases themselves. */
 final class LeaseCalls {
     private static final byte[] NO_BYTES = new byte[0];
+    private static final int PAGE_ITEMS = 1_000;
 
     private LeaseCalls() {}
 
@@ -87,11 +91,51 @@ final class LeaseCalls {
     private static LeaseInfo info(HttpTransport.Reply reply) throws IOException {
         Numbers numbers = new Numbers();
         Answers.object(reply, numbers);
+        return infoOf(numbers);
+    }
+
+    private static LeaseInfo infoOf(Numbers numbers) throws IOException {
         return new LeaseInfo(
                 numbers.need("lease"),
                 Duration.ofMillis(numbers.need("ttlMillis")),
                 Duration.ofMillis(numbers.need("remainingMillis")),
                 numbers.need("keys"));
+    }
+
+    static Calls.Call<LeasePage> list(@Nullable String cursor, CallOptions options) {
+        RequestTarget target = RequestTarget.path("/v1/leases")
+                .with("limit", PAGE_ITEMS)
+                .with("cursor", cursor)
+                .with(options.consistency())
+                .withTimeout(options.deadline());
+        return new Calls.Call<>(Operation.read("listLeases", target, LeaseCalls::page), options);
+    }
+
+    private static LeasePage page(HttpTransport.Reply reply) throws IOException {
+        Fields page = new Fields();
+        Answers.object(reply, page);
+        return new LeasePage(AccessAnswers.items(reply, LeaseCalls::item), page.texts.get("cursor"));
+    }
+
+    private static LeasePage.Item item(JsonParser json) throws IOException {
+        Fields item = new Fields();
+        Answers.object(json, item);
+        return new LeasePage.Item(infoOf(item.numbers), item.texts.get("owner"), item.texts.get("lock"));
+    }
+
+    /** The strings and numbers of an object. */
+    private static final class Fields implements Answers.MemberReader {
+        private final Map<String, String> texts = new HashMap<>();
+        private final Numbers numbers = new Numbers();
+
+        @Override
+        public void read(String name, JsonParser json) throws IOException {
+            if (json.currentToken() == JsonToken.VALUE_STRING) {
+                texts.put(name, json.getText());
+            } else {
+                numbers.read(name, json);
+            }
+        }
     }
 
     private static CallOptions once(CallOptions given) {

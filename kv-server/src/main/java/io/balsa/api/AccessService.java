@@ -18,6 +18,7 @@ import io.balsa.kv.Outcome;
 import io.balsa.kv.Query;
 import io.balsa.kv.QueryResult;
 import io.balsa.kv.Role;
+import io.balsa.kv.TokenDetails;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
@@ -65,7 +66,9 @@ final class AccessService implements Service {
                 .parameters(TIMEOUT)
                 .audited()
                 .redirectsEarly(answers::redirects);
+        routes.get(USER + "/tokens", this::listTokens).parameters(CONSISTENCY, TIMEOUT);
         routes.post(USER + "/tokens", this::newToken)
+                .takesBody()
                 .parameters(TIMEOUT)
                 .audited()
                 .redirectsEarly(answers::redirects);
@@ -124,9 +127,14 @@ final class AccessService implements Service {
             boolean on = json.flag("enabled", false);
             exchange.concerns(on ? "on" : "off");
             String token = Tokens.draw();
+            TokenDetails details = new TokenDetails("access on", System.currentTimeMillis(), TokenDetails.NEVER);
+            AccessCommand command = on
+                    ? new AccessCommand.Switch(true, Tokens.credential(token), details)
+                    : new AccessCommand.Switch(false, Credential.NOBODY);
             write(
                     exchange,
-                    new AccessCommand.Switch(on, on ? Tokens.credential(token) : Credential.NOBODY),
+                    command,
+                    command.withoutDetails(),
                     result -> turned(exchange, on, on && result == Outcome.AccessChanged.Result.REPLACED ? token : ""));
         });
     }
@@ -145,16 +153,35 @@ final class AccessService implements Service {
 
     private void newToken(Exchange exchange) {
         String user = name(exchange);
-        exchange.admit();
+        exchange.readBody(
+                Limits.REQUEST_BYTES_MAX,
+                "a request",
+                body -> newToken(exchange, user, TokenJson.read(body, System.currentTimeMillis())));
+    }
+
+    private void newToken(Exchange exchange, String user, TokenDetails details) {
         String token = Tokens.draw();
         Credential credential = Tokens.credential(token);
-        write(exchange, new AccessCommand.PutToken(credential, user), result -> {
+        AccessCommand command = new AccessCommand.PutToken(credential, user, details);
+        // In a rolling upgrade the creation date may be left out, but nothing that the client asked for.
+        boolean isPlain = details.label().isEmpty() && details.expiresMillis() == TokenDetails.NEVER;
+        write(exchange, command, isPlain ? command.withoutDetails() : command, result -> {
             JsonBuffer json = exchange.json();
             json.beginObject();
-            json.field("id", HexFormat.of().toHexDigits(credential.id()));
+            json.field("id", Tokens.id(credential));
             json.field("token", token);
             json.endObject();
             exchange.send(201, json);
+        });
+    }
+
+    private void listTokens(Exchange exchange) {
+        String user = name(exchange);
+        list(exchange, (json, access) -> {
+            if (!access.users().containsKey(user)) {
+                throw new Refused(Problems.userNotFound(user));
+            }
+            TokenJson.items(json, access, user);
         });
     }
 
@@ -211,12 +238,20 @@ final class AccessService implements Service {
 
     /** @param done called when it is so now */
     private void write(Exchange exchange, AccessCommand command, Consumer<Outcome.AccessChanged.Result> done) {
+        write(exchange, command, command, done);
+    }
+
+    private void write(
+            Exchange exchange,
+            AccessCommand command,
+            AccessCommand fallback,
+            Consumer<Outcome.AccessChanged.Result> done) {
         if (exchange.head().idempotencyKey() != null) {
             throw new Refused(Problem.badRequest("an Idempotency-Key is for writes of keys, leases and locks"));
         }
         gate.operates(
                 exchange,
-                () -> Write.start(answers, exchange, command, outcome -> {
+                () -> Write.startWithFallback(answers, exchange, command, fallback, outcome -> {
                     Outcome.AccessChanged.Result result = ((Outcome.AccessChanged) outcome).result();
                     Problem problem = Problems.of(result);
                     if (problem == null) {
@@ -275,7 +310,7 @@ final class AccessService implements Service {
         Map<String, List<String>> tokens = new TreeMap<>();
         access.tokens()
                 .forEach((token, stored) -> tokens.computeIfAbsent(stored.user(), first -> new ArrayList<>())
-                        .add(HexFormat.of().toHexDigits(token.id())));
+                        .add(Tokens.id(token)));
         tokens.values().forEach(ids -> ids.sort(null));
         return tokens;
     }

@@ -112,7 +112,13 @@ final class Answers {
 
     /** Whoever reads later what was done finds the user who did it. */
     void named(Exchange exchange) {
-        exchange.isOf(node.access().userOf(callers.credential(exchange)));
+        exchange.isOf(user(exchange));
+    }
+
+    /** The authenticated user; null: none. */
+    @Nullable
+    String user(Exchange exchange) {
+        return node.access().userOf(callers.credential(exchange));
     }
 
     /** Answers that the caller has no right to this. */
@@ -121,7 +127,20 @@ final class Answers {
         if (!known) {
             exchange.header(AUTHENTICATE, BEARER);
         }
-        exchange.send(Problems.denied(known));
+        exchange.send(denial(exchange, known));
+    }
+
+    /** Audits a denial that is not the status of the response, and returns its explanation. */
+    Problem deniedInPart(Exchange exchange, @Nullable String target, boolean known) {
+        named(exchange);
+        Problem problem = denial(exchange, known);
+        exchange.audit(target, problem.code().status(), problem.code().text());
+        return problem;
+    }
+
+    private Problem denial(Exchange exchange, boolean known) {
+        String user = known ? user(exchange) : null;
+        return user == null ? Problems.denied(known) : Denials.problem(user, exchange.routeName());
     }
 
     /** Answers that the node refused; sends the client to the leader, same path and query, when that is what helps. */

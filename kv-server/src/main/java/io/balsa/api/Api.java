@@ -136,7 +136,7 @@ public record Api(
                 new WatchService(answers, watches, gate),
                 new LimitService(store),
                 new AccessService(answers, gate),
-                new BackupService(answers, gate, backups, cluster::id, metrics.snapshots()),
+                new BackupService(answers, backups, cluster::id, metrics.snapshots()),
                 new MetricsService(metrics),
                 new DocumentService(),
                 new UiService());

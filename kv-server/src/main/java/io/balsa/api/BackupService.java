@@ -33,14 +33,12 @@ final class BackupService implements Service {
     private static final ByteBuffer END = ByteBuffer.allocate(Integer.BYTES);
 
     private final Answers answers;
-    private final Gate gate;
     private final Backups backups;
     private final Supplier<String> clusterId;
     private final SnapshotMeters meters;
 
-    BackupService(Answers answers, Gate gate, Backups backups, Supplier<String> clusterId, SnapshotMeters meters) {
+    BackupService(Answers answers, Backups backups, Supplier<String> clusterId, SnapshotMeters meters) {
         this.answers = answers;
-        this.gate = gate;
         this.backups = backups;
         this.clusterId = clusterId;
         this.meters = meters;
@@ -48,8 +46,9 @@ final class BackupService implements Service {
 
     @Override
     public void register(Routes routes) {
-        routes.get("/v1/snapshot", exchange -> gate.operates(exchange, () -> begin(exchange, routes)))
-                .parameters(TIMEOUT);
+        routes.get("/v1/snapshot", exchange -> begin(exchange, routes))
+                .parameters(TIMEOUT)
+                .audited();
     }
 
     private void begin(Exchange exchange, Routes routes) {
@@ -92,6 +91,7 @@ final class BackupService implements Service {
             exchange.send(Problem.busy("this server is making another backup", 1, 2));
             return;
         }
+        exchange.concerns("all data at index " + reading.index());
         exchange.stream(200, Headers.OCTETS, new Sending(exchange, reading));
     }
 

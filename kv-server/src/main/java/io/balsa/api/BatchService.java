@@ -125,7 +125,11 @@ final class BatchService implements Service {
         if (operation.problem != null) {
             problem(json, operation.problem);
         } else if (operation.writeResult instanceof WriteResult.Applied applied) {
-            outcome(json, operation, applied.outcome());
+            if (applied.outcome() instanceof Outcome.Denied denied) {
+                problem(json, answers.deniedInPart(exchange, Denials.targetOf(operation), denied.known()));
+            } else {
+                outcome(json, operation, applied.outcome());
+            }
             return applied.outcome().revision();
         } else if (operation.writeResult instanceof WriteResult.NotApplied refused) {
             refused(exchange, json, refused.reason(), refused.leader());
@@ -133,7 +137,7 @@ final class BatchService implements Service {
             problem(json, Problems.of(unknown.reason(), unknown.leader(), operation.repeatable));
         } else if (operation.readResult instanceof ReadResult.Served served
                 && served.result() instanceof QueryResult.Denied denied) {
-            problem(json, Problems.denied(denied.known()));
+            problem(json, answers.deniedInPart(exchange, Denials.targetOf(operation), denied.known()));
         } else if (operation.readResult instanceof ReadResult.Served served) {
             found(json, operation, ((QueryResult.One) served.result()).keyValue());
             return served.result().revision();

@@ -49,6 +49,6 @@ final class Callers {
                     Tokens.credential(authorization.substring(SCHEME.length()).strip());
             lastAuthorization = authorization;
         }
-        return lastCredential;
+        return node.access().hasExpired(lastCredential, System::currentTimeMillis) ? Credential.NOBODY : lastCredential;
     }
 }

@@ -4,6 +4,7 @@ import io.balsa.forward.ForwardingNode;
 import io.balsa.kv.Access;
 import io.balsa.kv.CommandCodec;
 import io.balsa.kv.Credential;
+import io.balsa.kv.KeyRange;
 import io.balsa.kv.Outcome;
 import io.balsa.kv.Query;
 import io.balsa.kv.QueryResult;
@@ -118,10 +119,28 @@ final class CallersNode extends Relay {
         }
         read(new Query.Place(lease), Consistency.LINEARIZABLE, Common.TIMEOUT_MILLIS_DEFAULT, result -> {
             if (result instanceof ReadResult.Served served && !(served.result() instanceof QueryResult.Denied)) {
-                node.awaitLock(lease, keepsPlace, timeoutMillis, reply);
+                node.awaitLock(lease, keepsPlace, timeoutMillis, waited -> reply.accept(unlessRevoked(waited)));
             } else {
                 reply.accept(result);
             }
         });
+    }
+
+    /** The caller may have lost the permission while it waited. */
+    private ReadResult unlessRevoked(ReadResult result) {
+        Access access = node.access();
+        if (result instanceof ReadResult.Served served
+                && served.result() instanceof QueryResult.Place place
+                && place.holder() != null
+                && !access.may(
+                        caller, Role.Right.LOCK, KeyRange.of(place.holder().name()))
+                && !access.may(caller, Role.OfCluster.OPERATE)) {
+            return new ReadResult.Served(
+                    new QueryResult.Denied(place.revision(), access.userOf(caller) != null),
+                    served.consistency(),
+                    served.leader(),
+                    served.term());
+        }
+        return result;
     }
 }

@@ -53,7 +53,8 @@ final class Gate {
         });
     }
 
-    private void ask(Exchange exchange, Role.OfCluster right, Runnable next) {
+    /** Continues with {@code next} if a majority confirms that the caller has this permission. */
+    void ask(Exchange exchange, Role.OfCluster right, Runnable next) {
         ask(exchange, new Query.May(right), result -> answered(exchange, result, next));
     }
 

@@ -1,12 +1,16 @@
 package io.balsa.api;
 
 import static io.balsa.api.Common.CONSISTENCY;
+import static io.balsa.api.Common.LIMIT;
 import static io.balsa.api.Common.TIMEOUT;
 
 import io.balsa.http.Exchange;
 import io.balsa.http.JsonBody;
 import io.balsa.http.JsonBuffer;
 import io.balsa.http.Limits;
+import io.balsa.http.Parameter;
+import io.balsa.http.Problem;
+import io.balsa.http.Refused;
 import io.balsa.http.Routes;
 import io.balsa.http.Service;
 import io.balsa.kv.LeaseCommand;
@@ -19,6 +23,7 @@ import java.nio.ByteBuffer;
 final class LeaseService implements Service {
     private static final String LEASES = "/v1/leases";
     private static final String LEASE = LEASES + "/{id}";
+    private static final Parameter CURSOR = new Parameter("cursor");
 
     private final Answers answers;
 
@@ -37,6 +42,7 @@ final class LeaseService implements Service {
                 .parameters(TIMEOUT)
                 .writes()
                 .redirectsEarly(answers::redirects);
+        routes.get(LEASES, this::list).parameters(LIMIT, CURSOR, CONSISTENCY, TIMEOUT);
         routes.get(LEASE, this::get).parameters(CONSISTENCY, TIMEOUT);
         routes.delete(LEASE, this::end).parameters(TIMEOUT).writes().redirectsEarly(answers::redirects);
     }
@@ -105,6 +111,44 @@ final class LeaseService implements Service {
         json.field("ttlMillis", lease.ttlMillis());
         json.field("remainingMillis", lease.remainingMillis());
         json.field("keys", lease.keys());
+        json.endObject();
+        exchange.send(200, json);
+    }
+
+    private void list(Exchange exchange) {
+        Conditions.check(exchange.head());
+        String cursor = exchange.parameters().word(CURSOR);
+        if (cursor != null && !cursor.matches("[0-9]{1,18}")) {
+            throw new Refused(Problem.badRequest("invalid cursor: pass the one from the previous page"));
+        }
+        int limit = exchange.parameters().positive(LIMIT, RangeService.PAGE_ITEMS_DEFAULT, RangeService.PAGE_ITEMS_MAX);
+        Read.start(
+                answers,
+                exchange,
+                new Query.Leases(cursor == null ? 0 : Long.parseLong(cursor), limit),
+                (asked, query, result) -> listed(exchange, (QueryResult.Leases) result));
+    }
+
+    private static void listed(Exchange exchange, QueryResult.Leases page) {
+        JsonBuffer json = exchange.json();
+        json.beginObject();
+        json.beginArray("items");
+        for (QueryResult.Leases.Item lease : page.items()) {
+            json.beginObject();
+            json.field("lease", lease.id());
+            json.field("ttlMillis", lease.ttlMillis());
+            json.field("remainingMillis", lease.remainingMillis());
+            json.field("keys", lease.keys());
+            json.nullable("owner", lease.owner());
+            json.nullable("lock", lease.lock());
+            json.endObject();
+        }
+        json.endArray();
+        json.field("more", page.last() != 0);
+        if (page.last() != 0) {
+            json.field("cursor", Long.toString(page.last()));
+        }
+        json.field("revision", page.revision());
         json.endObject();
         exchange.send(200, json);
     }

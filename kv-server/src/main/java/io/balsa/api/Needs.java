@@ -16,6 +16,8 @@ enum Needs {
     USER,
     /** To see how the cluster is. */
     VIEW,
+    /** To download backups. */
+    BACKUP,
     /** To be an operator. Its service asks the {@link Gate}, or the state decides, once it has read the request. */
     OPERATE;
 
@@ -44,6 +46,7 @@ enum Needs {
                 "POST /v1/batch",
                 "POST /v1/txn",
                 "GET /v1/watch",
+                "GET /v1/leases",
                 "POST /v1/leases",
                 "POST /v1/leases/{id}/keepalive",
                 "GET /v1/leases/{id}",
@@ -52,6 +55,7 @@ enum Needs {
                 "GET /v1/locks/{name}",
                 "POST /v1/locks/{name}",
                 "DELETE /v1/locks/{name}");
+        say(BACKUP, "GET /v1/snapshot");
         say(USER, "GET /v1/status");
         say(
                 VIEW,
@@ -67,7 +71,6 @@ enum Needs {
                 "POST /v1/cluster/members/{id}/promote",
                 "POST /v1/cluster/leader",
                 "PUT /v1/access",
-                "GET /v1/snapshot",
                 "GET /v1/roles",
                 "GET /v1/roles/{name}",
                 "PUT /v1/roles/{name}",
@@ -76,6 +79,7 @@ enum Needs {
                 "GET /v1/users/{name}",
                 "PUT /v1/users/{name}",
                 "DELETE /v1/users/{name}",
+                "GET /v1/users/{name}/tokens",
                 "POST /v1/users/{name}/tokens",
                 "DELETE /v1/tokens/{id}");
     }
@@ -93,14 +97,19 @@ enum Needs {
         return Map.copyOf(OF);
     }
 
-    /** What serves the route, behind the gate if it needs one. Throws IllegalStateException for one that is not here. */
-    static Consumer<Exchange> guard(String route, Consumer<Exchange> handler, Gate gate) {
+    static Needs of(String route) {
         Needs needs = OF.get(route);
         if (needs == null) {
             throw new IllegalStateException("Needs does not say who may use " + route);
         }
-        return switch (needs) {
+        return needs;
+    }
+
+    /** What serves the route, behind the gate if it needs one. Throws IllegalStateException for one that is not here. */
+    static Consumer<Exchange> guard(String route, Consumer<Exchange> handler, Gate gate) {
+        return switch (of(route)) {
             case NOTHING, RIGHTS, OPERATE -> handler;
+            case BACKUP -> exchange -> gate.ask(exchange, Role.OfCluster.BACKUP, () -> handler.accept(exchange));
             case USER -> exchange -> gate.lets(exchange, Role.OfCluster.NOTHING, () -> handler.accept(exchange));
             case VIEW -> exchange -> gate.lets(exchange, Role.OfCluster.VIEW, () -> handler.accept(exchange));
         };

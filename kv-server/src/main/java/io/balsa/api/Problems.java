@@ -71,6 +71,10 @@ final class Problems {
                                 + " when they follow a redirect, curl keeps it with --location-trusted");
     }
 
+    static Problem forbidden(String detail) {
+        return Problem.of(FORBIDDEN, detail);
+    }
+
     static Problem roleNotFound(String name) {
         return Problem.of(ROLE_NOT_FOUND, "there is no role '" + name + "'");
     }

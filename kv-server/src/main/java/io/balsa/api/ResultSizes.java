@@ -3,6 +3,7 @@ package io.balsa.api;
 import io.balsa.kv.Holder;
 import io.balsa.kv.Key;
 import io.balsa.kv.KeyValue;
+import io.balsa.kv.LeaseCommand;
 import io.balsa.kv.Outcome;
 import io.balsa.kv.QueryResult;
 import io.balsa.kv.TxnResult;
@@ -25,6 +26,9 @@ final class ResultSizes {
         }
         if (result instanceof QueryResult.Locks locks) {
             return locks.holders().stream().mapToLong(ResultSizes::of).sum();
+        }
+        if (result instanceof QueryResult.Leases leases) {
+            return leases.items().size() * (OBJECT_BYTES + LeaseCommand.LOCK_BYTES_MAX);
         }
         if (result instanceof QueryResult.AccessNow now) {
             return now.access().estimatedBytes();

@@ -100,6 +100,7 @@ final class RoleJson {
         }
         return switch (text()) {
             case "view" -> Role.OfCluster.VIEW;
+            case "backup" -> Role.OfCluster.BACKUP;
             case "operate" -> Role.OfCluster.OPERATE;
             default -> throw bad();
         };

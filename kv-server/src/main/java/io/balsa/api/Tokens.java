@@ -6,6 +6,7 @@ import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.security.SecureRandom;
 import java.util.Base64;
+import java.util.HexFormat;
 
 /** Tokens as their users have them. They are told once and kept nowhere; the state knows their hashes. */
 public final class Tokens {
@@ -32,5 +33,10 @@ public final class Tokens {
         } catch (NoSuchAlgorithmException impossible) {
             throw new AssertionError("every Java platform has SHA-256", impossible);
         }
+    }
+
+    /** Returns the id by which a token is listed and deleted. */
+    public static String id(Credential token) {
+        return HexFormat.of().toHexDigits(token.id());
     }
 }

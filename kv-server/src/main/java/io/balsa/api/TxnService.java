@@ -49,6 +49,9 @@ final class TxnService implements Service {
 
     private void start(Exchange exchange, ByteBuffer body) {
         Command.Txn txn = TxnReader.read(body);
+        if (answers.node.access().isOn()) {
+            exchange.concerns(Denials.keysOf(txn));
+        }
         Write.start(answers, exchange, txn, outcome -> answer(exchange, txn, outcome));
     }
 

@@ -88,7 +88,8 @@ final class WatchService implements Service {
             return;
         }
         boolean asEvents = !Accept.prefers(exchange.head().accept(), LINES, EVENTS);
-        WatchStream stream = new WatchStream(texts, asEvents, open);
+        WatchStream stream = new WatchStream(
+                texts, asEvents, () -> answers.deniedInPart(exchange, null, answers.user(exchange) != null), open);
         refuseIf(stream.isRefused());
         exchange.mayStall(STALL_MILLIS_MAX);
         exchange.dependsOnAccept();

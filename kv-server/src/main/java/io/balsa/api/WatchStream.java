@@ -17,13 +17,15 @@ final class WatchStream implements ResponseStream.Source, Watcher {
 
     private final WatchTexts texts;
     private final boolean asEvents;
+    private final Runnable auditDenial;
     private final @Nullable Watch watch;
     private @Nullable ResponseStream stream;
 
     /** @param open makes the watch for this watcher, as {@link WatchLoop#watch} does */
-    WatchStream(WatchTexts texts, boolean asEvents, Function<Watcher, @Nullable Watch> open) {
+    WatchStream(WatchTexts texts, boolean asEvents, Runnable auditDenial, Function<Watcher, @Nullable Watch> open) {
         this.texts = texts;
         this.asEvents = asEvents;
+        this.auditDenial = auditDenial;
         this.watch = open.apply(this);
     }
 
@@ -98,6 +100,7 @@ final class WatchStream implements ResponseStream.Source, Watcher {
     /** Who comes back hears why. */
     @Override
     public void denied() {
+        auditDenial.run();
         if (stream != null) {
             stream.end();
         }

@@ -125,6 +125,18 @@ final class Write implements Consumer<WriteResult>, Runnable {
         }
     }
 
+    /** Starts a change of users, roles or tokens; see {@link AccessWrites#write}. */
+    static void startWithFallback(
+            Answers answers, Exchange exchange, Command command, Command fallback, Answer answer) {
+        exchange.delegate();
+        AccessWrites.write(
+                answers.node(exchange),
+                command,
+                fallback,
+                Common.timeoutMillis(exchange.parameters()),
+                new Write(answers, exchange, null, null, false, answer));
+    }
+
     private void submit(Node node, ByteBuffer command, long since, long timeoutMillis) {
         if (since >= 0) {
             node.writeOnce(command, since, timeoutMillis, this);

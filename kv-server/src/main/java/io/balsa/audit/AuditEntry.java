@@ -29,6 +29,11 @@ public record AuditEntry(
         @Nullable String problem) {
     private static final JsonFactory JSON = new JsonFactory();
 
+    /** Returns an entry for what a server did without a request. */
+    public static AuditEntry ofServer(String what, String on) {
+        return new AuditEntry(Instant.now(), null, "server", what, on, 200, null);
+    }
+
     /** Whether it was refused for want of a right, as anybody can have it happen in a loop. */
     boolean isDenied() {
         return status == 401 || status == 403;

@@ -14,6 +14,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileAttribute;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,7 +24,8 @@ import org.jspecify.annotations.Nullable;
 public final class AuditLog implements AutoCloseable {
     private static final long FILE_BYTES_MAX = 10 << 20;
     private static final int OLD_FILES_MAX = 9;
-    private static final int WAITING_MAX = 1_024;
+    /** Room for several batches in which every operation is denied. */
+    private static final int WAITING_MAX = 8_192;
     /** How often it is looked whether a file is full. */
     private static final int CHECK_MILLIS = 100;
 
@@ -32,6 +34,7 @@ public final class AuditLog implements AutoCloseable {
     private final Path file;
     private final String server;
     private final long fileBytesMax;
+    private final AtomicLong dropped = new AtomicLong();
     private @Nullable Queue queue;
     private boolean closed;
 
@@ -46,7 +49,7 @@ public final class AuditLog implements AutoCloseable {
         this.fileBytesMax = fileBytesMax;
     }
 
-    /** When the disk cannot keep up, refusals are left out before anything else is. */
+    /** When the disk cannot keep up, denials are dropped first, and an entry states how many. */
     public void record(AuditEntry entry) {
         Queue opened = queue();
         if (opened != null) {
@@ -121,9 +124,12 @@ public final class AuditLog implements AutoCloseable {
         }
     }
 
-    private static final class Queue extends AsyncAppenderBase<AuditEntry> {
+    private final class Queue extends AsyncAppenderBase<AuditEntry> {
         @Override
         protected boolean isDiscardable(AuditEntry entry) {
+            if (entry.isDenied()) {
+                dropped.incrementAndGet(); // Called only when the queue is nearly full.
+            }
             return entry.isDenied();
         }
     }
@@ -133,7 +139,12 @@ public final class AuditLog implements AutoCloseable {
 
         @Override
         public byte[] encode(AuditEntry entry) {
-            return (entry.toJson(server) + "\n").getBytes(StandardCharsets.UTF_8);
+            long missing = dropped.getAndSet(0);
+            String gap = missing == 0
+                    ? ""
+                    : AuditEntry.ofServer("drop denials", Long.toString(missing))
+                                    .toJson(server) + "\n";
+            return (gap + entry.toJson(server) + "\n").getBytes(StandardCharsets.UTF_8);
         }
 
         @Override

@@ -73,7 +73,7 @@ final class AccessCommand {
     @Command(
             name = "off",
             mixinStandardHelpOptions = true,
-            description = "Let everybody do everything. Roles, users and tokens stay.",
+            description = "Turn authentication off, even on servers started with --auth. Roles, users and tokens stay.",
             footerHeading = "%nExample:%n",
             footer = "  balsa access off --token-file operator.token")
     static final class Off extends Action {

@@ -1,11 +1,14 @@
 package io.balsa.cli;
 
+import com.fasterxml.jackson.core.JsonGenerator;
 import io.balsa.client.BalsaClient;
 import io.balsa.client.Lease;
 import io.balsa.client.LeaseInfo;
+import io.balsa.client.LeasePage;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.concurrent.ExecutionException;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -16,12 +19,13 @@ import picocli.CommandLine.Parameters;
         mixinStandardHelpOptions = true,
         synopsisSubcommandLabel = "COMMAND",
         description = {
-            "Make, look at, keep alive or end a lease. Keys that are put with --lease end with it.",
+            "Create, inspect, list, renew or revoke leases. Keys that are put with --lease expire with it.",
             "Exits with 1 when the lease is over."
         },
         subcommands = {
             LeaseCommand.Grant.class,
             LeaseCommand.Get.class,
+            LeaseCommand.ListLeases.class,
             LeaseCommand.KeepAlive.class,
             LeaseCommand.Revoke.class
         },
@@ -72,13 +76,64 @@ final class LeaseCommand {
             LeaseInfo info = client.leaseInfo(lease);
             // The servers count in steps, of which the first has hardly begun.
             Duration left = info.remaining().compareTo(info.ttl()) > 0 ? info.ttl() : info.remaining();
-            print("ends in " + seconds(left) + " of " + seconds(info.ttl()) + ", with " + keys(info.keys()), json -> {
-                json.writeNumberField("lease", info.id());
-                json.writeNumberField("ttlMillis", info.ttl().toMillis());
-                json.writeNumberField("remainingMillis", info.remaining().toMillis());
-                json.writeNumberField("keys", info.keys());
-            });
+            print(
+                    "ends in " + seconds(left) + " of " + seconds(info.ttl()) + ", with " + keys(info.keys()),
+                    json -> describe(json, info));
             return ExitCodes.OK;
+        }
+    }
+
+    /** {@code balsa lease list}. */
+    @Command(
+            name = "list",
+            mixinStandardHelpOptions = true,
+            description = {
+                "List leases, including those of locks and of keys with a ttl.",
+                "Only operators see other users' leases. With --output json, one document per line."
+            })
+    static final class ListLeases extends Action {
+        /** Fixed widths, so that each page can be printed as it arrives. */
+        private static final String ROW = "%-16s  %-9s  %-9s  %-5s  %-12s  %s%n";
+
+        @Override
+        int call(BalsaClient client) throws IOException {
+            String cursor = null;
+            do {
+                LeasePage page = client.listLeases(cursor);
+                if (cursor == null && !json()) {
+                    line().getOut().printf(ROW, "ID", "TTL", "REMAINING", "KEYS", "OWNER", "LOCK");
+                }
+                for (LeasePage.Item item : page.items()) {
+                    printItem(item);
+                }
+                cursor = page.cursor();
+            } while (cursor != null && !line().getOut().checkError());
+            return ExitCodes.OK;
+        }
+
+        private void printItem(LeasePage.Item item) throws IOException {
+            LeaseInfo lease = item.lease();
+            if (json()) {
+                Json.line(line().getOut(), json -> {
+                    describe(json, lease);
+                    json.writeStringField("owner", item.owner());
+                    json.writeStringField("lock", item.lock());
+                });
+            } else {
+                line().getOut()
+                        .printf(
+                                ROW,
+                                lease.id(),
+                                seconds(lease.ttl()),
+                                seconds(lease.remaining()),
+                                lease.keys(),
+                                cell(item.owner()),
+                                cell(item.lock()));
+            }
+        }
+
+        private static String cell(@Nullable String text) {
+            return text == null ? "-" : Table.cell(text, Integer.MAX_VALUE);
         }
     }
 
@@ -131,6 +186,13 @@ final class LeaseCommand {
             });
             return ExitCodes.OK;
         }
+    }
+
+    private static void describe(JsonGenerator json, LeaseInfo info) throws IOException {
+        json.writeNumberField("lease", info.id());
+        json.writeNumberField("ttlMillis", info.ttl().toMillis());
+        json.writeNumberField("remainingMillis", info.remaining().toMillis());
+        json.writeNumberField("keys", info.keys());
     }
 
     private static String seconds(Duration time) {

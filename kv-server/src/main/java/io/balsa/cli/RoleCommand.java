@@ -97,9 +97,10 @@ final class RoleCommand {
 
         @Option(
                 names = "--cluster",
-                paramLabel = "view|operate",
+                paramLabel = "view|backup|operate",
                 description = {
-                    "view: status, metrics, members, elections. operate: also change members, leadership, roles and users."
+                    "view: status, metrics, members, elections. backup: also download backups.",
+                    "operate: also change members, leadership, roles and users."
                 })
         private ClusterRight cluster = ClusterRight.NONE;
 
@@ -117,7 +118,7 @@ final class RoleCommand {
     @Command(
             name = "delete",
             mixinStandardHelpOptions = true,
-            description = "Delete a role. Its users stay, and may do less.",
+            description = "Delete a role that no user has.",
             footerHeading = "%nExample:%n",
             footer = "  balsa role delete app")
     static final class DeleteRole extends Action {

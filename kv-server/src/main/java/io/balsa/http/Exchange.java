@@ -57,7 +57,7 @@ public final class Exchange {
     @Nullable
     Exchange nextReply;
 
-    private @Nullable String subject;
+    private @Nullable Object subject;
     private @Nullable String user;
     private @Nullable String failure;
     private boolean readOnly;
@@ -233,7 +233,7 @@ public final class Exchange {
     }
 
     /** For who reads later what was done: what it was done to, like {@code n4}. */
-    public void concerns(String subject) {
+    public void concerns(Object subject) {
         this.subject = subject;
     }
 
@@ -475,6 +475,20 @@ public final class Exchange {
         }
         admitted.leave();
         (route == null ? dispatcher.otherTimer : route.timer).record(status, System.nanoTime() - startNanos);
-        Trail.leave(dispatcher.server.audit(), connection, route, user, subject, status, failure);
+        if (Trail.isWanted(route, status)) {
+            audit(subject, status, failure);
+        }
+    }
+
+    /** Writes an audit entry, also for a part of the request. Without a {@code target}, a denial names that of the URL. */
+    public void audit(@Nullable Object target, int status, @Nullable String problem) {
+        // The URL of a malformed request may hold a token in place of its id.
+        boolean fromUrl = target == null && Trail.isDenial(status);
+        Trail.leave(this, user, fromUrl ? Trail.targetOf(this, resource) : target, status, problem);
+    }
+
+    /** Like {@code GET /v1/kv/{key}}. */
+    public String routeName() {
+        return route == null ? "nothing that is served" : route.toString();
     }
 }

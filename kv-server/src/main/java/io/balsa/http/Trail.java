@@ -3,6 +3,7 @@ package io.balsa.http;
 import io.balsa.audit.AuditEntry;
 import io.balsa.audit.AuditLog;
 import io.balsa.tls.PeerCertificate;
+import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
@@ -11,34 +12,52 @@ final class Trail {
     /** Whoever is asked next will tell what came of it. */
     private static final int REDIRECTED = 307;
 
+    private static final int TARGET_CHARS_MAX = 2_048;
+
     private Trail() {}
 
-    private static boolean isWanted(@Nullable Route route, int status) {
-        return status == 401 || status == 403 || (route != null && route.isAudited() && status != REDIRECTED);
+    static boolean isWanted(@Nullable Route route, int status) {
+        return isDenial(status) || (route != null && route.isAudited() && status != REDIRECTED);
+    }
+
+    static boolean isDenial(int status) {
+        return status == 401 || status == 403;
+    }
+
+    /** Returns the key, name or id in the path, or else the query, which names ranges and watches; null: neither. */
+    static @Nullable String targetOf(Exchange exchange, @Nullable Resource resource) {
+        String url = exchange.target();
+        if (resource == null || !resource.hasVariable) {
+            return url.indexOf('?') < 0 ? null : url.substring(url.indexOf('?') + 1);
+        }
+        try {
+            byte[] name = exchange.variable();
+            return Utf8.isValid(name) ? new String(name, StandardCharsets.UTF_8) : url;
+        } catch (Refused malformed) {
+            return url;
+        }
     }
 
     /**
-     * It was answered.
+     * Writes one entry.
      *
-     * @param route null: none takes the request
-     * @param user who has shown a token; null: nobody has, or it is not known whose it is
-     * @param subject what it was done to; null: it does not say
-     * @param failure the code of the problem that was the answer; null: it succeeded
+     * @param user the authenticated user; null: none
+     * @param failure the error code of the response; null: it succeeded
      */
     static void leave(
-            @Nullable AuditLog log,
-            Connection connection,
-            @Nullable Route route,
-            @Nullable String user,
-            @Nullable String subject,
-            int status,
-            @Nullable String failure) {
-        if (log == null || !isWanted(route, status)) {
+            Exchange exchange, @Nullable String user, @Nullable Object target, int status, @Nullable String failure) {
+        AuditLog log = exchange.dispatcher.server.audit();
+        if (log == null) {
             return;
         }
-        PeerCertificate certificate = connection.peerCertificate();
+        PeerCertificate certificate = exchange.clientCertificate();
         String who = user != null ? user : certificate == null ? null : certificate.toString();
-        String what = route == null ? "nothing that is served" : route.toString();
-        log.record(new AuditEntry(Instant.now(), who, connection.peerHost(), what, subject, status, failure));
+        String on = target == null ? null : shortened(target.toString());
+        log.record(new AuditEntry(
+                Instant.now(), who, exchange.connection.peerHost(), exchange.routeName(), on, status, failure));
+    }
+
+    private static String shortened(String target) {
+        return target.length() > TARGET_CHARS_MAX ? target.substring(0, TARGET_CHARS_MAX) + "..." : target;
     }
 }

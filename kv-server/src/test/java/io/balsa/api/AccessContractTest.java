@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.balsa.api.TestServer.Answer;
+import io.balsa.kv.CommandCodec;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -281,5 +282,60 @@ class AccessContractTest {
         }
         assertThat(as("operator", "PUT", "/v1/roles/b%20d", "{}").status()).isEqualTo(400);
         assertThat(as("operator", "GET", "/v1/roles/bad", null).status()).isEqualTo(404);
+    }
+
+    /** Nothing deletes expired tokens here, as on a server that is partitioned from the leader. */
+    @Test
+    void anExpiredTokenIsRejectedBeforeItIsDeleted() {
+        tokens.put(
+                "brief",
+                as("operator", "POST", "/v1/users/app/tokens", "{\"ttl\":\"1s\"}")
+                        .json()
+                        .path("token")
+                        .asText());
+        await().atMost(1, TimeUnit.MINUTES)
+                .until(() -> as("brief", "GET", "/v1/kv/app/1?consistency=stale", null)
+                                .status()
+                        == 401);
+        assertThat(as("brief", "PUT", "/v1/kv/app/1", "x").status()).isEqualTo(401);
+        assertThat(as("operator", "GET", "/v1/users/app/tokens", null).json().path("items"))
+                .hasSize(2);
+    }
+
+    @Test
+    void invalidTokenDetailsAreRejected() {
+        for (String bad : List.of(
+                "{'ttl':'0s'}",
+                "{'ttl':'366d'}",
+                "{'label':'a\\nb'}",
+                "{'label':'" + "é".repeat(33) + "'}",
+                "{'expires':'1d'}")) {
+            assertThat(as("operator", "POST", "/v1/users/app/tokens", bad.replace('\'', '"'))
+                            .status())
+                    .as(bad)
+                    .isEqualTo(400);
+        }
+    }
+
+    @Test
+    void aMixedClusterCreatesPlainTokensButNeverDropsAnExpiry() {
+        server.node.commandVersion = 4;
+        try {
+            assertThat(as("operator", "POST", "/v1/users/app/tokens", null).status())
+                    .isEqualTo(201);
+            assertThat(as("operator", "GET", "/v1/users/app/tokens", null)
+                            .json()
+                            .at("/items/0/created")
+                            .isNull())
+                    .isTrue();
+            assertThat(as("operator", "POST", "/v1/users/app/tokens", "{\"ttl\":\"1d\"}")
+                            .code())
+                    .isEqualTo("not_known_to_all");
+            assertThat(as("operator", "PUT", "/v1/roles/b", "{\"cluster\":\"backup\"}")
+                            .code())
+                    .isEqualTo("not_known_to_all");
+        } finally {
+            server.node.commandVersion = CommandCodec.VERSION;
+        }
     }
 }

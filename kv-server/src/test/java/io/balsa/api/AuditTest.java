@@ -25,7 +25,7 @@ class AuditTest {
             server.delete("/v1/cluster/members/n9");
             server.send("POST", "/v1/cluster/leader", utf8("{\"target\":\"n2\"}"));
             try (Wire wire = new Wire(server.port)) {
-                wire.send("POST /v1/kv/" + SECRET + "/ HTTP/1.1\r\nHost: h\r\nOrigin: https://evil.example\r\n"
+                wire.send("POST /v1/kv/queue/ HTTP/1.1\r\nHost: h\r\nOrigin: https://evil.example\r\n"
                                 + "Content-Length: 11\r\n\r\n" + SECRET)
                         .answer();
             }
@@ -44,6 +44,6 @@ class AuditTest {
                         "POST /v1/cluster/members n4=10.0.0.4:9081 201 null",
                         "DELETE /v1/cluster/members/{id} n9 200 null",
                         "POST /v1/cluster/leader n2 400 bad_request",
-                        "POST /v1/kv/{key} null 403 cross_site");
+                        "POST /v1/kv/{key} queue/ 403 cross_site");
     }
 }

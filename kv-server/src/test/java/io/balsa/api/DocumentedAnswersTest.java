@@ -135,8 +135,10 @@ class DocumentedAnswersTest {
         server.send("POST", lease + "/keepalive", null);
         server.delete(lease);
         server.send("POST", "/v1/txn", utf8("{\"then\":[{\"put\":{\"key\":\"a\",\"value\":\"\",\"lease\":1000000}}]}"));
+        server.get("/v1/leases?cursor=x");
         Runnable all = () -> {
             server.get(lease);
+            server.get("/v1/leases");
             server.send("POST", "/v1/leases", ttl, "Idempotency-Key", "late", "Idempotency-Since", "0");
             server.send("POST", lease + "/keepalive", null, "Idempotency-Key", "late", "Idempotency-Since", "0");
             server.delete(lease, "Idempotency-Key", "late", "Idempotency-Since", "0");
@@ -379,6 +381,10 @@ class DocumentedAnswersTest {
         for (int i = 0; i <= AccessCommand.TOKENS_OF_USER_MAX; i++) {
             server.send("POST", "/v1/users/every/tokens", null);
         }
+        for (String name : List.of("every", "missing", "no%20name")) {
+            server.get("/v1/users/" + name + "/tokens");
+        }
+        whenTheNodeDoesNotServe(() -> server.get("/v1/users/every/tokens"));
         server.send("POST", "/v1/users/missing/tokens", null);
         server.send("POST", "/v1/users/no%20name/tokens", null);
         whenTheNodeDoesNotServe(() -> server.send("POST", "/v1/users/every/tokens", null));

@@ -57,6 +57,9 @@ final class InProcessNode implements Node, AutoCloseable {
     private final Queue<Runnable> held = new ArrayDeque<>();
     private final Map<Long, Consumer<ReadResult>> lockWaits = new HashMap<>();
 
+    /** The newest that all members support. */
+    volatile int commandVersion = CommandCodec.VERSION;
+
     private long index;
     private boolean holding;
     private volatile long writes;
@@ -199,6 +202,9 @@ final class InProcessNode implements Node, AutoCloseable {
         Refusal reason = refusal;
         if (reason != null) {
             return new WriteResult.NotApplied(reason, leader, 7);
+        }
+        if (CommandCodec.version(command) > commandVersion) {
+            return new WriteResult.NotApplied(Refusal.NOT_KNOWN_TO_ALL, leader, 7);
         }
         index++;
         var outcome = machine.apply(index, command);

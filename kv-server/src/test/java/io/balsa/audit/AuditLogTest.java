@@ -3,6 +3,7 @@ package io.balsa.audit;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -68,6 +69,27 @@ class AuditLogTest {
             assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(directory.resolve(name))))
                     .as(name)
                     .isEqualTo("rw-r-----");
+        }
+    }
+
+    @Test
+    void everyDenialOfAFloodIsWrittenOrCounted(@TempDir Path folder) {
+        Path flooded = folder.resolve("flooded.log");
+        try (AuditLog log = new AuditLog(flooded, "n1")) {
+            AuditEntry denial = new AuditEntry(Instant.EPOCH, null, "127.0.0.1", "POST /v1/batch", "get a", 401, null);
+            for (int i = 0; i < 20_000; i++) {
+                log.record(denial);
+            }
+            ObjectMapper mapper = new ObjectMapper();
+            await().atMost(Duration.ofMinutes(1)).ignoreExceptions().until(() -> {
+                long denials = 0;
+                for (String line : Files.readAllLines(flooded)) {
+                    denials += line.contains("drop denials")
+                            ? mapper.readTree(line).path("on").asLong()
+                            : 1;
+                }
+                return denials == 20_000;
+            });
         }
     }
 }

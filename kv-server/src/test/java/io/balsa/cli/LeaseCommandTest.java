@@ -101,4 +101,15 @@ final class LeaseCommandTest {
         }
         assertThat(terminal.seen()).isEmpty();
     }
+
+    @Test
+    void listFollowsTheCursorPastAnEmptyPage() {
+        terminal.answerOnce("{\"items\":[],\"more\":true,\"cursor\":\"7\"}");
+        String item =
+                "{\"lease\":9,\"ttlMillis\":30000,\"remainingMillis\":2000,\"keys\":1,\"owner\":null,\"lock\":\"job\"}";
+        terminal.answer(200, "{\"items\":[" + item + "],\"more\":false}");
+        assertThat(terminal.run("lease", "list", "--output", "json")).isZero();
+        assertThat(terminal.out()).isEqualTo(item + "\n");
+        assertThat(terminal.seen().get(1)).contains("cursor=7");
+    }
 }

@@ -51,6 +51,9 @@ final class ClientCertificateTest {
             HttpClient alice = client(authority.issue("alice", "alice.example"));
             assertThat(ask(alice, port)).isEqualTo("alice, alice.example");
             assertThat(ask(alice, port)).isEqualTo("alice, alice.example");
+            assertThat(ask(client(authority.issue("", "bob.example", "b.example")), port))
+                    .as("without a common name")
+                    .isEqualTo("bob.example, b.example");
             assertThat(ask(client(null), port)).isEqualTo("nobody");
         } finally {
             vertx.close().toCompletionStage().toCompletableFuture().get(20, TimeUnit.SECONDS);

@@ -122,6 +122,8 @@ public final class Cases {
     private static List<Case> leasesAndLocks(long lease) {
         return List.of(
                 Case.of("POST /v1/leases", "", "/v1/leases").withBody("{\"ttl\":\"2s\"}"),
+                Case.of("GET /v1/leases", "1,000 leases", "/v1/leases?limit=1000")
+                        .as(LARGE_RESPONSE),
                 Case.of("GET /v1/leases/{id}", "", "/v1/leases/" + lease),
                 Case.of("POST /v1/leases/{id}/keepalive", "", "/v1/leases/" + lease + "/keepalive"),
                 Case.of("POST /v1/locks/{name}", "one queue", "/v1/locks/crowded?queue")
@@ -145,6 +147,7 @@ public final class Cases {
                         .withBody("{\"roles\":[]}"),
                 Case.of("POST /v1/users/{name}/tokens", "", client -> "/v1/users/u" + client + "/tokens"),
                 Case.of("GET /v1/roles/{name}", "", "/v1/roles/r0"),
+                Case.of("GET /v1/users/{name}/tokens", "", "/v1/users/u0/tokens"),
                 Case.of("GET /v1/users/{name}", "", "/v1/users/u0"),
                 Case.of("GET /v1/roles", "", "/v1/roles").as(LARGE_RESPONSE),
                 Case.of("GET /v1/users", "", "/v1/users").as(LARGE_RESPONSE),

@@ -146,7 +146,10 @@ final class LimitedAccessTest {
         }
         for (ServerProcess server : cluster.servers()) {
             assertSecret(server + "'s log", server.logged().replace(tokens().get(0), ""), token);
-            assertSecret(server + "'s audit log", audited(server), token);
+            // A denial names its key or lock, and nothing else of the request.
+            String withoutTargets =
+                    audited(server).replaceAll("\"on\":\"(key=)?" + CANARY + "\",\"status\":40[13]", "");
+            assertSecret(server + "'s audit log", withoutTargets, token);
             for (String path :
                     List.of("/metrics", "/v1/status", "/v1/cluster", "/v1/cluster/elections", "/readyz?verbose")) {
                 String[] request = {"GET", path, "Authorization", "Bearer " + viewer};

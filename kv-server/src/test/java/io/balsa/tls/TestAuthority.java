@@ -173,7 +173,7 @@ public final class TestAuthority {
                 ALGORITHM,
                 new X500Principal("CN=" + name).getEncoded(),
                 element(0x30, time(from), time(to)),
-                new X500Principal("CN=" + subject).getEncoded(),
+                new X500Principal(subject.isEmpty() ? "O=Test" : "CN=" + subject).getEncoded(),
                 subjectKeys.getPublic().getEncoded(),
                 element(0xa3, element(0x30, extensions)));
         try {
