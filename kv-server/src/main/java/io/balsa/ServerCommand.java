@@ -264,15 +264,16 @@ final class ServerCommand implements Callable<Integer> {
     @Option(
             names = "--auth",
             description =
-                    "Let in only who has a token or a certificate with a user's name. Turns that on when a new cluster begins, and the"
-                            + " server that leads it prints the operator's token, once. For a cluster that runs: balsa access on")
+                    "Turn authentication on, unless it was turned off with 'balsa access off'. Set it on all servers."
+                            + " The leader prints the operator's token once.")
     private boolean auth;
 
     @Option(
             names = "--operator-token",
             paramLabel = "FILE",
             description =
-                    "A token that the operator shall have, in place of the one that --auth prints, or after all others were lost.")
+                    "File with a token for the user operator, instead of the one that --auth prints, or to replace a lost one."
+                            + " Reloaded when it changes. A deleted token stays revoked.")
     private @Nullable Path operatorToken;
 
     @Option(
