@@ -226,11 +226,12 @@ public final class Server implements AutoCloseable {
      * Opens the data directory, joins the cluster and serves clients.
      *
      * @param storesSetAside by this process before; to be counted
-     * @throws IOException when a port is not free
+     * @throws IOException when a setting cannot be used, or a port is not free
      * @throws DamagedStoreException when what it stored is not what it reads; all is closed again
-     * @throws StorageException when the data directory is in use, or belongs to another server, or the disk fails
+     * @throws StorageException when the data directory is in use, or the disk fails
      */
     public static Server start(ServerConfig config, int storesSetAside) throws IOException, InterruptedException {
+        StartupCheck.beforeStart(config);
         Opened opened = new Opened(config.id());
         try {
             Server server = new Server(config, storesSetAside, opened);
@@ -255,7 +256,7 @@ public final class Server implements AutoCloseable {
         int httpPort = await(http.start(vertx, EVENT_LOOPS), START_SECONDS_MAX);
         doors.close();
         opened.closeLater(() -> await(http.stop(), STOP_SECONDS_MAX));
-        Moves moves = new Moves(raftThread, transport::movedTo);
+        Moves moves = new Moves(raftThread, peers::movedTo);
         vertx.setPeriodic(Moves.INTERVAL_MILLIS, timer -> moves.record());
         manageTokens();
         vertx.setPeriodic(WATCHES_RELAX_MILLIS, timer -> watches.relax());

@@ -155,6 +155,12 @@ final class StartupCheck {
         if (file == null) {
             return;
         }
+        if (!config.access().limited()) {
+            report.note(
+                    "--operator-token",
+                    "does not turn authentication on by itself",
+                    "If authentication is off, add --auth.");
+        }
         try {
             OperatorToken.read(file);
         } catch (IOException unusable) {
