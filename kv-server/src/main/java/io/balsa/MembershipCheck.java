@@ -50,8 +50,8 @@ final class MembershipCheck {
         if (!soleVoter) {
             report.note(
                     "--join",
-                    "has no effect, because " + self + " is already one of the members " + members,
-                    "It can be removed.");
+                    "has no effect, because the data directory already belongs to a cluster",
+                    "Only a server that was removed needs to join again, with an empty directory.");
             return;
         }
         String problem = standalone() + ", which cannot join another cluster";

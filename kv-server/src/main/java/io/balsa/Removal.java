@@ -24,7 +24,7 @@ final class Removal {
         if (isRemoved && by == null) {
             LOG.warn(
                     "{} was removed from the cluster, says {}. It serves nothing any more: stop it. To take it in again, start it with an"
-                            + " empty data directory and --join",
+                            + " empty data directory and --join. On this directory, --peers, --join, --auth and --operator-token have no effect",
                     own.id(),
                     greeting.from());
         }

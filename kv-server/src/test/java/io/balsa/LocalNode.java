@@ -67,6 +67,10 @@ final class LocalNode implements AutoCloseable {
 
     /** Starts the server, and returns what was logged meanwhile. */
     String start(String... options) throws IOException, InterruptedException {
+        return startUntilLogged("", options);
+    }
+
+    String startUntilLogged(String text, String... options) throws IOException, InterruptedException {
         StringWriter log = new StringWriter();
         AppenderBase<ILoggingEvent> appender = new AppenderBase<>() {
             @Override
@@ -79,6 +83,9 @@ final class LocalNode implements AutoCloseable {
         root.addAppender(appender);
         try {
             server = Server.start(config(options), 0);
+            await().pollDelay(Duration.ZERO)
+                    .atMost(WAIT_MAX)
+                    .untilAsserted(() -> assertThat(log.toString()).contains(text));
         } finally {
             root.detachAppender(appender);
         }

@@ -194,6 +194,8 @@ final class StartupCheckTest {
             assertThat(node.check(peers).output()).startsWith("these settings can be used");
             data.noteVoters(Membership.of(N1));
             assertThat(node.check(peers).output()).contains("warning: --peers", "can be used");
+            data.noteVoters(Membership.of(learner.id()));
+            assertThat(node.check(peers).output()).contains("n1 was removed", "can be used");
             data.rename("recovered");
             assertThat(node.check(peers).exit()).isEqualTo(4);
         }
