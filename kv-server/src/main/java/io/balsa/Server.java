@@ -278,7 +278,7 @@ public final class Server implements AutoCloseable {
     private void manageTokens() throws IOException {
         // The first entry opens the file, which Raft's thread must not wait for.
         Consumer<AuditEntry> record = entry -> vertx.executeBlocking(Executors.callable(() -> audit.record(entry)));
-        OperatorToken token = new OperatorToken(raftThread, System.out, record, config.access());
+        OperatorToken token = new OperatorToken(raftThread, Logging.console(), record, config.access());
         vertx.setPeriodic(OperatorToken.INTERVAL_MILLIS, timer -> token.proceed());
         if (config.access().operatorToken() != null) {
             vertx.setPeriodic(
