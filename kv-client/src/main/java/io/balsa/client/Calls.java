@@ -154,7 +154,8 @@ final class Calls implements AutoCloseable {
 
     /** Writes a large answer to {@code out} as it comes; returns how many bytes it had. Blocks. */
     long download(Call<?> call, OutputStream out) throws IOException, InterruptedException {
-        return new Download(call.operation(), endpoints, transport, credentials).to(out);
+        return new Download(call.operation(), endpoints, transport, credentials)
+                .to(out, call.options().deadline());
     }
 
     <T> CompletableFuture<T> start(Call<T> call) {

@@ -7,6 +7,7 @@ import java.time.Duration;
 import java.util.HashSet;
 import java.util.Set;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /** One large answer on its way to a caller, from whichever server gives it. What has begun is not begun again elsewhere. */
@@ -22,6 +23,8 @@ final class Download {
     private final Credentials credentials;
     private final Attempts attempts = new Attempts();
     private final Set<Endpoint> tried = new HashSet<>();
+    private final Backoff backoff = new Backoff();
+    private final long beginNanos = System.nanoTime();
 
     Download(Operation<?> operation, Endpoints endpoints, HttpTransport transport, Credentials credentials) {
         this.operation = operation;
@@ -33,12 +36,13 @@ final class Download {
     /**
      * Blocks until all of it was written.
      *
+     * @param deadline how long to retry while no server begins the response
      * @return how many bytes that were
      * @throws IOException when {@code out} fails
      */
-    long to(OutputStream out) throws IOException, InterruptedException {
+    long to(OutputStream out, Duration deadline) throws IOException, InterruptedException {
         String why = "there is no server to ask";
-        for (Endpoint next = endpoints.choose(false, tried); next != null; next = endpoints.choose(false, tried)) {
+        for (Endpoint next = choose(deadline); next != null; next = choose(deadline)) {
             tried.add(next);
             HttpTransport.Stream stream =
                     transport.stream(next, operation.request().get());
@@ -67,7 +71,7 @@ final class Download {
                         broken.getCause() == null ? broken : broken.getCause().getMessage());
                 if (written > 0) {
                     attempts.add(next, why);
-                    throw ending().failure("cut_off", "cut off behind " + written + " bytes: " + why, broken);
+                    throw ending().failure("cut_off", "interrupted after " + written + " bytes: " + why, broken);
                 }
             } finally {
                 stream.close();
@@ -75,6 +79,17 @@ final class Download {
             attempts.add(next, OneLine.of(why));
         }
         throw ending().failure("unavailable", why, null);
+    }
+
+    /** Returns the next server to try, or null once all have failed and the deadline has passed. */
+    private @Nullable Endpoint choose(Duration deadline) throws InterruptedException {
+        Endpoint next = endpoints.choose(false, tried);
+        if (next != null || deadline.minusNanos(System.nanoTime() - beginNanos).isNegative()) {
+            return next;
+        }
+        TimeUnit.NANOSECONDS.sleep(backoff.nextNanos(Duration.ZERO));
+        tried.clear();
+        return endpoints.choose(false, tried);
     }
 
     private Ending ending() {

@@ -1,6 +1,7 @@
 package io.balsa.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.balsa.backup.BackupHead;
 import io.balsa.node.SnapshotEncoder;
@@ -11,8 +12,10 @@ import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.Arrays;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -75,6 +78,17 @@ final class BackupCommandTest {
         assertThat(terminal.err()).contains("is not replaced without --force");
         assertThat(terminal.run("backup", "--force", file.toString())).isZero();
         assertThat(files()).isEqualTo(1);
+    }
+
+    @Test
+    void anUnavailableServerIsRetriedUntilTheTimeout() throws IOException {
+        terminal.answer(503, backup());
+        CompletableFuture<Integer> exit = CompletableFuture.supplyAsync(
+                () -> terminal.run("backup", directory.resolve("all.backup").toString(), "--timeout", "120s"));
+        await().atMost(Duration.ofSeconds(100))
+                .until(() -> exit.isDone() || terminal.seen().size() > 2);
+        terminal.answer(200, backup());
+        assertThat(exit.join()).as(terminal.err()).isZero();
     }
 
     @Test
