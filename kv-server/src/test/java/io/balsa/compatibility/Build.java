@@ -68,18 +68,19 @@ record Build(String name, List<String> java) {
     }
 
     /** Restores a backup into a new directory under {@code work} and returns its server, not started yet. */
-    ServerProcess restore(Path backup, Path work) throws IOException, InterruptedException {
+    ServerProcess restore(Path backup, Path work, String... options) throws IOException, InterruptedException {
         Path data = Files.createTempDirectory(work, "restored");
         Path log = work.resolve("restored.log");
         int raftPort = Ports.free();
-        run(
-                log,
+        List<String> arguments = new ArrayList<>(List.of(
                 "restore",
                 backup.toString(),
                 "--data-dir=" + data,
                 "--id=n1",
                 "--raft=127.0.0.1:" + raftPort,
-                "--new-cluster-id=restored");
+                "--new-cluster-id=restored"));
+        arguments.addAll(List.of(options));
+        run(log, arguments.toArray(String[]::new));
         return server("n1", data, log, Ports.free(), raftPort, "--cluster-id=restored");
     }
 

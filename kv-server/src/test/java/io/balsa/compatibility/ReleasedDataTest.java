@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.process.ServerProcess;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -34,9 +35,15 @@ final class ReleasedDataTest {
     @MethodSource("releasesWithBackups")
     void aReleasedBackupIsRestored(String commit) throws Exception {
         Path folder = Releases.folder(commit);
-        ServerProcess server = new Build("today", ServerProcess.java()).restore(folder.resolve("all.backup"), work);
-        assertThat(missing(Exchange.read(folder.resolve("restored.http")), server))
-                .isEmpty();
+        // 3fc103a added a constant to the backup's revision. A minimum ahead of the clock makes today's predictable
+        // too.
+        String revision = "7000000000000000";
+        Path expected = Files.writeString(
+                work.resolve("restored.http"),
+                Files.readString(folder.resolve("restored.http")).replace("1000000000025", revision));
+        ServerProcess server = new Build("today", ServerProcess.java())
+                .restore(folder.resolve("all.backup"), work, "--min-revision=" + revision);
+        assertThat(missing(Exchange.read(expected), server)).isEmpty();
     }
 
     @ParameterizedTest
