@@ -97,8 +97,10 @@ final class LockCommandTest {
         return client.get(key).map(KeyValue::valueText).orElse("");
     }
 
-    private static void awaitValue(String key, String value) {
-        await().atMost(LATE_MAX).until(() -> value(key).equals(value));
+    private void awaitValue(String key, String value) {
+        await().atMost(LATE_MAX)
+                .untilAsserted(() ->
+                        assertThat(value(key)).as("%s; output: %s", key, said()).isEqualTo(value));
     }
 
     private static void signal(String name, long pid) throws Exception {
@@ -160,7 +162,8 @@ final class LockCommandTest {
     @Test
     @Tag("slow")
     void commandIsGoneWithTheLock() throws Exception {
-        String stubborn = "trap '' TERM; (trap '' TERM; while :; do sleep 0.1; done) & balsa put stubborn x; wait";
+        String stubborn =
+                "trap '' TERM; (trap '' TERM; while :; do sleep 0.1; done) & balsa put stubborn x --timeout 60s; wait";
         Process balsa = balsa("lock", "lost", "--ttl", "3s", "--", "sh", "-c", stubborn);
         awaitValue("stubborn", "x");
         List<ProcessHandle> family = balsa.descendants().toList();

@@ -76,6 +76,7 @@ public final class Supervisor implements AutoCloseable {
         try (Job job = posix == null || spawner == null
                 ? new PortableJob()
                 : new PosixJob(posix, spawner, grace, signals::add)) {
+            awaitRenewal(lease);
             long expiry = expiry(lease);
             if (!signals.jobStarts() || !lease.isAlive()) {
                 return requestedExit();
@@ -88,6 +89,13 @@ public final class Supervisor implements AutoCloseable {
             return OptionalInt.of(failed.exitCode);
         } finally {
             signals.jobEnds();
+        }
+    }
+
+    /** After a slow acquisition, so little of the lease may be left that the watchdog would fire while the command is starting. */
+    private void awaitRenewal(Lease lease) throws InterruptedException {
+        while (lease.isAlive() && lease.remaining().compareTo(grace) < 0 && signals.exitRequest() == null) {
+            TimeUnit.MILLISECONDS.sleep(STOP_POLL_MILLIS);
         }
     }
 
