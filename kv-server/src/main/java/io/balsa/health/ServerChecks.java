@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Optional;
 
 /** Finds the problems that one server's own status shows. */
-public final class ServerChecks {
+final class ServerChecks {
     private static final String OUT_OF_ROOM = "out-of-room";
     private static final String CERTIFICATE_EXPIRED = "certificate-expired";
 
@@ -54,7 +54,7 @@ public final class ServerChecks {
     }
 
     /** Returns a finding if a certificate has expired or is about to. */
-    public static Optional<Finding> certificate(String server, Instant expiry, Instant now) {
+    private static Optional<Finding> certificate(String server, Instant expiry, Instant now) {
         if (expiry.isAfter(now.plus(CERTIFICATE_WARNING))) {
             return Optional.empty();
         }

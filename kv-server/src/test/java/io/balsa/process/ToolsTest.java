@@ -68,7 +68,7 @@ final class ToolsTest {
     @Test
     @Order(1)
     void nothingIsWrongWithAHealthyCluster() throws Exception {
-        ServerProcess.Run run = balsa("doctor");
+        ServerProcess.Run run = balsa("doctor", "--timeout=1m");
         assertThat(run.output()).contains("n1 at http://127.0.0.1:", "Nothing is wrong.");
         assertThat(run.exit()).isZero();
         assertNothingIsLeft();
@@ -211,7 +211,7 @@ final class ToolsTest {
     void doctorNamesAServerThatIsDown() throws Exception {
         cluster.awaitReady();
         cluster.server(3).kill();
-        ServerProcess.Run run = balsa("doctor", "--json");
+        ServerProcess.Run run = balsa("doctor", "--json", "--timeout=1m");
         assertThat(run.exit()).as(run.output()).isEqualTo(1);
         assertThat(run.output())
                 .contains("\"name\":\"member-down\",\"where\":\"n3\"")
