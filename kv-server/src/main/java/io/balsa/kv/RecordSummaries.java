@@ -2,8 +2,8 @@ package io.balsa.kv;
 
 import java.nio.ByteBuffer;
 import java.util.Arrays;
-import java.util.HashMap;
 import java.util.Map;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -18,7 +18,7 @@ final class RecordSummaries {
     @SuppressWarnings("ArrayRecordComponent") // Never compared.
     record Summary(byte[] head, int valueBytes, long hash) {}
 
-    private final Map<ByteBuffer, Summary> byKey = new HashMap<>();
+    private final Map<ByteBuffer, Summary> byKey = new TreeMap<>();
 
     void add(byte[] key, byte[] record) {
         byte[] head = Arrays.copyOf(record, Tables.KEY_METADATA_BYTES);
