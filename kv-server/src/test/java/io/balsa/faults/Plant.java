@@ -45,7 +45,7 @@ public enum Plant {
     /** Loses updates of whoever looked at several keys. */
     LAST_CONDITION(
             "a transaction looks at its last condition alone",
-            new Patch("kv/Transactions.java", "succeeded &= condition.holds(", "succeeded = condition.holds("));
+            new Patch("kv/Transactions.java", "succeeded &= keys.satisfies(", "succeeded = keys.satisfies("));
 
     /** A failure that changes nothing. */
     private static final class Ignored {
