@@ -135,7 +135,8 @@
 (defn balsa-test
   "A test of the library out of its options."
   [{:keys [workload nodes rate time-limit faults interval] :as opts}]
-  (let [{:keys [client generator final-generator checker server-args] :as ours-too} ((workloads workload) opts)
+  (let [{:keys [client generator final-generator final-phases checker server-args] :as ours-too}
+        ((workloads workload) opts)
         db (->Balsa server-args)
         options {:db db, :faults (set faults), :interval interval}
         nemesis (nemesis/compose-packages [(nemesis/partition-package options) (nemesis/db-package options) peace])]
@@ -154,7 +155,7 @@
                              (gen/nemesis (:generator nemesis))
                              (gen/time-limit time-limit))
                         (gen/nemesis (:final-generator nemesis))
-                        (gen/clients final-generator))
+                        (apply gen/phases (map gen/clients (or final-phases [final-generator]))))
             :checker (checker/compose
                       (cond-> {:stats (checker/stats), :workload (ours checker)}
                         (second-opinions workload) (assoc :second-opinion (second-opinions workload))))})))

@@ -22,6 +22,12 @@
     (let [results (update-vals checkers #(% test history))]
       (assoc results :valid? (merge-valid (map :valid? (vals results)))))))
 
+(defn verdict
+  "Returns a result with the figures and two examples of each kind of anomaly. Without any, it is valid if conclusive?."
+  [conclusive? figures anomalies]
+  (let [found (into {} (for [[kind examples] anomalies :when (seq examples)] [kind (vec (take 2 examples))]))]
+    (merge {:valid? (cond (seq found) false conclusive? true :else :unknown)} figures found)))
+
 (defn stats
   "Counts outcomes by kind of operation. Unknown unless each kind that the workload tried took place often enough."
   [_test history]

@@ -41,6 +41,8 @@
    (number "--nodes N" "Servers" 3 9)
    [nil "--net KIND" "proxies, or netns: packets of a cut link vanish; needs root, ip and nft"
     :default "proxies" :validate [#{"proxies" "netns"} "must be proxies or netns"]]
+   [nil "--via ROUTE" "direct, or proxy: the Java client reaches only a TCP load balancer"
+    :default "direct" :validate [#{"direct" "proxy"} "must be direct or proxy"]]
    [nil "--seed N" "What clients ask for and which faults come; drawn when missing"
     :parse-fn parse-long :validate [some? "must be a whole number"]]
    [nil "--only TEXTS" "Of controls: those whose bug has one of these in its name, separated by commas"
@@ -56,6 +58,7 @@
              ""
              "  test         one workload against some faults"
              "  test-all     every workload, each against the faults that it has most to fear from"
+             "  test-recipes the Java client's workloads under kills, pauses and partitions, directly and through a proxy"
              "  controls     servers with planted bugs, each of which must be found within two minutes"
              "  analyze DIR  judge the history of a run again"
              "  serve        look at the runs in a browser"
@@ -87,11 +90,11 @@
 
 (defn- test-all!
   "Runs the matrix; the worst verdict."
-  [opts]
+  [opts matrix]
   (checker/merge-valid
-   (remove nil? (mapv (fn [[workload nemesis]]
-                        (test! (assoc opts :workload workload :nemesis nemesis) false))
-                      tests/matrix))))
+   (remove nil? (mapv (fn [[workload nemesis more]]
+                        (test! (assoc (merge opts more) :workload workload :nemesis nemesis) false))
+                      matrix))))
 
 (defn run-command!
   "Does what the arguments say; returns the exit code."
@@ -100,8 +103,11 @@
     (cond
       (:help options) (do (println (usage summary)) 0)
       errors (do (run! println errors) 2)
+      (and (= ["test"] arguments) (= "proxy" (:via options)) (not-any? #{(:workload options)} tests/recipes))
+      (do (println (str "--via proxy needs one of these workloads: " (str/join ", " tests/recipes))) 2)
       (= ["test"] arguments) (exit-code (test! options true))
-      (= ["test-all"] arguments) (exit-code (test-all! options))
+      (= ["test-all"] arguments) (exit-code (test-all! options tests/matrix))
+      (= ["test-recipes"] arguments) (exit-code (test-all! options tests/recipe-matrix))
       (= ["controls"] arguments) (if (controls/run-all! options) 0 1)
       (= ["serve"] arguments) (serve/serve! (:port options))
       (and (= "analyze" command) (= 2 (count arguments)) (.isFile (io/file dir "history.edn")))

@@ -7,6 +7,7 @@
             [jepsen.balsa.history :as history]
             [jepsen.balsa.linearizable :as linearizable]
             [jepsen.balsa.obstacles :as obstacles]
+            [jepsen.balsa.recipes.bugs :as client-bugs]
             [jepsen.balsa.tests :as tests])
   (:import (io.balsa.bugs Bug Bug$Patch BugZoo)
            (io.balsa.faults Plant Plant$Patch)
@@ -16,8 +17,8 @@
 (def ^:private sources ["../kv-server/src/main/java/io/balsa" "../kv-client/src/main/java/io/balsa"])
 (def ^:private time-max-s 100)
 
-(def controls
-  "Which bug of io.balsa.bugs.BugZoo, io.balsa.faults.Plant or own-bugs each workload must find, against which faults. Where
+(def ^:private server-controls
+  "Which bug of io.balsa.bugs.BugZoo or io.balsa.faults.Plant each workload must find, against which faults. Where
   one is only seen together with another, because the server is safe in two ways, their names are joined by a plus."
   [["a retry is applied again" "idempotency" []]
    ["a deposed leader serves reads without asking + a leader without a majority stays" "register" [:partition]]
@@ -34,20 +35,16 @@
    ["a transaction looks at its last condition alone" "txn" []]
    ["a client may go on amid a revision" "watch" []]
    ["whoever has held a lock may go on writing" "lock" []]
-   ["a leader counts the time since it last led" "lease" [:pause]]
-   ["two clients may take the last permit" "semaphore" []]])
+   ["a leader counts the time since it last led" "lease" [:pause]]])
 
-(def ^:private own-bugs
-  "Those that no other test looks for: by name, their patches as [file snippet replacement]."
-  {"two clients may take the last permit"
-   [["client/Semaphore.java"
-     "this.turn = new DistributedLock(calls, path)"
-     "this.turn = new DistributedLock(calls, path + \"/\" + System.nanoTime())"]]})
+(def controls
+  "Each as [bug workload nemesis options]."
+  (into server-controls client-bugs/controls))
 
 (defn- planted
-  "All planted bugs, as own-bugs has them."
+  "All planted bugs, by name, with their patches as [file snippet replacement]."
   []
-  (into own-bugs
+  (into client-bugs/patches
         (concat
          (for [^Bug bug (BugZoo/all)]
            [(.name bug) (map (fn [^Bug$Patch patch] [(.file patch) (.snippet patch) (.replacement patch)])
@@ -96,21 +93,30 @@
     (false? (:valid? (early-checker test history)))
     (linearizable/wrong-already? (history/calls history) (history/complete-until history))))
 
+(defn caught?
+  "Whether the results are invalid, and for one of these anomalies if any are given."
+  [anomalies {:keys [valid? workload]}]
+  (and (false? valid?)
+       (or (empty? anomalies)
+           (boolean (some #(some % (vals workload)) anomalies)))))
+
 (defn- find!
   "Runs a test against servers with the bug, until it is found or the time is over; prints how long it took, and returns
   whether it was found. Where the bug ends a server before the test has begun, as a broken invariant does, it begins again."
-  [opts [bug workload nemesis]]
+  [opts [bug workload nemesis more]]
   (let [start (System/currentTimeMillis)
         passed-s #(quot (- (System/currentTimeMillis) start) 1000)]
     (loop []
-      (let [test (tests/prepare (assoc opts :workload workload :nemesis nemesis :time-limit time-max-s :more-time 0))
+      (let [test (tests/prepare (merge opts
+                                       {:workload workload, :nemesis nemesis, :time-limit time-max-s, :more-time 0}
+                                       more))
             classes (compile! bug test)
-            {:keys [valid?]} (core/run-test! (assoc test :classes classes :over? #(wrong-already? test %)))
-            found? (false? valid?)]
+            results (core/run-test! (assoc test :classes classes :over? #(wrong-already? test %)))
+            found? (caught? (:anomalies more) results)]
         (if (or found? (<= time-max-s (passed-s)))
           (do
             (println (format "%-9s %4d s  %s (%s, --seed %d)" (if found? "found" "GOT AWAY") (passed-s) bug
-                             (str/join " " (cons workload (map name nemesis))) (:seed test)))
+                             (str/join " " (concat [workload] (map name nemesis) (keep :via [more]))) (:seed test)))
             found?)
           (recur))))))
 

@@ -63,9 +63,9 @@
 
 (defn- finish!
   "One thread's part of the last operations. Nothing is broken any more, so each may take its time."
-  [{:keys [concurrency final-generator] :as test} client thread process]
+  [{:keys [concurrency] :as test} ops client thread process]
   (binding [kv/*timeout-ms* patience-at-the-end-ms]
-    (reduce #(invoke! test client %1 %2) process (take-nth concurrency (drop thread (force final-generator))))))
+    (reduce #(invoke! test client %1 %2) process (take-nth concurrency (drop thread (force ops))))))
 
 (defn- shows-enough?
   "Whether there is enough in the history for a verdict."
@@ -115,14 +115,20 @@
     processes))
 
 (defn- run-all!
-  "Everything that the history will have. Returns why it ended early, or nil."
-  [test clients]
+  "Everything that the history will have. Returns why it ended early, or nil. The last operations are the :final-generator,
+  or several :final-phases, each of which begins when all threads have finished the one before."
+  [{:keys [final-generator final-phases over? history] :as test} clients]
   (try
     (make-peace! test)
     (let [processes (break-and-load! test clients)]
       (make-peace! test)
-      (in-threads (fn [[thread client process]] (finish! test client thread process))
-                  (map vector (range) clients processes))
+      (reduce (fn [processes ops]
+                (if (and final-phases over? (over? @history))
+                  (reduced processes)
+                  (in-threads (fn [[thread client process]] (finish! test ops client thread process))
+                              (map vector (range) clients processes))))
+              processes
+              (or final-phases [final-generator]))
       nil)
     (catch ExceptionInfo failure
       (ex-message failure))))
@@ -175,7 +181,7 @@
           (spit (io/file dir "perf.svg") (perf/svg test history))
           (spit (io/file dir "timeline.html") (timeline/html test history)))
         (store! test "test.edn" (select-keys test [:workload :faults :nodes :net :time-limit :rate :concurrency :threads
-                                                   :seed :cut-short :ended-by-themselves]))
+                                                   :via :seed :cut-short :ended-by-themselves]))
         (let [results (analyze test history)]
           (store! test "results.edn" results)
           results))

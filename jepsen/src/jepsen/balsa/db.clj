@@ -22,9 +22,16 @@
     (disk/data (disks node))
     (io/file dir "data" node)))
 
+(defn- unreachable-url!
+  "Returns a URL at which nothing listens, for the server at this address to advertise."
+  [address]
+  (let [advertised (str "127.0.0.1:" (Ports/free))]
+    (swap! kv/real-addresses assoc advertised address)
+    (str "http://" advertised)))
+
 (defn- server
   "A node's place on disk and on the network; the process is not started yet."
-  ^ServerProcess [{:keys [dir faults server-args] :as test} net node arguments]
+  ^ServerProcess [{:keys [dir faults server-args via] :as test} net node arguments]
   (let [{:keys [host http raft]} (net/address net node)
         java (cond->> (jvm/command test)
                (:clock faults) (clock/command test node))
@@ -35,6 +42,7 @@
                            "--cluster-id" "jepsen"
                            "--log-map-gb" "2"
                            "--state-map-gb" "2"]
+                          (when (= "proxy" via) ["--advertise-http" (unreachable-url! (str host ":" http))])
                           arguments
                           server-args)]
     (ServerProcess. node http (net/command net node java) arguments

@@ -33,13 +33,19 @@
       (.connectTimeout (Duration/ofSeconds 10))
       .build))
 
+(def real-addresses
+  "Maps each unreachable host:port that a server advertises to its real one, so that the harness can follow redirects."
+  (atom {}))
+
 (defn- elsewhere
   "The same request to where the answer points. Not left to the client: JDK 17's forgets the first request's clock, which
   then closes a connection under another request."
   ^HttpRequest [^HttpRequest request ^HttpResponse response]
-  (let [every-header (reify BiPredicate (test [_ _ _] true))]
+  (let [every-header (reify BiPredicate (test [_ _ _] true))
+        target (.resolve (.uri request) ^String (.get (.firstValue (.headers response) "Location")))
+        address (.getAuthority target)]
     (-> (HttpRequest/newBuilder request every-header)
-        (.uri (.resolve (.uri request) ^String (.get (.firstValue (.headers response) "Location"))))
+        (.uri (URI/create (str/replace-first (str target) address (@real-addresses address address))))
         .build)))
 
 (defn exchange!

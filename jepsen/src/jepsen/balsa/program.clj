@@ -36,12 +36,12 @@
     (.removeShutdownHook (Runtime/getRuntime) hook)
     (catch IllegalStateException _ending nil)))
 
-(defn pause!
-  "Stops the program for so long."
-  [{:keys [^Process process]} millis]
-  (shell/sh "kill" "-STOP" (str (.pid process)))
-  (Thread/sleep (long millis))
-  (shell/sh "kill" "-CONT" (str (.pid process))))
+(defn signal!
+  "Sends the signal with this name. Throws if that fails while the program runs."
+  [{:keys [^Process process] :as program} signal]
+  (let [{:keys [exit err]} (shell/sh "sh" "-c" (str "kill -" signal " " (.pid process)))]
+    (when (and (pos? exit) (alive? program))
+      (throw (ex-info (str "cannot send SIG" signal ": " err) {})))))
 
 (defn tell!
   "Has the program do something, and waits for nothing."
@@ -69,10 +69,11 @@
   (answer! program))
 
 (defn start!
-  "Starts the namespace's -main as a program on the machine of a node, and waits until it is ready. It does not outlive the
-  harness."
+  "Starts the namespace's -main as a program on the machine of a node, or of the harness if node is nil, and waits until it
+  is ready. It does not outlive the harness."
   [test node main & arguments]
-  (let [command (db/command-beside test node (java-command test main arguments))
+  (let [command (cond->> (java-command test main arguments)
+                  node (db/command-beside test node))
         process (.start (doto (ProcessBuilder. ^java.util.List command)
                           (.redirectError ProcessBuilder$Redirect/INHERIT)))
         hook (Thread. #(.destroyForcibly process))

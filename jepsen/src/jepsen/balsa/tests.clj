@@ -16,8 +16,10 @@
             [jepsen.balsa.member :as member]
             [jepsen.balsa.nemesis :as nemesis]
             [jepsen.balsa.queue :as queue]
+            [jepsen.balsa.recipes.cache :as cache]
+            [jepsen.balsa.recipes.lock :as client-lock]
+            [jepsen.balsa.recipes.semaphore :as semaphore]
             [jepsen.balsa.register :as register]
-            [jepsen.balsa.semaphore :as semaphore]
             [jepsen.balsa.set :as set]
             [jepsen.balsa.stale :as stale]
             [jepsen.balsa.txn :as txn]
@@ -30,6 +32,9 @@
   {"append" append/workload
    "bank" bank/workload
    "batch" batch/workload
+   "cache" cache/workload
+   "client-election" (partial client-lock/workload :election)
+   "client-lock" (partial client-lock/workload :lock)
    "election" lock/election
    "idempotency" idempotency/workload
    "lease" expiry/workload
@@ -46,7 +51,7 @@
    "watch" watch/workload})
 
 (def matrix
-  "What test-all runs: each workload with the faults that it has most to fear from."
+  "What test-all runs: each workload with the faults that it has most to fear from, and other options."
   [["register" [:partition]]
    ["register" [:kill :pause]]
    ["set" [:kill-all]]
@@ -67,7 +72,19 @@
    ["lock" [:pause :partition]]
    ["election" [:kill :transfer]]
    ["lease" [:pause :kill]]
-   ["semaphore" [:pause :partition]]])
+   ["semaphore" [:pause :partition]]
+   ["client-lock" [:pause :partition] {:via "proxy"}]
+   ["client-election" [:kill :partition]]
+   ["cache" [:kill :partition] {:via "proxy"}]])
+
+(def recipes
+  "The workloads that use the Java client."
+  ["client-lock" "client-election" "semaphore" "cache"])
+
+(def recipe-matrix
+  "What test-recipes runs."
+  (for [workload recipes, via ["direct" "proxy"]]
+    [workload [:kill :pause :partition] {:via via}]))
 
 (def ^:private jar
   "The server's."
@@ -75,13 +92,13 @@
 
 (defn prepare
   "A test out of the options: its workload, its nodes and a directory of its own."
-  [{:keys [workload nemesis nodes seed] :as opts}]
+  [{:keys [workload nemesis nodes seed via] :as opts}]
   (let [opts (assoc opts
                     :jar jar
                     :nodes (mapv #(str "n" (inc %)) (range nodes))
                     :seed (or seed (rand-int Integer/MAX_VALUE))
                     :faults (into (sorted-map) (select-keys nemesis/faults nemesis)))
-        run-name (str/join "-" (cons workload (map name nemesis)))
+        run-name (str/join "-" (concat [workload] (map name nemesis) (filter #{"proxy"} [via])))
         time (.format (LocalDateTime/now) (DateTimeFormatter/ofPattern "yyyyMMdd'T'HHmmss.SSS"))]
     (merge opts
            {:dir (.getAbsoluteFile (io/file "store" run-name time))}

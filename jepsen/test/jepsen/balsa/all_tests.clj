@@ -1,9 +1,13 @@
 (ns jepsen.balsa.all-tests
   "Runs every test namespace; what `mvn test` calls."
   (:require [clojure.test :as test]
+            [jepsen.balsa.balancer-test]
             [jepsen.balsa.bank-test]
+            [jepsen.balsa.cache-test]
             [jepsen.balsa.changes-test]
             [jepsen.balsa.checker-test]
+            [jepsen.balsa.client-faults-test]
+            [jepsen.balsa.client-lock-test]
             [jepsen.balsa.controls-test]
             [jepsen.balsa.counterexample-test]
             [jepsen.balsa.expiry-test]

@@ -17,3 +17,15 @@
           :let [directory (str "target/patched/" (random-uuid))]
           patch (controls/patches bug)]
     (is (string? (#'controls/patch! directory patch)) bug)))
+
+(deftest a-control-must-fail-for-its-own-reason
+  (let [results {:valid? false, :workload {:valid? false, :lock {:valid? false, :hangs [{}]}}}]
+    (is (controls/caught? nil results))
+    (is (controls/caught? [:blocked :hangs] results))
+    (is (not (controls/caught? [:never-back] results)))
+    (is (not (controls/caught? nil {:valid? :unknown})))))
+
+(deftest each-recipe-has-a-control-on-each-route
+  (let [covered (set (for [[_ workload _ options] controls/controls] [workload (:via options "direct")]))]
+    (doseq [[workload _ {:keys [via]}] tests/recipe-matrix]
+      (is (contains? covered [workload via])))))

@@ -1,8 +1,8 @@
 (ns jepsen.balsa.semaphore-test
-  "Small histories of a semaphore with two permits, each with its verdict. Times are in milliseconds; the ttl is 15,000."
+  "Small histories of a semaphore with two permits, each with its verdict. Times are in milliseconds; the ttl is 5,000."
   (:require [clojure.test :refer [are deftest]]
             [jepsen.balsa.histories :refer [in-turn]]
-            [jepsen.balsa.semaphore :as semaphore]))
+            [jepsen.balsa.recipes.semaphore :as semaphore]))
 
 (defn- nanos "Of milliseconds." [ms] (* 1000000 ms))
 
@@ -22,7 +22,7 @@
   (assoc (apply hold more) 2 {:last? true}))
 
 (defn- killed "The same, by a client that was killed when it would have given the permit back." [& more]
-  (assoc (apply hold more) 2 {:misfortune [:holding :kill]}))
+  (assoc (apply hold more) 2 {:fault [:holding :kill]}))
 
 (defn- look "Saw so many permits in use." [n] [:ok :look nil {:value (vec (range n))}])
 (defn- last-look "The same, at the end." [n] [:ok :look :none {:value (vec (range n))}])

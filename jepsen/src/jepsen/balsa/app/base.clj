@@ -1,0 +1,58 @@
+(ns jepsen.balsa.app.base
+  "What the applications share. An application uses the Java client in a process of its own, and takes commands from the
+  harness: see jepsen.balsa.program."
+  (:require [clojure.edn :as edn])
+  (:import (io.balsa.client BalsaClient BalsaException CallOption Consistency NotAppliedException)))
+
+(defn options
+  "Returns call options as the client's methods take them."
+  ^"[Lio.balsa.client.CallOption;" [& chosen]
+  (into-array CallOption chosen))
+
+(defn connect
+  "Returns a new client. The consistency is the default for its reads."
+  ^BalsaClient [{:keys [url consistency]}]
+  (-> (BalsaClient/builder)
+      (.endpoints ^"[Ljava.lang.String;" (into-array String [url]))
+      (.consistency (Consistency/valueOf consistency))
+      .build))
+
+(defn outcome
+  "Returns (f), or the :type and :error of the client's exception."
+  [f]
+  (try
+    (f)
+    (catch BalsaException failure
+      {:type (if (instance? NotAppliedException failure) :fail :info)
+       :error (keyword (.code failure))})))
+
+(defn spawn!
+  "Runs f on a new daemon thread, and returns the thread. An exception ends the application, which fails the test."
+  ^Thread [f]
+  (doto (Thread. ^Runnable #(try
+                              (f)
+                              (catch Throwable failure
+                                (.printStackTrace failure)
+                                (System/exit 1))))
+    (.setDaemon true)
+    .start))
+
+(defn disturbed
+  "Returns (f). With a fault, if f is still running :after-ms later, interrupts its thread or calls close!."
+  [{:keys [fault after-ms]} close! f]
+  (let [result (promise)
+        thread (spawn! #(deliver result (f)))]
+    (when (and fault (not (deref result after-ms nil)))
+      (case fault
+        :interrupt (.interrupt thread)
+        :close (close!)))
+    @result))
+
+(defn serve!
+  "Reports that the application is ready, then responds to each [command argument] until the input ends."
+  [respond]
+  (prn {:type :ok})
+  (doseq [line (take-while some? (repeatedly read-line))
+          :let [[command argument] (edn/read-string line)]]
+    (prn (respond command argument)))
+  (System/exit 0))

@@ -1,0 +1,90 @@
+(ns jepsen.balsa.app.cacher
+  "An application that changes the keys under a prefix, and records the states that its CachedPrefix shows."
+  (:require [clojure.edn :as edn]
+            [jepsen.balsa.app.base :as base])
+  (:import (io.balsa.client BalsaClient CachedPrefix CallOption Consistency KeyValue Txn TxnCondition TxnOperation)
+           (java.time Duration)))
+
+(def ^:private prefix "cache/")
+(def ^:private manifest-key (str prefix "manifest"))
+(def ^:private forever (Duration/ofDays 365))
+
+(defn- parse
+  "Returns the value of a key, or nil for nil."
+  [item]
+  (some-> item KeyValue/.valueText edn/read-string))
+
+(defn- view
+  "Returns a snapshot: its :items, its :manifest and that key's :revision, and the revision that the cache :claimed before."
+  [^CachedPrefix cache]
+  (let [claimed (.revision cache)
+        items (update-keys (into {} (.snapshot cache)) str)
+        manifest (items manifest-key)]
+    {:claimed claimed
+     :revision (if manifest (KeyValue/.modRevision manifest) 0)
+     :manifest (parse manifest)
+     :items (into {} (for [[k item] (dissoc items manifest-key)] [(parse-long (subs k (count prefix))) (parse item)]))}))
+
+(defn- sample!
+  "Records a view, and returns it."
+  [{:keys [cache views]}]
+  (locking views
+    (peek (swap! views conj (view cache)))))
+
+(defn- open!
+  "Returns the state with a :cache, which it opens if needed. A thread samples it after each change until it is closed."
+  [state]
+  (when-not (:cache @state)
+    (let [cache (.cached ^BalsaClient (:client @state) ^String prefix (base/options))
+          opened (swap! state assoc :cache cache :views (atom []))]
+      (base/spawn! #(loop []
+                      (when (.await cache (inc (:claimed (sample! opened))) forever)
+                        (recur))))))
+  @state)
+
+(defn- reconnect!
+  "Closes the client, and creates another."
+  [state]
+  (BalsaClient/.close (:client @state))
+  (swap! state assoc :client (base/connect @state) :cache nil))
+
+(defn- write!
+  "Sets the keys :puts to :id, removes the keys :deletes and updates the manifest, in one transaction."
+  [^BalsaClient client {:keys [id puts deletes]}]
+  (let [^String k manifest-key
+        current (.orElse (.get client k (base/options (CallOption/consistency Consistency/LINEARIZABLE))) nil)
+        items (merge (apply dissoc (:items (parse current)) deletes) (zipmap puts (repeat id)))
+        unchanged (if current (Txn/modRevision k (KeyValue/.modRevision current)) (Txn/absent k))
+        operations (concat (map #(Txn/put (str prefix %) (str id)) puts)
+                           (map #(Txn/delete (str prefix %)) deletes)
+                           [(Txn/put k (pr-str {:id id, :items items}))])
+        txn (.then (Txn/when (into-array TxnCondition [unchanged])) (into-array TxnOperation operations))
+        result (.commit client txn (if (even? id) (base/options (CallOption/exactlyOnce)) (base/options)))]
+    (if (.succeeded result)
+      {:type :ok, :revision (.revision result)}
+      {:type :fail, :error :conflict})))
+
+(defn- read!
+  "Waits for the revision. The response has the :views since the last read, beginning with that read's last one."
+  [{:keys [^CachedPrefix cache views] :as opened} {:keys [revision wait-ms]}]
+  (let [reached (try
+                  (.await cache revision (if wait-ms (Duration/ofMillis wait-ms) forever))
+                  (catch InterruptedException _ :interrupted))]
+    (sample! opened)
+    {:type :ok, :awaited revision, :reached reached, :views (vec (dedupe (first (swap-vals! views (comp vector peek)))))}))
+
+(defn- respond!
+  "Runs a command under its fault, if it has one."
+  [state command argument]
+  (let [{:keys [client] :as opened} (open! state)]
+    (base/disturbed argument #(reconnect! state)
+                    (case command
+                      :write (fn [] (base/outcome #(write! client argument)))
+                      :read #(read! opened argument)))))
+
+(defn -main
+  "Serves commands. The settings are an EDN map."
+  [settings]
+  (let [settings (edn/read-string settings)
+        state (atom (assoc settings :client (base/connect settings)))]
+    (base/serve! (fn [command argument] (base/outcome #(respond! state command argument))))))

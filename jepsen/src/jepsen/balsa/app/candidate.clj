@@ -1,0 +1,56 @@
+(ns jepsen.balsa.app.candidate
+  "Lets an application step through a LeaderElection, whose work runs in a callback."
+  (:require [jepsen.balsa.app.base :as base])
+  (:import (io.balsa.client DistributedLock LeaderElection Leadership)
+           (java.util.concurrent LinkedBlockingQueue TimeUnit)))
+
+(def ^:private poll-ms 10)
+
+(defn- lead!
+  "The leader's work: publishes the term, and lasts until it is :finished. It records an interrupt and continues."
+  [{:keys [^LinkedBlockingQueue terms withdrawn]} held]
+  (let [{:keys [interrupted finished] :as term} {:lease held, :interrupted (promise), :finished (promise)}]
+    (.add terms term)
+    (while (not-any? realized? [finished withdrawn])
+      (try
+        (deref finished poll-ms nil)
+        (catch InterruptedException _ (deliver interrupted true))))))
+
+(defn join!
+  "Joins the lock's election; returns the candidate."
+  [^DistributedLock lock]
+  (let [candidate {:terms (LinkedBlockingQueue.), :withdrawn (promise)}]
+    (assoc candidate :election (.elect lock (reify Leadership (lead [_ held] (lead! candidate held)))))))
+
+(defn- withdraw!
+  "Closes the election; returns a failure with this error."
+  [{:keys [election withdrawn]} error]
+  (deliver withdrawn true)
+  (LeaderElection/.close election)
+  {:type :fail, :error error})
+
+(defn await-term!
+  "Returns the candidate's next term. Withdraws at the timeout, on an interrupt, or once the promise closed is delivered."
+  [{:keys [^LinkedBlockingQueue terms] :as candidate} wait-ms closed]
+  (try
+    (loop [deadline (+ (System/nanoTime) (* 1000000 (long wait-ms)))]
+      (let [term (.poll terms poll-ms TimeUnit/MILLISECONDS)]
+        (cond
+          term (assoc term :type :ok :candidate candidate)
+          (realized? closed) (withdraw! candidate :closed)
+          (< (System/nanoTime) deadline) (recur deadline)
+          :else (withdraw! candidate :lock_held))))
+    (catch InterruptedException _
+      (.interrupt (Thread/currentThread))
+      (withdraw! candidate :interrupted))))
+
+(defn resign!
+  "Has another thread call (close! election). Returns (clean-up), which runs after the interrupt, before the work returns."
+  [{:keys [interrupted finished], {:keys [election withdrawn]} :candidate} close! clean-up]
+  (let [closing (base/spawn! #(close! election))]
+    (deref interrupted)
+    (let [result (clean-up)]
+      (deliver withdrawn true)
+      (deliver finished true)
+      (.join closing)
+      result)))

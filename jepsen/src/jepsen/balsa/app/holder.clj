@@ -1,0 +1,117 @@
+(ns jepsen.balsa.app.holder
+  "An application that acquires a lock, leadership or a permit, writes under it, and releases it. Its state is an atom with
+  its settings, its :client, and the :grant that it acquired last."
+  (:require [clojure.edn :as edn]
+            [jepsen.balsa.app.base :as base]
+            [jepsen.balsa.app.candidate :as candidate])
+  (:import (io.balsa.client BalsaClient CallOption FenceLostException Held Holder Lease Permit Txn TxnCondition
+                            TxnOperation)
+           (java.lang AutoCloseable)
+           (java.time Duration)
+           (java.util Optional)
+           (java.util.function Consumer)))
+
+(def ^:private notification-timeout-ms 30000)
+
+(defn- connect!
+  "Creates the client. In an election it also records the fencing tokens that onChange reports."
+  [state]
+  (let [{:keys [recipe resource]} @state
+        client (base/connect @state)
+        observed (atom [])]
+    (when (= :election recipe)
+      (.onChange (.lock client resource)
+                 (reify Consumer
+                   (accept [_ holder]
+                     (some->> (Optional/.orElse holder nil) Holder/.fence (swap! observed conj))))))
+    (swap! state assoc :client client :closed (promise) :observed observed)))
+
+(defn- reconnect!
+  "Closes the client, and creates another."
+  [state]
+  (BalsaClient/.close (:client @state))
+  (deliver (:closed @state) true)
+  (connect! state))
+
+(defn- acquire!
+  "Returns a grant with its :lease, or a failure."
+  [{:keys [^BalsaClient client recipe resource permits ttl-ms closed candidate]} wait-ms]
+  (let [ttl (Duration/ofMillis ttl-ms)
+        wait (Duration/ofMillis wait-ms)
+        lock (.ttl (.lock client resource) ttl)
+        grant #(if % {:type :ok, :lease %} {:type :fail, :error :lock_held})]
+    (case recipe
+      :lock (grant (if (zero? wait-ms) (.orElse (.tryAcquire lock) nil) (.acquire lock wait)))
+      :semaphore (grant (-> (.semaphore client resource permits) (.ttl ttl) (.acquire wait)))
+      :election (candidate/await-term! (or candidate (candidate/join! lock)) wait-ms closed))))
+
+(defn- take!
+  "Acquires. The response has the grant's :key, a fencing token or the key of a permit."
+  [state {:keys [wait-ms] :as command}]
+  (let [before @state
+        {:keys [lease] :as grant} (base/disturbed command #(reconnect! state)
+                                                  (fn [] (base/outcome #(acquire! before wait-ms))))
+        [observed] (swap-vals! (:observed before) #(vec (take-last 1 %)))]
+    (swap! state assoc :grant grant :candidate nil)
+    (cond-> (select-keys grant [:type :error])
+      lease (assoc :key (if (instance? Permit lease) (str (Permit/.key lease)) (Held/.fence lease)))
+      (realized? (:closed before)) (assoc :closed? true)
+      (seq observed) (assoc :observed observed))))
+
+(defn- guarded-write!
+  "Returns the revision of a write that depends on the lease, or nil if the servers rejected it."
+  [^BalsaClient client lease]
+  (if (instance? Permit lease)
+    (let [key (Permit/.key lease)
+          txn (-> (Txn/when (into-array TxnCondition [(Txn/present key)]))
+                  (.then (into-array TxnOperation [(Txn/put "guarded" (str key))])))
+          result (.commit client txn (base/options))]
+      (when (.succeeded result)
+        (.revision result)))
+    ;; By number: given the Held, the client would reject a late write without sending it.
+    (let [fence (CallOption/fence (Held/.name lease) (Held/.fence lease))]
+      (try
+        (.modRevision (.put client "guarded" (str fence) (base/options fence)))
+        (catch FenceLostException _ nil)))))
+
+(defn- write!
+  "Writes under the grant, alive or not. The response also has what the client said of the lease just before."
+  [{:keys [client], {:keys [^Lease lease]} :grant}]
+  (merge {:alive? (.isAlive lease), :remaining (.toNanos (.remaining lease))}
+         (base/outcome #(hash-map :type :ok, :revision (guarded-write! client lease)))))
+
+(defn- unreported-loss?
+  "Whether the lease is lost, but lost() does not complete or the leader's work is not interrupted."
+  [{:keys [^Lease lease interrupted]}]
+  (and (not (.isAlive lease))
+       (not-every? #(deref % notification-timeout-ms nil) (remove nil? [(.lost lease) interrupted]))))
+
+(defn- release!
+  "Releases the grant, from an interrupted thread if :interrupt?. A leader stays a candidate if :stay?; otherwise it closes
+  the election, and makes a :last-write before its work returns."
+  [state {:keys [interrupt? stay?]}]
+  (let [{:keys [lease candidate finished] :as grant} (:grant @state)
+        response {:unreported-loss? (unreported-loss? grant)}
+        close! (fn [resource]
+                 (when interrupt?
+                   (.interrupt (Thread/currentThread)))
+                 (AutoCloseable/.close resource))]
+    (cond
+      (not candidate) (do (.join (base/spawn! #(close! lease)))
+                          response)
+      stay? (do (swap! state assoc :candidate candidate)
+                (deliver finished true)
+                response)
+      :else (assoc response :last-write (candidate/resign! grant close! #(write! @state))))))
+
+(defn -main
+  "Serves commands. The settings are an EDN map."
+  [settings]
+  (let [state (atom (edn/read-string settings))]
+    (connect! state)
+    (base/serve! (fn [command argument]
+                   (case command
+                     :take (take! state argument)
+                     :write (write! @state)
+                     :release (release! state argument)
+                     :close (do (reconnect! state) {:type :ok}))))))

@@ -1,0 +1,89 @@
+(ns jepsen.balsa.net.balancer
+  "A TCP load balancer between one client and the servers. Each connection goes to the next server that accepts it; there are
+  no health checks."
+  (:import (java.io Closeable IOException)
+           (java.net InetAddress InetSocketAddress ServerSocket Socket URI)))
+
+(def ^:private connect-timeout-ms 2000)
+
+(defn- spawn!
+  "Runs f on a daemon thread, until it returns or its socket is closed."
+  [f]
+  (doto (Thread. ^Runnable #(try (f) (catch IOException _closed nil)) "balancer")
+    (.setDaemon true)
+    .start))
+
+(defn- disconnect!
+  "Closes the sockets."
+  [{:keys [sockets]} closing]
+  (run! Closeable/.close closing)
+  (apply swap! sockets disj closing))
+
+(defn- pump!
+  "Copies one direction of a connection. During a cut, data and the end of the stream wait."
+  [{:keys [healed] :as balancer} ^Socket from ^Socket to]
+  (try
+    (.setTcpNoDelay to true)
+    (let [buffer (byte-array 16384)]
+      (loop []
+        (let [length (.read (.getInputStream from) buffer)]
+          (deref @healed)
+          (when (pos? length)
+            (.write (.getOutputStream to) buffer 0 length)
+            (recur)))))
+    (finally (disconnect! balancer [from to]))))
+
+(defn- connect
+  "Returns a socket connected to the URL's address, or nil."
+  [url]
+  (let [uri (URI/create url)
+        socket (Socket.)]
+    (try
+      (doto socket (.connect (InetSocketAddress. (.getHost uri) (.getPort uri)) (int connect-timeout-ms)))
+      (catch IOException _ (.close socket)))))
+
+(defn- relay!
+  "Connects the client to the first of the URLs that accepts."
+  [{:keys [sockets] :as balancer} client urls]
+  (swap! sockets conj client)
+  (if-let [server (some connect urls)]
+    (do (swap! sockets conj server)
+        (spawn! #(pump! balancer server client))
+        (pump! balancer client server))
+    (disconnect! balancer [client])))
+
+(defn open
+  "Starts a balancer for the URLs, on a free loopback port. Clients connect to its :url."
+  [urls]
+  (let [listener (ServerSocket. 0 64 (InetAddress/getByName "127.0.0.1"))
+        balancer {:url (str "http://127.0.0.1:" (.getLocalPort listener))
+                  :listener listener
+                  :sockets (atom #{})
+                  :healed (atom (deliver (promise) true))}]
+    (spawn! (fn []
+              (doseq [order (partition (count urls) 1 (cycle urls))
+                      :let [client (.accept listener)]]
+                (spawn! #(relay! balancer client order)))))
+    balancer))
+
+(defn cut!
+  "Holds back all traffic. Connections stay open."
+  [{:keys [healed]}]
+  (reset! healed (promise)))
+
+(defn heal!
+  "Ends a cut, and delivers what was held back."
+  [{:keys [healed]}]
+  (deliver @healed true))
+
+(defn restart!
+  "Ends a cut by closing all connections. What was held back is lost."
+  [{:keys [sockets] :as balancer}]
+  (disconnect! balancer @sockets)
+  (heal! balancer))
+
+(defn close!
+  "Closes the port and all connections."
+  [{:keys [listener] :as balancer}]
+  (Closeable/.close listener)
+  (restart! balancer))

@@ -1,0 +1,55 @@
+(ns jepsen.balsa.recipes.bugs
+  "Planted bugs of the Java client, for jepsen.balsa.controls.")
+
+(def controls
+  "Two for each recipe, one of them through the proxy. Each must cause one of its :anomalies. Leaked entries are detected in
+  the final phases, so those runs have a short :time-limit."
+  [["whoever is interrupted while he waits keeps his place" "client-lock" []
+    {:anomalies [:never-back], :time-limit 1}]
+   ["a failed renewal extends the lease" "client-lock" []
+    {:anomalies [:too-many-holders :ended-early], :via "proxy"}]
+   ["leadership is given up while its work goes on" "client-election" []
+    {:anomalies [:ended-early]}]
+   ["a deposed leader's work is not interrupted" "client-election" []
+    {:anomalies [:unreported-loss], :via "proxy"}]
+   ["two clients may take the last permit" "semaphore" []
+    {:anomalies [:too-many-in-use :too-many-effects :too-many-holders]}]
+   ["an interrupted waiter blocks the semaphore" "semaphore" []
+    {:anomalies [:never-back], :via "proxy", :time-limit 1}]
+   ["a cache shows part of a transaction" "cache" []
+    {:anomalies [:inconsistent]}]
+   ["a reloaded cache keeps deleted keys" "cache" []
+    {:anomalies [:inconsistent], :via "proxy"}]])
+
+(def patches
+  "Of the bugs that are not in io.balsa.bugs.BugZoo: by name, each as [file snippet replacement]."
+  {"a failed renewal extends the lease"
+   [["client/KeptLease.java" "failed(failure);" "renewed(sentAtNanos);"]]
+
+   "a deposed leader's work is not interrupted"
+   [["client/LeaderElection.java" "var unused = won.lost().thenRun(() -> interrupt(won));" ""]]
+
+   "two clients may take the last permit"
+   [["client/Semaphore.java"
+     "this.turn = new DistributedLock(calls, path)"
+     "this.turn = new DistributedLock(calls, path + \"/\" + System.nanoTime())"]]
+
+   "an interrupted waiter blocks the semaphore"
+   [["client/Semaphore.java"
+     "Futures.discard(queued);"
+     "if (!Thread.currentThread().isInterrupted()) Futures.discard(queued);"]]
+
+   "a cache shows part of a transaction"
+   [["client/CachedPrefix.java"
+     "apply(changes, shown);"
+     "for (Change change : changes.changes()) {
+        apply(Changes.of(changes.revision(), List.of(change)), shown);
+        copy = null;
+        isAt(changes.revision() - 1);
+        lock.writeLock().unlock();
+        java.util.concurrent.locks.LockSupport.parkNanos(1_000_000);
+        lock.writeLock().lock();
+      }"]]
+
+   "a reloaded cache keeps deleted keys"
+   [["client/CachedPrefix.java" "isWhole = false;" "isWhole = false; next.putAll(shown);"]]})

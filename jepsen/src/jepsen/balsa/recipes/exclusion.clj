@@ -1,0 +1,75 @@
+(ns jepsen.balsa.recipes.exclusion
+  "What locks, elections and semaphores all guarantee. A completed :hold has the :key of its grant, the times at which the
+  harness :asked for it, :got it and :gave it back, and its :writes. All times are from the harness's clock, and are used so
+  that a delay can hide a violation of safety but never fake one."
+  (:require [jepsen.balsa.checker :as checker]
+            [jepsen.balsa.history :as history]
+            [jepsen.balsa.spans :as spans]))
+
+(def expiry-ms
+  "A lease that is not renewed is gone after this much time of service: at least twice the TTL of any workload."
+  10000)
+
+(defn rejected?
+  "Whether the servers rejected a write because its grant had ended."
+  [{:keys [type revision]}]
+  (and (= :ok type) (nil? revision)))
+
+(defn confirmed?
+  "Whether the client called the grant alive at some time after :got."
+  [{:keys [writes]}]
+  (some :alive? writes))
+
+(defn- certain-time
+  "Returns the span in which a client certainly considered its grant alive."
+  [{:keys [key got writes]}]
+  [got (reduce max got (map :asked (filter :alive? writes))) key])
+
+(defn- unnoticed?
+  "Whether a grant had ended that its client called alive just before. A client gives up after two thirds of the TTL; both
+  clocks may be off by a tenth."
+  [ttl-ms {:keys [alive? asked answered] :as write}]
+  (and alive? (rejected? write) (< (- answered asked) (* ttl-ms (- 9/10 (* 2/3 11/10)) 1000000))))
+
+(defn- ended-early?
+  "Whether a write was rejected within the time that remaining() had promised, although the client was not closed."
+  [{:keys [writes]}]
+  (let [promised (reduce max 0 (for [{:keys [asked remaining]} writes :when (some-> remaining pos?)] (+ asked remaining)))]
+    (some #(and (rejected? %) (not (:closed? %)) (< (:answered %) promised)) writes)))
+
+(defn- blocked?
+  "Whether a client failed, or waited for longer than a lease lasts after the last kill, not counting the time for which the
+  servers were :stalled. At the end, live clients hold their grants only briefly."
+  [tries {:keys [error asked got stalled] :or {stalled 0}}]
+  (let [kills (for [{:keys [gave time value]} tries :when (= :kill (second (:fault value)))]
+                (or gave time))
+        all-dead (reduce max asked (filter #(< % got) kills))]
+    (or (not (contains? #{nil :lock_held :deadline} error))
+        (< (* expiry-ms 1000000) (- got all-dead stalled)))))
+
+(defn check
+  "Checks a history. (anomalies {:tries :holds :looks}) adds those that are specific to the recipe. The result is unknown
+  unless a late write was rejected and the final looks succeeded."
+  [{:keys [permits ttl-ms]} anomalies history]
+  (let [{tries :hold, looks :look} (group-by :f (history/completions history))
+        tries (concat tries (keep :again tries))
+        ok? #(= :ok (:type %))
+        holds (filter ok? tries)
+        last-looks (filter #(= :none (:value (:invoked %))) looks)
+        looks (filter ok? looks)
+        with-write (fn [wrong?] (filter #(some wrong? (:writes %)) holds))
+        rejected (count (filter rejected? (mapcat :writes holds)))]
+    (checker/verdict
+     (and (pos? rejected) (every? ok? last-looks))
+     {:held (count holds), :late-writes-refused rejected}
+     (merge {:too-many-holders (spans/crowds permits (map certain-time (filter confirmed? holds)))
+             :given-twice (for [[key n] (frequencies (map :key holds)) :when (< 1 n)] key)
+             :ended-unnoticed (with-write #(unnoticed? ttl-ms %))
+             :ended-early (filter ended-early? holds)
+             :revived (filter #(some :alive? (drop-while :alive? (:writes %))) holds)
+             :alive-after-close (with-write (every-pred :closed? :alive?))
+             :unreported-loss (filter :unreported-loss? holds)
+             :blocked (filter #(and (:last? (:value %)) (:got %) (blocked? tries %)) tries)
+             :never-back (filter seq (map :value (filter ok? last-looks)))
+             :hangs (filter #(= :silent (:error %)) tries)}
+            (anomalies {:tries tries, :holds holds, :looks looks})))))

@@ -1,0 +1,50 @@
+(ns jepsen.balsa.recipes.faults
+  "Faults of applications, which happen while the nemesis breaks servers. A fault is [stage kind], such as [:holding :pause],
+  and is recorded as :fault in the operation's value."
+  (:require [jepsen.balsa.client :as client]
+            [jepsen.balsa.history :as history]))
+
+(def ^:private gap-ns
+  "Between two scheduled faults."
+  1500000000)
+
+(def more-time-s
+  "How much longer than asked a run may take on a slow machine, until each fault has had an effect."
+  360)
+
+(defn possible
+  "Returns those of the faults that the test can inject. Cutting an application off needs its balancer."
+  [{:keys [via]} faults]
+  (filterv #(or (= "proxy" via) (not (#{:cut :drop} (second %)))) faults))
+
+(defn schedule
+  "Returns a schedule that cycles through the faults, one at a time. Each is repeated until (effective? completion)."
+  [faults effective?]
+  {:effective? effective?, :state (atom {:due 0, :faults (cycle faults)})})
+
+(defn with-next
+  "Returns (invoke op). If a fault is due, it replaces the operation's value."
+  [{:keys [state effective?]} op invoke]
+  (let [{:keys [due faults] :as before} @state]
+    (if (and (<= due (history/now)) (compare-and-set! state before (assoc before :due Long/MAX_VALUE)))
+      (try
+        (let [op (assoc op :value {:fault (first faults)})
+              done (client/with-errors op (invoke op))]
+          (when (effective? done)
+            (swap! state update :faults rest))
+          done)
+        (finally (swap! state assoc :due (+ (history/now) gap-ns))))
+      (invoke op))))
+
+(defn checker
+  "Returns a checker that is unknown until each required fault was effective, and invalid if an application crashed."
+  [required effective?]
+  (fn [test history]
+    (let [done (history/completions history)
+          fault (comp :fault :value)
+          shown (frequencies (map fault (filter (every-pred fault effective?) done)))
+          missing (remove #(contains? shown %) (possible test required))
+          crashes (filter #(and (= :killed (:error %)) (not= :kill (second (fault %)))) done)]
+      (cond-> {:valid? (cond (seq crashes) false (seq missing) :unknown :else true), :shown shown}
+        (seq missing) (assoc :not-shown (vec missing))
+        (seq crashes) (assoc :crashed (first crashes))))))

@@ -1,0 +1,198 @@
+(ns jepsen.balsa.recipes.holding
+  "The workload of locks, elections and semaphores: applications acquire, write and release, and suffer faults while they
+  wait or hold. A holder that has lost its grant still writes.
+
+  A recipe is a map with the settings of jepsen.balsa.app.holder, the number of :clients, its :check, and two functions of a
+  server's URL: :granted returns the keys of the current grants, and :entries everything that the recipe has on the servers."
+  (:require [jepsen.balsa.checker :as checker]
+            [jepsen.balsa.client :as client]
+            [jepsen.balsa.history :as history]
+            [jepsen.balsa.program :as program]
+            [jepsen.balsa.random :as random]
+            [jepsen.balsa.recipes.exclusion :as exclusion]
+            [jepsen.balsa.recipes.faults :as faults]
+            [jepsen.balsa.recipes.host :as host])
+  (:import (clojure.lang ExceptionInfo)
+           (java.lang AutoCloseable)))
+
+(def ^:private poll-ms 200)
+(def ^:private long-wait-ms 60000)
+
+(def ^:private brief-faults
+  "Injected at random."
+  [[:waiting :interrupt] [:waiting :close] [:holding :interrupt]])
+
+(def ^:private slow-faults
+  "Injected one at a time, since each can block the other clients for a TTL."
+  [[:holding :pause] [:holding :cut] [:holding :close]])
+
+(def ^:private later-faults
+  "Follow the slow faults if the run is long enough."
+  [[:waiting :pause] [:holding :kill] [:waiting :drop] [:holding :drop] [:waiting :cut]])
+
+(defn- poll!
+  "Calls f until its result is done?, or any lease would have expired; returns the last result. Time spent in requests, or
+  after one that failed, does not count."
+  [f done?]
+  (let [end (+ (System/currentTimeMillis) long-wait-ms)]
+    (loop [left exclusion/expiry-ms]
+      (let [result (try
+                     (f)
+                     (catch ExceptionInfo failure
+                       (when (< end (System/currentTimeMillis))
+                         (throw failure))))]
+        (if (and result (or (done? result) (neg? left)))
+          result
+          (do (Thread/sleep (long poll-ms))
+              (recur (if result (- left poll-ms) left))))))))
+
+(defn- with-stalls
+  "Returns (f) with :stalled, the time that a bystander meanwhile spent waiting for the servers or the CPU."
+  [{:keys [granted]} {:keys [server]} f]
+  (let [start (history/now)
+        done (promise)
+        served-ms (future (loop [ms 0]
+                            (if (deref done poll-ms false)
+                              ms
+                              (recur (if (:error (client/with-errors nil (granted server))) ms (+ ms (long poll-ms)))))))
+        result (try (f) (finally (deliver done true)))]
+    (assoc result :stalled (max 0 (- (history/now) start (* 1000000 @served-ms))))))
+
+(defn- take!
+  "Has the application acquire, under the fault if that is for waiters."
+  [{:keys [ttl-ms]} host app {:keys [wait-ms after-ms last?], [stage kind] :fault, :or {wait-ms 15000, after-ms 20}}]
+  (let [asked (history/now)
+        wait-ms (if last? long-wait-ms wait-ms)
+        kind (when (= :waiting stage) kind)]
+    (program/tell! app [:take {:wait-ms wait-ms, :fault (#{:interrupt :close} kind), :after-ms after-ms}])
+    (when (#{:kill :pause :cut :drop} kind)
+      (Thread/sleep (long after-ms))
+      (if (= :kill kind)
+        (host/kill! host)
+        (host/isolated host kind #(Thread/sleep (long (* 3/2 ttl-ms))))))
+    (assoc (program/answer! app) :asked asked :got (history/now))))
+
+(defn- start-write!
+  "Has the application write under its grant. Returns a delay of the result."
+  [app]
+  (let [asked (history/now)]
+    (program/tell! app [:write])
+    (delay (assoc (program/answer! app) :asked asked :answered (history/now)))))
+
+(defn- late-write!
+  "Isolates the holder until its grant has expired. It is told to write before it can hear from a server again."
+  [{:keys [granted]} {:keys [server] :as host} app kind key]
+  @(host/isolated host kind
+                  (fn []
+                    (client/with-errors nil (poll! #(granted server) #(not-any? #{key} %)))
+                    (Thread/sleep (long poll-ms))
+                    (let [write (start-write! app)]
+                      (Thread/sleep (long poll-ms))
+                      write))))
+
+(defn- use!
+  "Has the holder write, work or suffer its fault, write again, and release. Returns the grant with the results."
+  [recipe host app {:keys [key closed?] :as grant} {:keys [work-ms], [stage kind] :fault}]
+  (let [kind (when (= :holding stage) kind)
+        stay? (contains? #{:pause :cut :drop} kind)
+        before @(start-write! app)
+        after (case kind
+                :kill (do (host/kill! host) nil)
+                :close (do (program/ask! app [:close]) @(start-write! app))
+                (:pause :cut :drop) (late-write! recipe host app kind key)
+                (do (Thread/sleep (long (or work-ms 0))) @(start-write! app)))
+        gave (history/now)
+        released (when after (program/ask! app [:release {:interrupt? (= :interrupt kind), :stay? stay?}]))
+        later (remove nil? [after (some-> (:last-write released) (assoc :asked gave :answered (history/now)))])]
+    (assoc grant
+           :gave gave
+           :stay? stay?
+           :unreported-loss? (:unreported-loss? released)
+           :writes (into [(assoc before :closed? closed?)] (map #(assoc % :closed? (or closed? (= :close kind)))) later))))
+
+(defn- hold!
+  "Acquires, uses and releases a grant. A holder that was isolated then acquires :again, a leader in the same election."
+  [recipe host {{:keys [begin-ms last?] :as value} :value, :as op}]
+  (Thread/sleep (long (or begin-ms 0)))
+  (let [app (host/program! host)
+        acquire! #(take! recipe host app value)
+        grant (merge op (if last? (with-stalls recipe host acquire!) (acquire!)))
+        done (if (= :ok (:type grant)) (use! recipe host app grant value) grant)]
+    (cond-> (dissoc done :stay?)
+      (:stay? done) (assoc :again (hold! recipe host {})))))
+
+(defrecord HoldingClient [recipe schedule host]
+  client/Client
+  (open! [client test node]
+    (let [settings (select-keys recipe [:recipe :resource :permits :ttl-ms])]
+      (assoc client :host (host/open! test node "jepsen.balsa.app.holder" settings))))
+
+  (invoke! [_ _test {:keys [f value] :as op}]
+    (case f
+      :hold (if (:replaceable? value)
+              (faults/with-next schedule op #(hold! recipe host %))
+              (hold! recipe host op))
+      :look (assoc op :type :ok :value (if (= :none value)
+                                         (poll! #((:entries recipe) (:server host)) empty?)
+                                         ((:granted recipe) (:server host))))))
+
+  AutoCloseable
+  (close [_]
+    (host/close! host)))
+
+(defn effective?
+  "Whether the operation's fault hit what it was aimed at."
+  [{:keys [type error writes again], {[stage kind] :fault} :value}]
+  (case stage
+    :waiting (case kind
+               :interrupt (= :interrupted error)
+               :close (= :closed error)
+               :kill (= :killed error)
+               (= :ok type))
+    :holding (and (:alive? (first writes))
+                  (case kind
+                    :pause (and (some exclusion/rejected? writes) (= :ok (:type again)))
+                    (:cut :drop) (and (not-every? :alive? writes) (= :ok (:type again)))
+                    true))))
+
+(defn- generator
+  "Mostly holders, some impatient and some with a brief fault; sometimes a look at the grants."
+  [_test _ctx]
+  (if (zero? (random/below 3))
+    {:f :look, :value nil}
+    {:f :hold
+     :value {:replaceable? true
+             :wait-ms (random/one-of [0 30 5000 5000 5000 5000])
+             :work-ms (random/one-of [0 0 20 100])
+             :fault (when (zero? (random/below 3)) (random/one-of brief-faults))
+             :after-ms (random/one-of [0 2 10 40])}}))
+
+(defn- final-phases
+  "On a healthy cluster, waiters are interrupted or time out, and must leave nothing behind. Then the holders and all waiters
+  but one are killed, a second apart: the survivor must acquire, then everyone, and again nothing may remain."
+  [{:keys [permits]} clients]
+  (let [holds (fn [values] (for [value (take clients values)] {:f :hold, :value value}))
+        nothing-left (repeat clients {:f :look, :value :none})
+        kills (concat (repeat permits [:holding :kill]) (repeat (- clients permits 1) [:waiting :kill]) [nil])]
+    [(holds (concat (repeat permits {:work-ms 1200, :fault [:holding :interrupt], :wait-ms 5000})
+                    (cycle [{:begin-ms 300, :fault [:waiting :interrupt], :after-ms 500} {:begin-ms 300, :wait-ms 500}])))
+     nothing-left
+     (holds (map-indexed (fn [i fault] {:last? true, :begin-ms (* i 1000), :after-ms 1000, :fault fault}) kills))
+     (holds (repeat {:last? true}))
+     nothing-left]))
+
+(defn workload
+  "Returns the workload of a recipe. It has few clients, since each is a process."
+  [{:keys [check] :as recipe} opts]
+  (let [clients (min (:clients recipe) (:concurrency opts))
+        schedule (faults/schedule (faults/possible opts (concat slow-faults later-faults)) effective?)
+        check (checker/compose {(:recipe recipe) check
+                                :client-faults (faults/checker (concat brief-faults slow-faults) effective?)})]
+    {:client (->HoldingClient recipe schedule nil)
+     :concurrency clients
+     :more-time (:more-time opts faults/more-time-s)
+     :generator generator
+     :enough check
+     :early-checker check
+     :checker check
+     :final-phases (final-phases recipe clients)}))

@@ -1,0 +1,51 @@
+(ns jepsen.balsa.recipes.host
+  "Runs one application of jepsen.balsa.app: its process and, with --via proxy, its load balancer."
+  (:require [jepsen.balsa.db :as db]
+            [jepsen.balsa.net.balancer :as balancer]
+            [jepsen.balsa.program :as program]))
+
+(defn open!
+  "Starts the application with one endpoint: the node, or a balancer for all nodes. At the first node its reads are stale by
+  default, which must make no difference to a recipe."
+  [{:keys [nodes via] :as test} node main settings]
+  (let [balancer (when (= "proxy" via)
+                   (balancer/open (map #(db/url test %) (cons node (remove #{node} nodes)))))
+        settings (assoc settings
+                        :url (:url balancer (db/url test node))
+                        :consistency (if (= node (first nodes)) "STALE" "LINEARIZABLE"))
+        start! #(program/start! test (when-not balancer node) main (pr-str settings))]
+    {:server (db/url test node), :balancer balancer, :start! start!, :program (atom (start!)), :killed? (atom false)}))
+
+(defn program!
+  "Returns the application's program, restarted if kill! ended it."
+  [{:keys [program start! killed?]}]
+  (when (compare-and-set! killed? true false)
+    (reset! program (start!)))
+  @program)
+
+(defn kill!
+  "Kills the application."
+  [{:keys [program killed?]}]
+  (reset! killed? true)
+  (program/kill! @program))
+
+(defn isolated
+  "Returns (f), which runs while the application is paused (:pause) or cut off from all servers. After a :cut its traffic
+  arrives late; after a :drop its connections are closed."
+  [{:keys [program balancer]} fault f]
+  (if (= :pause fault)
+    (program/signal! @program "STOP")
+    (balancer/cut! balancer))
+  (try
+    (f)
+    (finally
+      (case fault
+        :pause (program/signal! @program "CONT")
+        :cut (balancer/heal! balancer)
+        :drop (balancer/restart! balancer)))))
+
+(defn close!
+  "Ends the application and its balancer."
+  [{:keys [balancer] :as host}]
+  (kill! host)
+  (some-> balancer balancer/close!))

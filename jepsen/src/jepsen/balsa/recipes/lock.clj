@@ -1,0 +1,34 @@
+(ns jepsen.balsa.recipes.lock
+  "The Java client's DistributedLock and LeaderElection. The key of a grant is its fencing token."
+  (:require [jepsen.balsa.kv :as kv]
+            [jepsen.balsa.recipes.exclusion :as exclusion]
+            [jepsen.balsa.recipes.holding :as holding]))
+
+(def ^:private settings {:resource "job", :permits 1, :ttl-ms 3000, :clients 3})
+
+(defn holders
+  "Returns the fencing tokens of all locks that are held. A lock without a holder has no waiters."
+  [server]
+  (mapv :fence (:items (kv/request! server "GET" (str "/v1/locks?timeout=" kv/*timeout-ms* "ms") {}))))
+
+(defn- decreases
+  "Returns the adjacent pairs of coll in which the token decreases."
+  [token coll]
+  (filter (fn [[a b]] (< (token b) (token a))) (partition 2 1 coll)))
+
+(defn- anomalies
+  "Fencing tokens must not decrease: in the order of accepted writes, of holders, or of the calls of an onChange listener."
+  [{:keys [tries holds]}]
+  {:late-writes (decreases second (sort (for [{:keys [key writes]} holds, revision (keep :revision writes)] [revision key])))
+   :token-decreased (decreases :key (sort-by :got (filter exclusion/confirmed? holds)))
+   :observer-went-back (mapcat #(decreases identity (:observed %)) tries)})
+
+(defn check-lock
+  "Checks the history of a lock or an election."
+  [_test history]
+  (exclusion/check settings anomalies history))
+
+(defn workload
+  "Returns the workload of the recipe :lock or :election."
+  [recipe opts]
+  (holding/workload (assoc settings :recipe recipe :check check-lock :granted holders :entries holders) opts))

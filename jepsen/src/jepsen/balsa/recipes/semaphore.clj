@@ -1,0 +1,43 @@
+(ns jepsen.balsa.recipes.semaphore
+  "The Java client's Semaphore, with fewer permits than clients."
+  (:require [clojure.string :as str]
+            [jepsen.balsa.kv :as kv]
+            [jepsen.balsa.recipes.exclusion :as exclusion]
+            [jepsen.balsa.recipes.holding :as holding]
+            [jepsen.balsa.recipes.lock :as lock]
+            [jepsen.balsa.spans :as spans]))
+
+(def ^:private permits 2)
+(def ^:private settings {:recipe :semaphore, :resource "pool", :permits permits, :ttl-ms 5000, :clients 5})
+
+(defn- in-use
+  "Returns the keys of the permits that are in use."
+  [server]
+  (mapv :key (:items (kv/page server "semaphores/pool/" 1000))))
+
+(defn- entries
+  "Returns the permits in use, and the first waiter."
+  [server]
+  (into (in-use server) (lock/holders server)))
+
+(defn- effects
+  "Returns the span of revisions in which a permit certainly existed. Its key ends with the first one."
+  [{:keys [key writes]}]
+  (let [granted (parse-long (subs key (inc (str/last-index-of key "/"))))]
+    [granted (reduce max granted (keep :revision writes)) key]))
+
+(defn- anomalies
+  "The store must never have more permits than the limit."
+  [{:keys [holds looks]}]
+  {:too-many-in-use (filter #(< permits (count %)) (map :value looks))
+   :too-many-effects (spans/crowds permits (map effects holds))})
+
+(defn check-semaphore
+  "Checks the history of a semaphore."
+  [_test history]
+  (exclusion/check settings anomalies history))
+
+(defn workload
+  "Returns the workload."
+  [opts]
+  (holding/workload (assoc settings :check check-semaphore :granted in-use :entries entries) opts))
