@@ -225,11 +225,12 @@ final class Calls implements AutoCloseable {
 
     private <T> CompletableFuture<T> begin(Invocation<T> invocation, Runnable ended) {
         underWay.add(invocation);
-        CompletableFuture<T> result = invocation.start();
+        CallFuture<T> result = invocation.start();
+        result.beforeCompletion(ended);
         leaderWatch.callStarted();
         var unused = result.whenComplete((value, error) -> {
             underWay.remove(invocation);
-            ended.run();
+            result.release(); // It may have been cancelled.
         });
         if (closed) {
             invocation.end("closed", "the client is closed");

@@ -36,7 +36,7 @@ final class Invocation<T> {
     private final ScheduledExecutorService timer;
     private final Duration deadline;
     private final long endNanos;
-    private final CompletableFuture<T> result = new CompletableFuture<>();
+    private final CallFuture<T> result = new CallFuture<>();
 
     // Guarded by this.
     private final Attempts attempts = new Attempts();
@@ -76,7 +76,7 @@ final class Invocation<T> {
         this.endNanos = System.nanoTime() + deadline.toNanos();
     }
 
-    CompletableFuture<T> start() {
+    CallFuture<T> start() {
         ScheduledFuture<?> deadlineTimer;
         try {
             deadlineTimer = timer.schedule(this::deadlinePassed, deadline.toNanos(), TimeUnit.NANOSECONDS);
@@ -97,7 +97,7 @@ final class Invocation<T> {
         giveUpAttempt(underWay(), "no answer yet");
         synchronized (this) {
             if (searches) {
-                leaderSearch.report(attempts::add);
+                leaderSearch.report(attempts);
             }
         }
         fail(code, why, null);

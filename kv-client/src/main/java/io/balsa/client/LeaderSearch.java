@@ -65,14 +65,20 @@ final class LeaderSearch {
         return begun.found;
     }
 
-    /** Passes on what each server has answered to the search under way. */
-    void report(BiConsumer<Endpoint, String> to) {
+    /** Records each server's response to the current search. A pending request does not hide an earlier error. */
+    void report(Attempts attempts) {
         Round current;
         synchronized (this) {
             current = round;
         }
         if (current != null) {
-            current.report(to);
+            current.report((server, response) -> {
+                if (response.equals(Round.NO_ANSWER)) {
+                    attempts.addGivenUp(server, response);
+                } else {
+                    attempts.add(server, response);
+                }
+            });
         }
     }
 
