@@ -145,7 +145,7 @@ final class RecoveryTest {
     }
 
     private static JsonNode lock(Host host, String who) throws Exception {
-        return host.json("POST", "/v1/locks/job?queue", TTL, "Idempotency-Key", who, "Idempotency-Since", "0");
+        return host.json("POST", "/v1/locks/job?queue&forward", TTL, "Idempotency-Key", who, "Idempotency-Since", "0");
     }
 
     private static Work work(Host host, String who) throws Exception {
@@ -211,6 +211,7 @@ final class RecoveryTest {
         InProcess leader = n1.start("n1");
         InProcess survivor = n2.start("n2", "--join");
         eventually(() -> n1.add(n2).statusCode() == 201);
+        assertCatchesUp(n2, n1); // The first lock needs every member to have announced its command version.
         Work known = work(n1, "A");
         assertThat(n1.send("PUT", "/v1/kv/kept", "x").statusCode()).isEqualTo(201);
         assertCatchesUp(n2, n1);

@@ -26,14 +26,40 @@ final class FullTtl {
 
     /** Renews the lease and runs {@code respond}, or sends the error. */
     static void renew(Answers answers, Exchange exchange, long lease, Runnable respond) {
+        renew(answers, exchange, lease, respond, () -> exchange.send(Problems.leaseNotFound(lease)));
+    }
+
+    /**
+     * Responds to a retry with its remembered outcome. Released Java clients abandon {@code acquire} if joining the queue returns 404, and
+     * rejoin if polling their entry does. So their form of the request gets the expired entry as a waiter, never as the holder.
+     */
+    static void replay(Answers answers, Exchange exchange, long lease, Outcome outcome, Write.Answer answer) {
+        Runnable respond = () -> answer.send(outcome);
+        if (exchange.parameters().has(LockRequest.QUEUE)
+                && exchange.head().idempotencySince() >= 0
+                && !Answers.forwards(exchange)) {
+
+            renew(
+                    answers,
+                    exchange,
+                    lease,
+                    respond,
+                    () -> answer.send(new Outcome.Waiting(outcome.revision(), lease, LeaseCommand.TTL_MILLIS_MIN)));
+        } else {
+            renew(answers, exchange, lease, respond);
+        }
+    }
+
+    private static void renew(Answers answers, Exchange exchange, long lease, Runnable respond, Runnable expired) {
         answers.node(exchange)
                 .write(
                         CommandCodec.encode(new LeaseCommand.KeepAlive(lease, 0)),
                         Common.timeoutMillis(exchange.parameters()),
-                        exchange.then(result -> renewed(answers, exchange, lease, result, respond)));
+                        exchange.then(result -> renewed(answers, exchange, result, respond, expired)));
     }
 
-    private static void renewed(Answers answers, Exchange exchange, long lease, WriteResult result, Runnable respond) {
+    private static void renewed(
+            Answers answers, Exchange exchange, WriteResult result, Runnable respond, Runnable expired) {
         boolean retryable = exchange.head().idempotencyKey() != null;
         if (result instanceof WriteResult.Applied applied) {
             if (applied.outcome() instanceof Outcome.Granted) {
@@ -42,7 +68,7 @@ final class FullTtl {
                 answers.denied(exchange, denied.known());
             } else {
                 answers.revisionHeader(exchange, applied.outcome().revision());
-                exchange.send(Problems.leaseNotFound(lease));
+                expired.run();
             }
         } else if (result instanceof WriteResult.Unknown unknown) {
             answers.raftHeaders(exchange, unknown.leader(), unknown.term());

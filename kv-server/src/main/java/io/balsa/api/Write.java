@@ -187,7 +187,7 @@ final class Write implements Consumer<WriteResult>, Runnable {
                 if (replayed == 0) {
                     answer(applied.outcome());
                 } else {
-                    FullTtl.renew(answers, exchange, replayed, () -> answer(applied.outcome()));
+                    FullTtl.replay(answers, exchange, replayed, applied.outcome(), this::answer);
                 }
             }
         } else if (reply instanceof WriteResult.NotApplied refused) {

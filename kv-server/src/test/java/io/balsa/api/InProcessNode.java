@@ -33,6 +33,7 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
@@ -219,7 +220,16 @@ final class InProcessNode implements Node, AutoCloseable {
     @Override
     public void writeOnce(ByteBuffer command, long since, long timeoutMillis, Consumer<WriteResult> reply) {
         lastSince = since;
-        write(command, timeoutMillis, reply);
+        // Like the real node, it reports index 0 for a remembered outcome.
+        AtomicBoolean remembered = new AtomicBoolean();
+        thread.execute(() -> remembered.set(machine.precedent(command, since).outcome() != null));
+        write(
+                command,
+                timeoutMillis,
+                result -> reply.accept(
+                        remembered.get() && result instanceof WriteResult.Applied applied
+                                ? new WriteResult.Applied(applied.outcome(), 0, applied.term())
+                                : result));
     }
 
     @Override

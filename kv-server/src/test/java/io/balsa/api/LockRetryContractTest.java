@@ -106,4 +106,18 @@ class LockRetryContractTest {
                 .isEqualTo("lease_not_found");
         assertThat(server.get("/v1/locks/own?place=" + holder).status()).isEqualTo(200);
     }
+
+    @Test
+    void aReleasedClientLearnsOfTheExpiryByPollingItsEntry() {
+        byte[] body = "{\"ttl\":\"100s\"}".getBytes(StandardCharsets.UTF_8);
+        String[] headers = {"Idempotency-Key", "old", "Idempotency-Since", "0"};
+        long lease = leaseOf(server.send("POST", "/v1/locks/old?queue", body, headers));
+        passSeconds(110);
+
+        Answer retry = server.send("POST", "/v1/locks/old?queue", body, headers);
+
+        assertThat(retry.status()).isEqualTo(202);
+        assertThat(retry.json().path("ttlMillis").asLong()).isEqualTo(1_000);
+        assertThat(server.get("/v1/locks/old?place=" + lease).code()).isEqualTo("lease_not_found");
+    }
 }
