@@ -13,6 +13,7 @@ import io.balsa.node.Node;
 import io.balsa.node.ReadResult;
 import io.balsa.node.Refusal;
 import io.balsa.node.Uncertainty;
+import io.balsa.raft.NodeId;
 import java.util.function.Consumer;
 
 /** One request that waits until a place in a lock's queue is the first. Owned by the event loop of its exchange. */
@@ -105,20 +106,25 @@ final class PlaceWait {
     private void refused(ReadResult.Refused refused) {
         leave();
         boolean isElsewhere = refused.reason() == Refusal.NOT_LEADER || refused.reason() == Refusal.NO_LEADER;
-        if (place == Place.OF_ITS_OWNER || !isElsewhere) {
+        if (place == Place.OF_ITS_OWNER || (place == Place.OF_THIS_REQUEST && !isElsewhere)) {
             answers.refused(exchange, refused.reason(), refused.leader(), refused.term());
             return;
         }
         // A place was taken, and may still be there.
         answers.raftHeaders(exchange, refused.leader(), refused.term());
         boolean repeatable = place == Place.OF_AN_IDEMPOTENCY_KEY;
-        exchange.send(Problems.of(Uncertainty.LEADER_CHANGED, refused.leader(), repeatable));
+        Uncertainty reason = isElsewhere ? Uncertainty.LEADER_CHANGED : Uncertainty.COMMIT_TIMEOUT;
+        exchange.send(Problems.of(reason, refused.leader(), repeatable));
     }
 
     /** The client is gone, or this server stops. */
     private void giveUp() {
         leave();
-        exchange.send(answers.problem(Refusal.STOPPING, answers.node.status().leader()));
+        NodeId leader = answers.node.status().leader();
+        exchange.send(
+                place == Place.OF_AN_IDEMPOTENCY_KEY
+                        ? Problems.of(Uncertainty.STOPPED, leader, true)
+                        : answers.problem(Refusal.STOPPING, leader));
     }
 
     /** Nobody waits for what becomes of it: without it the place ends by itself, somewhat later. */
