@@ -198,9 +198,12 @@ public final class Server implements AutoCloseable {
         return answer == null ? TransportJournals.answer(leadership.journal(), question) : answer;
     }
 
+    private Node guarded(Node node) {
+        return config.access().limited() ? new AuthenticationGuard(node) : node;
+    }
+
     private Api api() {
-        Node node = new SpaceGuard(
-                config.access().limited() ? new AuthenticationGuard(raftThread) : raftThread, spaceWatch, telemetry);
+        Node node = new SpaceGuard(guarded(raftThread), spaceWatch, telemetry);
         TcpTransport transport = peers.transport();
         transport.serveForwarded(follower -> new ForwardedRequests(node, transport.thread(), follower));
         ForwardingNode forwarding = opened.closeLater(new ForwardingNode(
@@ -215,7 +218,7 @@ public final class Server implements AutoCloseable {
                 new TransportMemberProbe(peers.transport()),
                 raftThread::lastTurnAgeMillis,
                 new TransportJournals(leadership.journal(), peers.transport()),
-                new TransportServers(transport, forwarding, new RaftLeaderTransfer(vertx, forwarding, true)),
+                new TransportServers(transport, guarded(forwarding), new RaftLeaderTransfer(vertx, forwarding, true)),
                 metrics,
                 watches,
                 new StoreBackups(store),

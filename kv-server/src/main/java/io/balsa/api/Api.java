@@ -112,7 +112,7 @@ public record Api(
         Answers answers = new Answers(cluster, store.room(), new Renewals(routes::after), others);
 
         ServerJson own = own();
-        Gate gate = new Gate(answers);
+        Gate gate = new Gate(answers, local.hasAuthSetting());
         routes.guardedBy((route, handler) -> Needs.guard(route, handler, gate));
         List<Service> services = List.of(
                 new KeyService(answers),

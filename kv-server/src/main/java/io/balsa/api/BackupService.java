@@ -10,6 +10,7 @@ import io.balsa.http.ResponseStream;
 import io.balsa.http.Routes;
 import io.balsa.http.Service;
 import io.balsa.kv.Query;
+import io.balsa.kv.QueryResult;
 import io.balsa.kv.Role;
 import io.balsa.metrics.SnapshotMeters;
 import io.balsa.node.Consistency;
@@ -54,18 +55,22 @@ final class BackupService implements Service {
     private void begin(Exchange exchange, Routes routes) {
         exchange.delegate();
         long deadline = System.nanoTime() + WAIT_NANOS_MAX;
-        answers.node.read(
-                new Query.May(Role.OfCluster.NOTHING),
-                Consistency.LINEARIZABLE,
-                Common.timeoutMillis(exchange.parameters()),
-                exchange.then(result -> {
-                    if (result instanceof ReadResult.Refused refused) {
-                        answers.refused(exchange, refused.reason(), refused.leader(), refused.term());
-                    } else {
-                        // The status may be a tick old; the next one knows what the read has seen.
-                        routes.after(LOOK_MILLIS, () -> await(exchange, routes, appliedIndex(), deadline));
-                    }
-                }));
+        // Authentication may have been turned on since the request was admitted.
+        answers.node(exchange)
+                .read(
+                        new Query.May(Role.OfCluster.BACKUP),
+                        Consistency.LINEARIZABLE,
+                        Common.timeoutMillis(exchange.parameters()),
+                        exchange.then(result -> {
+                            if (result instanceof ReadResult.Refused refused) {
+                                answers.refused(exchange, refused.reason(), refused.leader(), refused.term());
+                            } else if (((ReadResult.Served) result).result() instanceof QueryResult.Denied denied) {
+                                answers.denied(exchange, denied.known());
+                            } else {
+                                // The status may be a tick old; the next one knows what the read has seen.
+                                routes.after(LOOK_MILLIS, () -> await(exchange, routes, appliedIndex(), deadline));
+                            }
+                        }));
     }
 
     private long appliedIndex() {

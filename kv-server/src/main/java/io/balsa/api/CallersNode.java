@@ -1,6 +1,5 @@
 package io.balsa.api;
 
-import io.balsa.forward.ForwardingNode;
 import io.balsa.kv.Access;
 import io.balsa.kv.CommandCodec;
 import io.balsa.kv.Credential;
@@ -112,7 +111,7 @@ final class CallersNode extends Relay {
     @Override
     public void awaitLock(long lease, boolean keepsPlace, long timeoutMillis, Consumer<ReadResult> reply) {
         // A lagging follower may not know that authentication is on.
-        boolean isForwarded = node instanceof ForwardingNode && !node.status().isLeader();
+        boolean isForwarded = node.forwards() && !node.status().isLeader();
         if (!node.access().isOn() && !isForwarded) {
             node.awaitLock(lease, keepsPlace, timeoutMillis, reply);
             return;

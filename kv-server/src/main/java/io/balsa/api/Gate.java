@@ -14,7 +14,10 @@ import java.util.function.Predicate;
 final class Gate {
     private final Answers answers;
 
-    Gate(Answers answers) {
+    private final boolean hasAuthSetting;
+
+    Gate(Answers answers, boolean hasAuthSetting) {
+        this.hasAuthSetting = hasAuthSetting;
         this.answers = answers;
     }
 
@@ -79,7 +82,7 @@ final class Gate {
         }
         Access access = answers.node.access();
         // A lagging follower may not know that authentication is on, and the leader trusts what it forwards.
-        if (access.isOn() || Answers.forwards(exchange)) {
+        if (access.isOn() || Answers.forwards(exchange) || (hasAuthSetting && !access.isTurnedOff())) {
             ReadResult.Refused refused = (ReadResult.Refused) result;
             answers.refused(exchange, refused.reason(), refused.leader(), refused.term());
         } else {

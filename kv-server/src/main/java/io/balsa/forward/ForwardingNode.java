@@ -71,6 +71,11 @@ public final class ForwardingNode extends Relay implements AutoCloseable {
     }
 
     @Override
+    public boolean forwards() {
+        return true;
+    }
+
+    @Override
     public void change(
             MembershipChange change, long expectedRevision, long timeoutMillis, Consumer<ChangeResult> reply) {
         long deadlineNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(timeoutMillis);

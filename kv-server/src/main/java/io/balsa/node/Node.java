@@ -64,4 +64,9 @@ public interface Node {
 
     /** Who may do what, as of the last entry that this server has applied. */
     Access access();
+
+    /** Whether it passes requests on to the leader while this server is a follower. */
+    default boolean forwards() {
+        return false;
+    }
 }

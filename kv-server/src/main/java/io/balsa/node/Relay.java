@@ -56,4 +56,9 @@ public class Relay implements Node {
     public Access access() {
         return node.access();
     }
+
+    @Override
+    public boolean forwards() {
+        return node.forwards();
+    }
 }
