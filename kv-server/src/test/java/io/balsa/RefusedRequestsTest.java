@@ -34,10 +34,11 @@ final class RefusedRequestsTest {
     Path directory;
 
     private int httpPort;
+    /** The same at each start: a new address would change the membership. */
     private int raftPort;
 
     private Server start() throws IOException, InterruptedException {
-        raftPort = Ports.free();
+
         ServerCommand command = new ServerCommand();
         new CommandLine(command)
                 .parseArgs(
@@ -60,6 +61,7 @@ final class RefusedRequestsTest {
     @Test
     @EnabledOnOs(OS.LINUX) // It looks into /proc.
     void nothingIsLeftOfRequestsThatWereRefused() throws Exception {
+        raftPort = Ports.free();
         try (Server server = start()) {
             awaitReady(server);
             assertThat(ask(

@@ -39,7 +39,7 @@ final class ArgumentsTest {
             entry(Path.class, Path.of("a.pem")),
             entry(Duration.class, Duration.ofMillis(1)));
 
-    private static final Set<String> MAY_BE_NULL = Set.of("revision", "target", "start", "end", "pageCursor");
+    private static final Set<String> MAY_BE_NULL = Set.of("revision", "target", "start", "end", "pageCursor", "cursor");
 
     @Test
     void nullIsRefusedByTheNameOfItsParameter() throws Exception {

@@ -164,7 +164,7 @@ final class LockCommandTest {
     void commandIsGoneWithTheLock() throws Exception {
         String stubborn =
                 "trap '' TERM; (trap '' TERM; while :; do sleep 0.1; done) & balsa put stubborn x --timeout 60s; wait";
-        Process balsa = balsa("lock", "lost", "--ttl", "3s", "--", "sh", "-c", stubborn);
+        Process balsa = balsa("lock", "lost", "--ttl", "9s", "--", "sh", "-c", stubborn);
         awaitValue("stubborn", "x");
         List<ProcessHandle> family = balsa.descendants().toList();
         assertThat(family).hasSizeGreaterThanOrEqualTo(2);

@@ -49,7 +49,7 @@ final class QuotaTest {
             assertThat(client.get("k1").orElseThrow().valueText()).isEqualTo(value);
             cluster.awaitLeader();
             for (int i = 0; i < 12; i++) {
-                assertThat(client.delete("k" + i, CallOption.exactlyOnce())).isTrue();
+                assertThat(client.delete("k" + i, CallOption.exactlyOnce())).isEqualTo(i < written[0]);
             }
             await("there is room again").atMost(CHECKPOINT_MAX).until(() -> {
                 try {
