@@ -108,6 +108,17 @@ final class Recovery {
 
     private void awaitLeader() {
         await(electionsUntilLeader() * world.faults.timeouts.electionMillisMax() * 1_000L, this::isLed);
+        if (!isLed()) {
+            // A server that is being removed hears from no leader, and the removal may need a voter that is far behind.
+            await(FILL_STEPS_MAX * FILL_STEP_MICROS, () -> !isRemovalPending());
+        }
+    }
+
+    private boolean isRemovalPending() {
+        return world.members().stream()
+                .filter(server -> server.life() != null && server.isLeader())
+                .anyMatch(leader -> world.members().stream()
+                        .anyMatch(member -> !status(leader).membership().contains(member.id)));
     }
 
     /** Where no vote may be missing, two that ask at once take it from each other, and most elections are nobody's. */

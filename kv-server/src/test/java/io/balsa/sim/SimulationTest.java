@@ -32,6 +32,11 @@ class SimulationTest {
                         "lease denied under version 5");
     }
 
+    @Test
+    void aRemovalMayWaitForASlowVoterAfterHealing() throws InterruptedException {
+        assertThat(run(122_602_301, 122_602_301)).containsKeys("write", "read");
+    }
+
     /** Its tag gives it a JVM with the optimizing compiler. */
     @Test
     @Tag("simulation")
