@@ -8,6 +8,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -54,7 +56,12 @@ final class ReleasedDataTest {
         Path data = work.resolve("data");
         Directories.unpack(packed, data);
         String id = name.equals("killed") ? "n2" : "n1";
-        ServerProcess server = new Build("today", ServerProcess.java()).server(id, data, work.resolve("log"));
+        // A new address would add a log entry at an unpredictable moment.
+        Matcher address = Pattern.compile("\"raftAddress\":\"([^\"]+)")
+                .matcher(Files.readString(packed.resolveSibling(name + ".http")));
+        assertThat(address.find()).isTrue();
+        ServerProcess server = new Build("today", ServerProcess.java())
+                .server(id, data, work.resolve("log"), "--advertise-raft=" + address.group(1));
         assertThat(missing(questions, server)).as("at the first start").isEmpty();
         // Now it is today's own directory, and its log has gone on.
         List<Exchange> aboutData = new ArrayList<>(questions);
