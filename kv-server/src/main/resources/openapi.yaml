@@ -2545,6 +2545,7 @@ components:
               keys: {type: integer}
               owner: {type: [string, 'null'], description: The user who created it.}
               lock: {type: [string, 'null'], description: The lock that it holds or waits for.}
+              waiting: {type: boolean, description: True if the lease is waiting in the queue of `lock`; false if it holds the lock or has none.}
         more: {type: boolean}
         cursor: {type: string, description: Requests the next page.}
         revision: {type: integer, format: int64}

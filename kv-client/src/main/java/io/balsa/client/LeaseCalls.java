@@ -120,18 +120,21 @@ final class LeaseCalls {
     private static LeasePage.Item item(JsonParser json) throws IOException {
         Fields item = new Fields();
         Answers.object(json, item);
-        return new LeasePage.Item(infoOf(item.numbers), item.texts.get("owner"), item.texts.get("lock"));
+        return new LeasePage.Item(infoOf(item.numbers), item.texts.get("owner"), item.texts.get("lock"), item.waiting);
     }
 
     /** The strings and numbers of an object. */
     private static final class Fields implements Answers.MemberReader {
         private final Map<String, String> texts = new HashMap<>();
         private final Numbers numbers = new Numbers();
+        private boolean waiting;
 
         @Override
         public void read(String name, JsonParser json) throws IOException {
             if (json.currentToken() == JsonToken.VALUE_STRING) {
                 texts.put(name, json.getText());
+            } else if (name.equals("waiting")) {
+                waiting = json.currentToken() == JsonToken.VALUE_TRUE;
             } else {
                 numbers.read(name, json);
             }

@@ -140,6 +140,9 @@ final class AccessService implements Service {
     }
 
     private static void turned(Exchange exchange, boolean on, String token) {
+        if (!token.isEmpty()) {
+            exchange.concerns("on, operator token " + Tokens.id(Tokens.credential(token)));
+        }
         JsonBuffer json = exchange.json();
         json.beginObject();
         json.field("enabled", on);
@@ -162,6 +165,8 @@ final class AccessService implements Service {
     private void newToken(Exchange exchange, String user, TokenDetails details) {
         String token = Tokens.draw();
         Credential credential = Tokens.credential(token);
+        // Set before the write: the token may be created even if the outcome is unknown.
+        exchange.concerns(user + " token " + Tokens.id(credential));
         AccessCommand command = new AccessCommand.PutToken(credential, user, details);
         // In a rolling upgrade the creation date may be left out, but nothing that the client asked for.
         boolean isPlain = details.label().isEmpty() && details.expiresMillis() == TokenDetails.NEVER;

@@ -5,6 +5,7 @@ import io.balsa.http.Headers;
 import io.balsa.http.JsonBuffer;
 import io.balsa.http.Problem;
 import io.balsa.http.Route;
+import io.balsa.kv.Credential;
 import io.balsa.node.Consistency;
 import io.balsa.node.Node;
 import io.balsa.node.NodeStatus;
@@ -103,6 +104,11 @@ final class Answers {
                 : callers.node(exchange);
     }
 
+    /** Returns the node with the server's own permissions, for cleaning up after this request. */
+    Node nodeAsServer(Exchange exchange) {
+        return new CallersNode(forwards(exchange) ? others.forwardingNode() : node, Credential.SERVER);
+    }
+
     /** Returns whether the client wants forwarding instead of a redirect. */
     static boolean forwards(Exchange exchange) {
         return exchange.parameters().has(Route.FORWARD)
@@ -139,6 +145,9 @@ final class Answers {
     }
 
     private Problem denial(Exchange exchange, boolean known) {
+        if (!known && exchange.head().authorization() != null) {
+            return Problems.invalidToken();
+        }
         String user = known ? user(exchange) : null;
         return user == null ? Problems.denied(known) : Denials.problem(user, exchange.routeName());
     }

@@ -113,6 +113,7 @@ public record Api(
 
         ServerJson own = own();
         Gate gate = new Gate(answers, local.hasAuthSetting());
+        routes.identifyUsersBy(answers::user);
         routes.guardedBy((route, handler) -> Needs.guard(route, handler, gate));
         List<Service> services = List.of(
                 new KeyService(answers),

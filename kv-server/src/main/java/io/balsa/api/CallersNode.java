@@ -3,7 +3,6 @@ package io.balsa.api;
 import io.balsa.kv.Access;
 import io.balsa.kv.CommandCodec;
 import io.balsa.kv.Credential;
-import io.balsa.kv.KeyRange;
 import io.balsa.kv.Outcome;
 import io.balsa.kv.Query;
 import io.balsa.kv.QueryResult;
@@ -117,29 +116,16 @@ final class CallersNode extends Relay {
             return;
         }
         read(new Query.Place(lease), Consistency.LINEARIZABLE, Common.TIMEOUT_MILLIS_DEFAULT, result -> {
-            if (result instanceof ReadResult.Served served && !(served.result() instanceof QueryResult.Denied)) {
-                node.awaitLock(lease, keepsPlace, timeoutMillis, waited -> reply.accept(unlessRevoked(waited)));
+            if (result instanceof ReadResult.Served served && served.result() instanceof QueryResult.Place entry) {
+                // An entry that already holds the lock may be in use, so it is never removed early.
+                node.awaitLock(
+                        lease,
+                        keepsPlace,
+                        timeoutMillis,
+                        entry.waits() ? new WaiterRevocation(node, caller, reply) : reply);
             } else {
                 reply.accept(result);
             }
         });
-    }
-
-    /** The caller may have lost the permission while it waited. */
-    private ReadResult unlessRevoked(ReadResult result) {
-        Access access = node.access();
-        if (result instanceof ReadResult.Served served
-                && served.result() instanceof QueryResult.Place place
-                && place.holder() != null
-                && !access.may(
-                        caller, Role.Right.LOCK, KeyRange.of(place.holder().name()))
-                && !access.may(caller, Role.OfCluster.OPERATE)) {
-            return new ReadResult.Served(
-                    new QueryResult.Denied(place.revision(), access.userOf(caller) != null),
-                    served.consistency(),
-                    served.leader(),
-                    served.term());
-        }
-        return result;
     }
 }

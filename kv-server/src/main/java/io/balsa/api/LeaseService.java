@@ -141,6 +141,7 @@ final class LeaseService implements Service {
             json.field("keys", lease.keys());
             json.nullable("owner", lease.owner());
             json.nullable("lock", lease.lock());
+            json.field("waiting", lease.waiting());
             json.endObject();
         }
         json.endArray();

@@ -84,6 +84,7 @@ final class PlaceWait {
         }
         ReadResult.Served served = (ReadResult.Served) result;
         if (served.result() instanceof QueryResult.Denied denied) {
+            leave();
             answers.denied(exchange, denied.known());
             return;
         }
@@ -130,7 +131,8 @@ final class PlaceWait {
     /** Nobody waits for what becomes of it: without it the place ends by itself, somewhat later. */
     private void leave() {
         if (place == Place.OF_THIS_REQUEST) {
-            answers.node(exchange)
+            // The caller may have lost the permission to remove its entry.
+            answers.nodeAsServer(exchange)
                     .write(
                             CommandCodec.encode(new LeaseCommand.End(lease)),
                             Common.TIMEOUT_MILLIS_DEFAULT,

@@ -71,6 +71,13 @@ final class Problems {
                                 + " when they follow a redirect, curl keeps it with --location-trusted");
     }
 
+    /** Expired tokens are deleted, so the server cannot tell these causes apart. */
+    static Problem invalidToken() {
+        return Problem.of(
+                UNAUTHENTICATED,
+                "the token has expired, was deleted, or was not issued by this cluster; an operator can create another with 'balsa token new USER'");
+    }
+
     static Problem forbidden(String detail) {
         return Problem.of(FORBIDDEN, detail);
     }

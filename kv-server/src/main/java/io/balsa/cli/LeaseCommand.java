@@ -118,6 +118,7 @@ final class LeaseCommand {
                     describe(json, lease);
                     json.writeStringField("owner", item.owner());
                     json.writeStringField("lock", item.lock());
+                    json.writeBooleanField("waiting", item.waiting());
                 });
             } else {
                 line().getOut()
@@ -128,7 +129,7 @@ final class LeaseCommand {
                                 seconds(lease.remaining()),
                                 lease.keys(),
                                 cell(item.owner()),
-                                cell(item.lock()));
+                                cell(item.lock()) + (item.waiting() ? " (waiting)" : ""));
             }
         }
 

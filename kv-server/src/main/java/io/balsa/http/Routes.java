@@ -8,6 +8,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -45,6 +46,7 @@ public final class Routes {
     private final List<Parameter> parameters = new ArrayList<>();
     private final List<CharSequence> commonHeaders = new ArrayList<>();
     private Guard guard = (route, handler) -> handler;
+    private Function<Exchange, @Nullable String> users = exchange -> null;
 
     Routes(HttpConfig config, Metrics metrics, Loop loop) {
         this.config = config;
@@ -75,6 +77,20 @@ public final class Routes {
     /** Each route that is added from here on is asked about. */
     public void guardedBy(Guard newGuard) {
         guard = newGuard;
+    }
+
+    /** Sets how the audit log identifies the user of a request that failed before it was authorized. */
+    public void identifyUsersBy(Function<Exchange, @Nullable String> lookup) {
+        users = lookup;
+    }
+
+    @Nullable
+    String userOf(Exchange exchange) {
+        try {
+            return users.apply(exchange);
+        } catch (Refused malformedCredentials) {
+            return null;
+        }
     }
 
     /** Also answers HEAD. */

@@ -51,7 +51,8 @@ final class Trail {
             return;
         }
         PeerCertificate certificate = exchange.clientCertificate();
-        String who = user != null ? user : certificate == null ? null : certificate.toString();
+        String name = user != null ? user : exchange.dispatcher.routes.userOf(exchange);
+        String who = name != null ? name : certificate == null ? null : certificate.toString();
         String on = target == null ? null : shortened(target.toString());
         log.record(new AuditEntry(
                 Instant.now(), who, exchange.connection.peerHost(), exchange.routeName(), on, status, failure));

@@ -91,7 +91,8 @@ final class Queries implements Query.Handler<QueryResult> {
                 leases.remainingMillis(lease),
                 lease.allKeys(),
                 lease.owner(),
-                place == null ? null : place.name());
+                place == null ? null : place.name(),
+                place != null && place.previous() != 0);
     }
 
     @Override

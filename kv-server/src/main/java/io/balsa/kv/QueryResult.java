@@ -46,7 +46,8 @@ public sealed interface QueryResult {
                 long remainingMillis,
                 int keys,
                 @Nullable String owner,
-                @Nullable Key lock) {}
+                @Nullable Key lock,
+                boolean waiting) {}
     }
 
     /** Of {@link Query.Lock}; null when nobody holds it. */

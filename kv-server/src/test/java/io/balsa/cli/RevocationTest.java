@@ -20,6 +20,7 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
+import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -30,6 +31,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.Future;
 import org.awaitility.core.ConditionFactory;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
@@ -202,8 +204,9 @@ final class RevocationTest {
                 .asLong();
         assertThat(queued).isGreaterThan(held);
         assertThat(balsa("lease list"))
-                .containsPattern(held + " +3600s +\\d+s +0 +ann +app/job")
-                .contains("ben");
+                .containsPattern(held + " +3600s +\\d+s +0 +ann +app/job\\R")
+                .containsPattern("ben +app/job \\(waiting\\)");
+        assertThat(balsa("lease list --output json")).containsSubsequence("\"waiting\":false", "\"waiting\":true");
         JsonNode page = json(request(ben, "GET /v1/leases?limit=1", ""));
         assertThat(page.path("items")).isEmpty();
         page = json(request(
@@ -226,6 +229,46 @@ final class RevocationTest {
     }
 
     @Test
+    void revokedWaitersLeaveTheQueueAndTheNextOneAcquiresTheLock() throws Exception {
+        restart(true);
+        String ann = user("ann", "--grant lock:job");
+        String ben = user("ben", "--grant lock:job");
+        String admin = user("admin", "--cluster operate");
+        String join = "POST /v1/locks/job?queue";
+        String poll = "GET /v1/locks/job?wait=60s&place=";
+        long held = json(request(OPERATOR, join, TTL)).path("fence").asLong();
+        var plain = startWait(request(ann, "POST /v1/locks/job?wait=60s", TTL), 1);
+        var keyed = startWait(
+                request(ben, "POST /v1/locks/job?wait=60s&forward", TTL).header("Idempotency-Key", "k"), 2);
+        var polled = startWait(request(ann, poll + json(request(ann, join, TTL)).path("lease"), ""), 3);
+        long next = json(request(OPERATOR, join, TTL)).path("lease").asLong();
+        var foreign = startWait(request(admin, poll + next, ""), 4);
+
+        balsa("role set ann --grant read:job");
+        balsa("token delete " + Tokens.id(Tokens.credential(ben)));
+        balsa("user delete admin");
+        balsa("lease revoke " + held);
+
+        assertThat(plain.get()).isEqualTo(403);
+        assertThat(balsa("lease list")).doesNotContainPattern("(?m)^" + (held + 1) + " ");
+        assertThat(List.of(keyed.get(), polled.get(), foreign.get())).containsExactly(401, 403, 401);
+        assertThat(status(ann, poll + next, "")).isEqualTo(403);
+        assertThat(json(request(OPERATOR, "GET /v1/leases", "")).findValuesAsText("lease"))
+                .containsExactly(Long.toString(next));
+    }
+
+    /** Returns the future status of a request, once the server holds this many lock waits. */
+    private Future<Integer> startWait(HttpRequest.Builder request, int waits) {
+        var response = http.sendAsync(request.build(), BodyHandlers.discarding());
+        HttpRequest metrics = request(OPERATOR, "GET /metrics", "").build();
+        eventually()
+                .untilAsserted(() -> assertThat(
+                                http.send(metrics, BodyHandlers.ofString()).body())
+                        .containsPattern("(?m)^balsa_lock_waits\\S* " + waits));
+        return response.thenApply(HttpResponse::statusCode);
+    }
+
+    @Test
     void denialsBackupsAndExpiriesAreAuditedWithTheirTargets() throws Exception {
         restart(true);
         String app = user("app", "--grant read,watch:app/ --cluster view");
@@ -242,6 +285,8 @@ final class RevocationTest {
         status(app, "POST /v1/batch", "{'operations':[{'op':'get','key':'pay/4'},{'op':'delete','key':'pay/5'}]}");
         status("nobody", "POST /v1/batch", "{'operations':[{'op':'keepalive','lease':7}]}");
         status(app, "GET /v1/snapshot", "");
+        status(OPERATOR, "PUT /v1/roles/bad", "{");
+        status(OPERATOR, "DELETE /v1/roles/bad?unknown", "");
         status(backup, "GET /v1/snapshot", "");
         status(backup, "DELETE /v1/users/app", "");
         try (InputStream watch = http.send(
@@ -259,9 +304,14 @@ final class RevocationTest {
                 "403 app POST /v1/batch delete pay/5",
                 "401 null POST /v1/batch keepalive 7",
                 "403 app GET /v1/snapshot",
+                "400 operator PUT /v1/roles/{name} bad",
+                "400 operator DELETE /v1/roles/{name}",
+                "201 operator POST /v1/users/{name}/tokens app token " + Tokens.id(Tokens.credential(app)),
                 "200 backup GET /v1/snapshot all data at index",
                 "403 backup DELETE /v1/users/{name} app",
                 "403 app GET /v1/watch prefix=app/",
                 "delete expired token " + Tokens.id(Tokens.credential(brief)));
+        assertThat(json(request(brief, "GET /v1/kv/app/1", "")).path("detail").asText())
+                .contains("has expired");
     }
 }
