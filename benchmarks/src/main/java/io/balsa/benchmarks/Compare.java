@@ -40,7 +40,7 @@ import picocli.CommandLine.Option;
         mixinStandardHelpOptions = true,
         sortOptions = false,
         showDefaultValues = true,
-        description = "Puts the same loads on clusters of Balsa, etcd and ZooKeeper, one at a time, on this machine.")
+        description = "Runs the same workloads against local Balsa, etcd and ZooKeeper clusters.")
 public final class Compare implements Callable<Integer> {
     private static final int TROUBLE = 1;
 
@@ -48,61 +48,69 @@ public final class Compare implements Callable<Integer> {
             names = "--systems",
             split = ",",
             defaultValue = "balsa,etcd,zookeeper,kafka,redis,mongodb",
-            description = "balsa, etcd (jetcd), zookeeper: through their clients; balsa-http, etcd-http: raw HTTP/1.1;"
-                    + " balsa-wrk, etcd-wrk, etcd-h2load-apart: puts by C load generators; balsa-pipelined,"
-                    + " etcd-pipelined, etcd-h2load: the same, many requests under way on each of few connections;"
-                    + " balsa-tls, etcd-tls: through their clients, with TLS; balsa-other: see --other-balsa-jar;"
-                    + " balsa-follower: the client reaches only one follower, which forwards;"
-                    + " redis-alone: one server without a copy, which flushes each write;"
-                    + " kafka (its controllers), redis (with Sentinel), mongodb: for"
-                    + " --fail-over alone")
+            description = "Systems to measure. balsa, etcd, zookeeper: Java clients; balsa-http, etcd-http:"
+                    + " plain HTTP/1.1; balsa-wrk, etcd-wrk, etcd-h2load-apart: puts from C load generators;"
+                    + " balsa-pipelined, etcd-pipelined, etcd-h2load: the same, with several requests in"
+                    + " flight per connection; balsa-tls, etcd-tls: Java clients with TLS; balsa-other: see"
+                    + " --other-balsa-jar; balsa-follower: writes forwarded by one follower; redis-alone:"
+                    + " one unreplicated server that flushes each write; kafka (controllers), redis (with"
+                    + " Sentinel), mongodb: only with --fail-over.")
     private List<String> systemNames = List.of();
 
-    @Option(names = "--workloads", split = ",", defaultValue = "put,get,stale-get,mix,cas,txn,range,put-1k,put-16k")
+    @Option(
+            names = "--workloads",
+            split = ",",
+            defaultValue = "put,get,stale-get,mix,cas,txn,range,put-1k,put-16k",
+            description = "Workloads to run.")
     private List<String> workloadNames = List.of();
 
-    @Option(names = "--clients", split = ",", defaultValue = "1,16,64,256", description = "operations in flight")
+    @Option(
+            names = "--clients",
+            split = ",",
+            defaultValue = "1,16,64,256",
+            description = "Numbers of concurrent clients.")
     private List<Integer> clients = List.of();
 
-    @Option(names = "--every-count", description = "all workloads with every number of clients, not put alone")
+    @Option(names = "--every-count", description = "Run every workload, not only put, with every client count.")
     private boolean everyCount;
 
-    @Option(names = "--rates", split = ",", description = "open loops with so many operations a second, too")
+    @Option(names = "--rates", split = ",", description = "Also run at these fixed rates, in operations per second.")
     private List<Double> rates = new ArrayList<>();
 
-    @Option(names = "--value-bytes", defaultValue = "256")
+    @Option(names = "--value-bytes", defaultValue = "256", description = "Value size in bytes.")
     private int valueBytes;
 
-    @Option(names = "--keys", defaultValue = "10000", description = "how many there are before the loads")
+    @Option(names = "--keys", defaultValue = "10000", description = "Number of keys to preload.")
     private long keys;
 
-    @Option(names = "--nodes", split = ",", defaultValue = "3")
+    @Option(names = "--nodes", split = ",", defaultValue = "3", description = "Cluster sizes.")
     private List<Integer> nodes = List.of();
 
-    @Option(names = "--seconds", defaultValue = "20", description = "recorded, of each load")
+    @Option(names = "--seconds", defaultValue = "20", description = "Measured duration of each run.")
     private int seconds;
 
-    @Option(names = "--warm-up", defaultValue = "5", description = "seconds before that")
+    @Option(names = "--warm-up", defaultValue = "5", description = "Warm-up before each run, in seconds.")
     private int warmUpSeconds;
 
     @Option(
             names = "--settle",
             defaultValue = "0",
-            description =
-                    "more seconds before the first load of each cluster, so that JVMs have compiled what they run")
+            description = "Additional warm-up for each new cluster, in seconds, to let JIT compilation finish.")
     private int settleSeconds;
 
-    @Option(names = "--rounds", defaultValue = "5", description = "0: none, only what else is asked for")
+    @Option(
+            names = "--rounds",
+            defaultValue = "5",
+            description = "Number of rounds. Use 0 to run only --fail-over or --growth.")
     private int rounds;
 
     @Option(
             names = "--together",
-            description =
-                    "all clusters at once, and each load on one after the other in every round: for differences of a"
-                            + " few percent, with short loads and many rounds; no cold starts, no --rates")
+            description = "Keep all clusters running and alternate the load between them. With short runs and"
+                    + " many rounds, this detects differences of a few percent. Excludes cold starts and --rates.")
     private boolean together;
 
-    @Option(names = "--fail-over", defaultValue = "0", description = "how often to break a leader, for each fault")
+    @Option(names = "--fail-over", defaultValue = "0", description = "Number of failovers to measure for each fault.")
     private int failOvers;
 
     @Option(names = "--faults", split = ",", defaultValue = "KILL,STOP", description = "${COMPLETION-CANDIDATES}")
@@ -111,52 +119,72 @@ public final class Compare implements Callable<Integer> {
     @Option(names = "--tunings", split = ",", defaultValue = "DEFAULT,TIGHT", description = "${COMPLETION-CANDIDATES}")
     private List<Tuning> tunings = List.of();
 
-    @Option(names = "--growth", split = ",", description = "numbers of keys, ascending, to fill one cluster with")
+    @Option(
+            names = "--growth",
+            split = ",",
+            description = "Key counts, in ascending order, at which to measure a growing cluster.")
     private List<Long> growth = new ArrayList<>();
 
-    @Option(names = "--minutes-max", defaultValue = "180", description = "begin nothing new after that")
+    @Option(names = "--minutes-max", defaultValue = "180", description = "Time limit after which no new run starts.")
     private int minutesMax;
 
-    @Option(names = "--out", defaultValue = "benchmarks", description = "where RESULTS.md and results/ go")
+    @Option(names = "--out", defaultValue = "benchmarks", description = "Output directory for RESULTS.md and results/.")
     private Path out = Path.of("benchmarks");
 
-    @Option(names = "--work-dir", defaultValue = "benchmarks/target/compare", description = "the clusters' data")
+    @Option(
+            names = "--work-dir",
+            defaultValue = "benchmarks/target/compare",
+            description = "Directory for cluster data.")
     private Path work = Path.of("benchmarks/target/compare");
 
     @Option(
             names = "--java",
             defaultValue = "java",
-            description = "that runs the servers of Balsa, ZooKeeper and Kafka")
+            description = "Java executable for the Balsa, ZooKeeper and Kafka servers.")
     private String java = "java";
 
-    @Option(names = "--balsa-jar", defaultValue = "kv-server/target/kv-server.jar")
+    @Option(names = "--balsa-jar", defaultValue = "kv-server/target/kv-server.jar", description = "Balsa's server jar.")
     private Path balsaJar = Path.of("kv-server/target/kv-server.jar");
 
     @Option(
             names = "--other-balsa-jar",
             defaultValue = "kv-server/target/kv-server.jar",
-            description = "of the system balsa-other: another version, or the same to see what chance does")
+            description = "Server jar for balsa-other. Use the same jar to measure noise.")
     private Path otherBalsaJar = Path.of("kv-server/target/kv-server.jar");
 
-    @Option(names = "--balsa-java-opts", defaultValue = "", description = "JVM flags; the wrapper asks the launcher")
+    @Option(
+            names = "--balsa-java-opts",
+            defaultValue = "",
+            description = "JVM flags for Balsa. The script defaults to the launcher's flags.")
     private String balsaJavaOptions = "";
 
-    @Option(names = "--other-balsa-java-opts", description = "JVM flags of the system balsa-other; by default the same")
+    @Option(
+            names = "--other-balsa-java-opts",
+            description = "JVM flags for balsa-other. Defaults to --balsa-java-opts.")
     private @Nullable String otherBalsaJavaOptions;
 
-    @Option(names = "--balsa-args", defaultValue = "", description = "further arguments of every Balsa server")
+    @Option(names = "--balsa-args", defaultValue = "", description = "Additional arguments for every Balsa server.")
     private String balsaArguments = "";
 
-    @Option(names = "--zookeeper-jars", defaultValue = "benchmarks/target/zookeeper")
+    @Option(
+            names = "--zookeeper-jars",
+            defaultValue = "benchmarks/target/zookeeper",
+            description = "Directory with ZooKeeper's server jars.")
     private Path zooKeeperJars = Path.of("benchmarks/target/zookeeper");
 
-    @Option(names = "--zookeeper-heap", defaultValue = "-Xmx1000m", description = "the default of its start script")
+    @Option(names = "--zookeeper-heap", defaultValue = "-Xmx1000m", description = "Heap size flag for ZooKeeper.")
     private String zooKeeperHeap = "-Xmx1000m";
 
-    @Option(names = "--kafka-jars", defaultValue = "benchmarks/target/kafka")
+    @Option(
+            names = "--kafka-jars",
+            defaultValue = "benchmarks/target/kafka",
+            description = "Directory with Kafka's server jars.")
     private Path kafkaJars = Path.of("benchmarks/target/kafka");
 
-    @Option(names = "--etcd-quota-bytes", defaultValue = "0", description = "0: etcd's default")
+    @Option(
+            names = "--etcd-quota-bytes",
+            defaultValue = "0",
+            description = "Storage quota for etcd; 0 uses its default.")
     private long etcdQuotaBytes;
 
     private final String command;
@@ -180,7 +208,7 @@ public final class Compare implements Callable<Integer> {
     @Override
     public Integer call() throws IOException, InterruptedException {
         if (together && !rates.isEmpty()) {
-            console.println("--together has closed loops alone: leave out --rates, or --together.");
+            console.println("--together cannot be combined with --rates.");
             return TROUBLE;
         }
         Files.createDirectories(work);
@@ -188,7 +216,7 @@ public final class Compare implements Callable<Integer> {
         List<MeasuredSystem> systems = available(results);
         if (systems.isEmpty()) {
             console.println("There is nothing to measure."
-                    + (failOvers == 0 ? " Kafka, Redis and MongoDB are measured with --fail-over alone." : ""));
+                    + (failOvers == 0 ? " Kafka, Redis and MongoDB require --fail-over." : ""));
             return TROUBLE;
         }
         Settings settings = settings(
@@ -213,7 +241,7 @@ public final class Compare implements Callable<Integer> {
             }
         }
         report.write(out);
-        console.println("Written: " + out.resolve("RESULTS.md"));
+        console.println("Wrote " + out.resolve("RESULTS.md"));
         return 0;
     }
 
@@ -320,7 +348,7 @@ public final class Compare implements Callable<Integer> {
             case "redis" -> new MeasuredSystem(name, new RedisServers(), DriverKind.JEDIS, null);
             case "redis-alone" -> new MeasuredSystem(name, new RedisAlone(), DriverKind.LETTUCE, null);
             case "mongodb" -> new MeasuredSystem(name, new MongoServers(), DriverKind.MONGODB_SYNC, null);
-            default -> throw new IllegalArgumentException("no system is named " + name + "; see --help");
+            default -> throw new IllegalArgumentException("unknown system " + name + "; see --help");
         };
     }
 

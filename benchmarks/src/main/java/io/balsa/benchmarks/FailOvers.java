@@ -60,7 +60,7 @@ final class FailOvers {
         String setting = tuning.name().toLowerCase(Locale.ROOT);
         String faultName = fault.name().toLowerCase(Locale.ROOT);
         if (fault == Fault.TRANSFER && !system.servers().canTransfer()) {
-            results.note("SKIPPED: " + system.name() + " has no command that hands leadership over");
+            results.note("SKIPPED: " + system.name() + " does not support leadership transfer");
             return;
         }
         out.printf(Locale.ROOT, "fail-over: %s, timeouts %s, %s%n", system.name(), setting, faultName);
@@ -203,7 +203,7 @@ final class FailOvers {
         for (int member = 0; member < MEMBERS; member++) {
             while (!cluster.serves(member)) {
                 if ((System.nanoTime() - begin) / 1_000_000 > OUTAGE_MAX_MILLIS) {
-                    throw new IOException("a member did not do its part within " + OUTAGE_MAX_MILLIS + " ms");
+                    throw new IOException("a member did not become healthy within " + OUTAGE_MAX_MILLIS + " ms");
                 }
                 Thread.sleep(POLL_MILLIS);
             }

@@ -145,7 +145,7 @@ final class ForeignTool implements LoadGenerator {
         String[] numbers = output.lines()
                 .filter(line -> line.startsWith("RESULT "))
                 .findFirst()
-                .orElseThrow(() -> new IOException("wrk said: " + output))
+                .orElseThrow(() -> new IOException("unexpected wrk output: " + output))
                 .split(" ", -1);
         long requests = Long.parseLong(numbers[1]);
         double seconds = Long.parseLong(numbers[2]) / 1e6;
@@ -207,7 +207,7 @@ final class ForeignTool implements LoadGenerator {
         String line = output.lines()
                 .filter(each -> each.startsWith("requests:"))
                 .findFirst()
-                .orElseThrow(() -> new IOException("h2load said: " + output));
+                .orElseThrow(() -> new IOException("unexpected h2load output: " + output));
         for (String word : line.split("[^0-9]+", -1)) {
             if (!word.isEmpty()) {
                 counts.add(Long.parseLong(word));

@@ -25,20 +25,20 @@ final class Probe implements Window {
             serversBefore = cluster.usage();
             generatorBefore = Usage.ofThisProcess();
         } catch (IOException e) {
-            throw new UncheckedIOException("a server ended", e);
+            throw new UncheckedIOException("a server exited", e);
         }
     }
 
     @Override
     public void ends() {
         if (serversBefore == null || generatorBefore == null) {
-            throw new IllegalStateException("ends before it begins");
+            throw new IllegalStateException("the measurement was not started");
         }
         try {
             servers = cluster.usage().since(serversBefore);
             generator = Usage.ofThisProcess().since(generatorBefore);
         } catch (IOException e) {
-            throw new UncheckedIOException("a server ended", e);
+            throw new UncheckedIOException("a server exited", e);
         }
     }
 

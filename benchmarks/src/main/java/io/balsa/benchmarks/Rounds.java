@@ -50,7 +50,7 @@ final class Rounds {
             for (int nodes : settings.nodes()) {
                 for (int i = 0; i < systems.size(); i++) {
                     if (settings.outOfTime()) {
-                        results.note("out of time in round " + round + ": rounds are incomplete");
+                        results.note("time limit reached in round " + round + ": rounds are incomplete");
                         return;
                     }
                     MeasuredSystem system = systems.get((i + round - 1) % systems.size());
@@ -78,8 +78,8 @@ final class Rounds {
                 }
                 inTurns(started);
             } catch (IOException e) {
-                results.note("all at once failed: " + firstLine(e));
-                out.println("FAILED: all at once: " + e.getMessage());
+                results.note("the --together run failed: " + firstLine(e));
+                out.println("FAILED: --together: " + e.getMessage());
             } finally {
                 for (Started each : started) {
                     each.cluster.close();
@@ -97,8 +97,8 @@ final class Rounds {
             for (int clients : settings.clientsFor(workload)) {
                 for (int round = 1; round <= settings.rounds(); round++) {
                     if (settings.outOfTime()) {
-                        results.note("out of time in round " + round + " of " + workload.name() + " with " + clients
-                                + " clients: loads are incomplete");
+                        results.note("time limit reached in round " + round + " of " + workload.name() + " with "
+                                + clients + " clients: loads are incomplete");
                         return;
                     }
                     for (int i = 0; i < started.size(); i++) {
@@ -209,7 +209,7 @@ final class Rounds {
                     : Route.toLeader(cluster.addresses(), cluster.awaitLeader());
             try (Driver driver = system.driver().open(route, clients, new Values(valueBytes))) {
                 if (!workload.kinds().stream().allMatch(driver::supports)) {
-                    results.note(system.name() + " has nothing like the workload " + workload.name());
+                    results.note(system.name() + " does not support the workload " + workload.name());
                     return false;
                 }
                 LoadGenerator generator =

@@ -130,7 +130,7 @@ final class RoundsTest {
         rounds(settings(workloads, 1, SETTLE, "idle"), results).run(() -> {});
         long end = System.nanoTime();
         assertThat(results.runs()).extracting(Run::workload).containsExactly("put", "get");
-        assertThat(results.notes()).containsExactly("idle has nothing like the workload lease-get");
+        assertThat(results.notes()).containsExactly("idle does not support the workload lease-get");
         long put = firstNanos.getOrDefault("/v3/kv/put", end);
         long get = firstNanos.getOrDefault("/v3/kv/range", end);
         Duration oneLoad = WARM_UP.plus(MEASURED);

@@ -7,10 +7,10 @@ import picocli.CommandLine.Option;
 
 /** How Balsa's servers are run, for each command that measures something on clusters that it starts. */
 public final class BalsaOptions {
-    @Option(names = "--balsa-java-opts", defaultValue = "", description = "flags for the servers' JVM")
+    @Option(names = "--balsa-java-opts", defaultValue = "", description = "JVM flags for the servers.")
     private String javaOptions = "";
 
-    @Option(names = "--jar", defaultValue = "kv-server/target/kv-server.jar", description = "the servers'")
+    @Option(names = "--jar", defaultValue = "kv-server/target/kv-server.jar", description = "Server jar.")
     private Path jar = Path.of("kv-server/target/kv-server.jar");
 
     /** Servers with these arguments. */

@@ -54,7 +54,7 @@ public final class BalsaServers implements ServerKind {
 
     @Override
     public @Nullable String missing() {
-        return Files.isRegularFile(jar) ? null : jar + " is not there: mvn -B -q package -DskipTests";
+        return Files.isRegularFile(jar) ? null : jar + " not found; run mvn -B -q package -DskipTests";
     }
 
     @Override

@@ -76,11 +76,12 @@ public final class Cluster implements AutoCloseable {
     private void awaitNextTry(long begin) throws IOException {
         for (Member member : members) {
             if (!member.isAlive()) {
-                throw new IOException(kind.name() + " " + member.address.id() + " ended:\n" + logTail(member));
+                throw new IOException(kind.name() + " " + member.address.id() + " exited:\n" + logTail(member));
             }
         }
         if (System.nanoTime() - begin > START_MAX.toNanos()) {
-            throw new IOException(kind.name() + " took no write in " + START_MAX + ":\n" + logTail(members.get(0)));
+            throw new IOException(
+                    kind.name() + " accepted no write within " + START_MAX + ":\n" + logTail(members.get(0)));
         }
         LockSupport.parkNanos(ASK_INTERVAL_NANOS);
     }
@@ -148,7 +149,7 @@ public final class Cluster implements AutoCloseable {
         Address from = members.get(leader).address;
         Address to = members.get((leader + 1) % members.size()).address;
         if (!kind.transfer(from, to)) {
-            throw new IOException(from.id() + " refused to hand over to " + to.id());
+            throw new IOException("leadership transfer from " + from.id() + " to " + to.id() + " was rejected");
         }
     }
 

@@ -57,7 +57,7 @@ public final class KafkaServers implements ServerKind {
 
     @Override
     public @Nullable String missing() {
-        return Files.isDirectory(jars) ? null : jars + " is not there: mvn -B -q -f benchmarks/kafka package";
+        return Files.isDirectory(jars) ? null : jars + " not found; run mvn -B -q -f benchmarks/kafka package";
     }
 
     @Override
@@ -115,7 +115,7 @@ public final class KafkaServers implements ServerKind {
                 "--cluster-id=" + cluster,
                 "--config=" + config));
         if (!Files.exists(self.directory().resolve("data/meta.properties"))) {
-            throw new IOException("kafka's directory was not formatted:\n" + said);
+            throw new IOException("cannot format Kafka's data directory:\n" + said);
         }
     }
 

@@ -46,7 +46,7 @@ public final class ZooKeeperServers implements ServerKind {
 
     @Override
     public @Nullable String missing() {
-        return Files.isDirectory(jars) ? null : jars + " is not there: mvn -B -q package -DskipTests";
+        return Files.isDirectory(jars) ? null : jars + " not found; run mvn -B -q package -DskipTests";
     }
 
     @Override

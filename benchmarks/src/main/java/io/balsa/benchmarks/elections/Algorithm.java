@@ -9,16 +9,16 @@ import java.util.function.Supplier;
 /** The ways to elect a leader that are compared. */
 enum Algorithm {
     BULLY("Bully, as published in 1982"),
-    BULLY_AS_TAUGHT("Bully, as textbooks teach it"),
+    BULLY_AS_TAUGHT("Bully, textbook version"),
     RING("Ring, as published in 1979, with timeouts added"),
-    RAFT("Raft, as Balsa has it"),
-    RAFT_WITHOUT_PRE_VOTE("Raft whose candidates do not ask first"),
-    RAFT_WITHOUT_STICKINESS("Raft whose voters heed no live leader"),
-    RAFT_WITHOUT_CHECK_QUORUM("Raft whose leader needs no majority to stay"),
-    RAFT_OF_FIGURE_2("Raft without any of the three"),
+    RAFT("Raft, as implemented in Balsa"),
+    RAFT_WITHOUT_PRE_VOTE("Raft without pre-vote"),
+    RAFT_WITHOUT_STICKINESS("Raft without leader stickiness"),
+    RAFT_WITHOUT_CHECK_QUORUM("Raft without check-quorum"),
+    RAFT_OF_FIGURE_2("Raft without extensions"),
     LEASE("A lease in a store, as in Kubernetes"),
     QUEUE("A lock in a store, with a queue"),
-    HERD("A lock in a store, which all watch");
+    HERD("A lock in a store, without a queue");
 
     private final String story;
 

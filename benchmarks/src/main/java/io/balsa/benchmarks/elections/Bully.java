@@ -170,7 +170,7 @@ final class Bully implements Elector {
         if (s == Status.ELECTION) {
             election();
         } else if (c != i) {
-            machine.note("misses node " + c);
+            machine.note("suspects node " + c);
             call(c, Procedure.ARE_YOU_THERE, () -> {}, this::election);
         }
     }

@@ -23,9 +23,8 @@ import picocli.CommandLine.TypeConversionException;
         mixinStandardHelpOptions = true,
         sortOptions = false,
         description = {
-            "Compares ways to elect a leader in a simulated network: the same faults for all, and the same seed always"
-                    + " gives the same run.",
-            "Without options it prints the tables of docs/ELECTIONS.md."
+            "Compares leader election algorithms under identical faults in a deterministic network" + " simulation.",
+            "Without options, prints the tables in docs/ELECTION-ALGORITHMS.md."
         },
         footer = {
             "",
@@ -48,47 +47,53 @@ public final class Elections implements Callable<Integer> {
             names = "--algorithm",
             split = ",",
             paramLabel = "NAME",
-            description = "One or several of: ${COMPLETION-CANDIDATES}. Default: all")
+            description = "One or more of: ${COMPLETION-CANDIDATES}. Default: all")
     private List<Algorithm> algorithms = List.of(Algorithm.values());
 
     @Option(
             names = "--scenario",
             split = ",",
             paramLabel = "NAME",
-            description = "One or several of: ${COMPLETION-CANDIDATES}. Default: all")
+            description = "One or more of: ${COMPLETION-CANDIDATES}. Default: all")
     private List<Scenario> scenarios = List.of(Scenario.values());
 
     @Option(
             names = "--nodes",
             split = ",",
             paramLabel = "N",
-            description = "How many nodes there are, from 3 to 31; several numbers are compared. Default: 5")
+            description = "Cluster sizes to compare, from 3 to 31. Default: 5")
     private List<Integer> nodes = List.of(5);
 
     @Option(
             names = "--seeds",
             defaultValue = "1000",
             paramLabel = "N",
-            description = "How many worlds are run for each algorithm and scenario. Default: ${DEFAULT-VALUE}")
+            description = "Number of runs for each algorithm and scenario. Default: ${DEFAULT-VALUE}")
     private int seeds;
 
     @Option(
             names = "--from",
             defaultValue = "1",
             paramLabel = "SEED",
-            description = "The first of these seeds. Default: ${DEFAULT-VALUE}")
+            description = "First seed. Default: ${DEFAULT-VALUE}")
     private long from;
 
-    @Option(names = "--csv", paramLabel = "FILE", description = "Also write medians, worsts and their seeds here.")
+    @Option(
+            names = "--csv",
+            paramLabel = "FILE",
+            description = "Also write the medians, worst cases and their seeds to this file.")
     private @Nullable Path csv;
 
     @Option(
             names = "--seed",
             paramLabel = "SEED",
-            description = "Run this world alone, of one algorithm and one scenario, and tell what happens.")
+            description = "Run a single seed of one algorithm and scenario, and print its events.")
     private @Nullable Long seed;
 
-    @Option(names = "--svg", paramLabel = "FILE", description = "With --seed: draw the election here instead.")
+    @Option(
+            names = "--svg",
+            paramLabel = "FILE",
+            description = "With --seed, write a sequence diagram to this file instead.")
     private @Nullable Path svg;
 
     public static void main(String[] arguments) {
@@ -124,24 +129,24 @@ public final class Elections implements Callable<Integer> {
                 return one;
             }
         }
-        throw new TypeConversionException("there is no '" + name + "', but " + Arrays.toString(all));
+        throw new TypeConversionException("unknown value '" + name + "'; expected one of " + Arrays.toString(all));
     }
 
     @Override
     public Integer call() throws IOException {
         for (int number : nodes) {
-            check(number >= NODES_MIN && number <= NODES_MAX, "--nodes: 3 to 31, not " + number);
+            check(number >= NODES_MIN && number <= NODES_MAX, "--nodes must be between 3 and 31, not " + number);
         }
-        check(seeds >= 1 && seeds <= SEEDS_MAX, "--seeds: 1 to 1000000, not " + seeds);
+        check(seeds >= 1 && seeds <= SEEDS_MAX, "--seeds must be between 1 and 1000000, not " + seeds);
         PrintWriter out = spec.commandLine().getOut();
         if (seed != null) {
             check(
                     algorithms.size() == 1 && scenarios.size() == 1 && nodes.size() == 1,
-                    "--seed is one world: it needs one --algorithm, one --scenario and at most one --nodes");
-            check(csv == null, "--csv is for many seeds, not for --seed");
+                    "--seed requires one --algorithm, one --scenario and at most one --nodes");
+            check(csv == null, "--csv cannot be combined with --seed");
             tell(out, algorithms.get(0), scenarios.get(0), nodes.get(0), seed);
         } else {
-            check(svg == null, "--svg draws one world: which --seed?");
+            check(svg == null, "--svg requires --seed");
             compare(out);
         }
         out.flush();

@@ -62,7 +62,7 @@ final class Faults {
         later(between(3_000, 5_000), () -> {
             world.network().heal();
             world.referee().linksChanged();
-            world.note(1, "all links work again");
+            world.note(1, "network restored");
         });
     }
 

@@ -83,7 +83,7 @@ final class LeaseRecipe implements Recipe {
             if (begun == round) {
                 round++;
                 leads = false;
-                machine.note("could not renew, and gives up");
+                machine.note("renewal failed, steps down");
                 acquire();
             }
         });

@@ -51,8 +51,7 @@ final class LockRecipe implements Recipe {
         // Asked twice, it must not stand in the queue behind itself.
         IdempotencyKey once = new IdempotencyKey(machine.id() + "-" + askedAtMicros + "-" + beginning);
         store.ask(
-                StoreClient.write(
-                        queues ? "a place in the queue" : "take the lock", false, new Command.Once(once, acquire)),
+                StoreClient.write(queues ? "join the queue" : "take the lock", false, new Command.Once(once, acquire)),
                 Session.TTL_MILLIS / 2,
                 outcome -> {
                     if (beginning == beginnings) {
@@ -108,7 +107,7 @@ final class LockRecipe implements Recipe {
     }
 
     private void lost() {
-        machine.note(holds ? "has lost the lock" : "has lost its place");
+        machine.note(holds ? "has lost the lock" : "queue entry expired");
         startLater();
         holds = false;
     }

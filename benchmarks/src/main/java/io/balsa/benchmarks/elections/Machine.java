@@ -66,7 +66,7 @@ final class Machine {
     /** Nothing runs here for so long. */
     void pause(long micros) {
         pausedUntilMicros = world.scheduler().nowMicros() + micros;
-        world.note(id, "stands still");
+        world.note(id, "paused");
         world.referee().look(this);
         world.scheduler().at(pausedUntilMicros, () -> {
             world.note(id, "wakes");

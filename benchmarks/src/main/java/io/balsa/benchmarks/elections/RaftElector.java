@@ -33,7 +33,7 @@ final class RaftElector implements Elector {
             } else if (message instanceof Message.RequestVote) {
                 return "vote in term " + term + "?";
             } else if (message instanceof Message.PreVoteReply reply) {
-                return reply.voteGranted() ? "would" : "would not";
+                return reply.voteGranted() ? "pre-vote" : "denied";
             } else if (message instanceof Message.RequestVoteReply reply) {
                 return reply.voteGranted() ? "vote" : "no vote";
             } else if (message instanceof Message.AppendEntries) {
@@ -147,7 +147,7 @@ final class RaftElector implements Elector {
         if (isCandidate || transition.role().equals("leader")) {
             machine.note(transition.role() + " of term " + transition.term());
         } else if (transition.trigger() == Transition.Trigger.NO_MAJORITY_CONTACT) {
-            machine.note("hears no majority, and steps down");
+            machine.note("loses quorum, steps down");
         }
     }
 

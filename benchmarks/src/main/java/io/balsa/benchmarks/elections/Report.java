@@ -27,12 +27,11 @@ final class Report {
 
     private String byScenario() {
         Function<Tally, String> scenario = tally -> tally.scenario().toString();
-        return "Longest time without exactly one leader that is obeyed, in seconds: median / worst, " + seeds() + "\n\n"
+        return "Longest time without a single accepted leader, in seconds: median / worst, " + seeds() + "\n\n"
                 + table(scenario, tally -> seconds(tally, Measure.WAIT_MICROS))
-                + "\nTime with two leaders or more, in seconds: median / worst; 0 is never\n\n"
+                + "\nTime with multiple leaders, in seconds: median / worst; 0 means never\n\n"
                 + table(scenario, tally -> seconds(tally, Measure.TWO_LEADERS_MICROS))
-                + "\nOver all these scenarios; messages: of the one election after a crash\n\n"
-                + sums();
+                + "\nAll scenarios combined; messages per election are measured after a crash\n\n" + sums();
     }
 
     private String byNodes() {
@@ -46,7 +45,7 @@ final class Report {
                 Function<Tally, String> nodes = tally -> tally.nodes() + " nodes";
                 text.append("Messages, when " + scenario.story() + ": median / worst, " + seeds() + "\n\n")
                         .append(one.table(nodes, Report::messages))
-                        .append("\nLongest time without exactly one leader that is obeyed, in seconds\n\n")
+                        .append("\nLongest time without a single accepted leader, in seconds\n\n")
                         .append(one.table(nodes, tally -> seconds(tally, Measure.WAIT_MICROS)))
                         .append('\n');
             }
@@ -82,11 +81,11 @@ final class Report {
     private String sums() {
         Markdown table = Markdown.table(
                 "algorithm",
-                "old leader's orders done",
-                "… with a fence",
+                "runs with stale writes",
+                "with fencing",
                 "seconds without a leader",
-                "calls in vain",
-                "messages of an election",
+                "failed campaigns",
+                "messages per election",
                 "messages/s when idle");
         for (Algorithm algorithm : Algorithm.values()) {
             List<Tally> its = of(algorithm);
@@ -98,7 +97,7 @@ final class Report {
                         all.percentWith(Measure.OLD_ORDERS_DONE) + " %",
                         algorithm.hasFence()
                                 ? all.percentWith(Measure.OLD_ORDERS_DONE_IN_SPITE_OF_FENCE) + " %"
-                                : "has none",
+                                : "no token",
                         String.format(Locale.ROOT, "%.1f", all.mean(Measure.WITHOUT_LEADER_MICROS) / World.SECOND),
                         String.format(Locale.ROOT, "%.1f", all.mean(Measure.VAIN_CALLS)),
                         election.scenario() == Scenario.CRASH ? messages(election) : "–",

@@ -32,8 +32,8 @@ final class Ring implements Elector {
 
     /** What is no part of the paper's algorithm. */
     enum Sign implements Payload {
-        RECEIPT("got it"),
-        ALIVE("still lead");
+        RECEIPT("ack"),
+        ALIVE("heartbeat");
 
         private final String label;
 
@@ -76,7 +76,7 @@ final class Ring implements Elector {
 
     private void miss() {
         if (leader != self) {
-            machine.note(leader == 0 ? "misses a leader" : "misses node " + leader);
+            machine.note(leader == 0 ? "has no leader" : "suspects node " + leader);
             leader = 0;
             takesPart = false;
             stand();
@@ -129,7 +129,7 @@ final class Ring implements Elector {
 
     private void take(Candidate candidate) {
         if (candidate.number() == self) {
-            machine.note("got its own number back, and leads");
+            machine.note("receives its own ID, leads");
             follow(self);
             pass(new Elected(self, 0));
         } else if (candidate.number() < self) {

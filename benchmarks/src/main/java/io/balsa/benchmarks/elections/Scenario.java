@@ -6,19 +6,19 @@ import java.util.Locale;
 
 /** What happens to a cluster that has a leader. */
 enum Scenario {
-    CRASH("the leader dies") {
+    CRASH("the leader crashes") {
         @Override
         void strike(Faults faults) {
             faults.leader().crash();
         }
     },
-    PAUSE("the leader stands still for 2 to 4 s, and goes on") {
+    PAUSE("the leader pauses for 2 to 4 s, then resumes") {
         @Override
         void strike(Faults faults) {
             faults.leader().pause(faults.between(2_000, 4_000));
         }
     },
-    PARTITION("the network splits in halves; the leader is in the smaller one") {
+    PARTITION("a partition leaves the leader in the minority") {
         @Override
         void strike(Faults faults) {
             List<Integer> others = faults.others();
@@ -29,7 +29,7 @@ enum Scenario {
             faults.healLater();
         }
     },
-    DEAF("a follower hears nobody, and is heard by all") {
+    DEAF("a follower can send messages but not receive them") {
         @Override
         void strike(Faults faults) {
             int deaf = faults.others().get(0);
@@ -38,14 +38,14 @@ enum Scenario {
             faults.healLater();
         }
     },
-    MUTE("the leader hears all, and is heard by nobody") {
+    MUTE("the leader can receive messages but not send them") {
         @Override
         void strike(Faults faults) {
             faults.others().forEach(other -> faults.cut(faults.leader().id(), other));
             faults.healLater();
         }
     },
-    BRIDGE("two halves that only one node can reach both of") {
+    BRIDGE("only one node can reach both sides of a partition") {
         @Override
         void strike(Faults faults) {
             List<Integer> all = new ArrayList<>(faults.others());
@@ -58,7 +58,7 @@ enum Scenario {
             faults.healLater();
         }
     },
-    FLAP("the node with the greatest id dies and comes back, again and again") {
+    FLAP("the node with the highest ID repeatedly crashes and restarts") {
         @Override
         void strike(Faults faults) {
             long at = 0;
@@ -70,14 +70,14 @@ enum Scenario {
             }
         }
     },
-    LOSS("of a hundred messages twenty are lost, and ten up to 500 ms late") {
+    LOSS("20% of messages are lost, and 10% are delayed by up to 500 ms") {
         @Override
         void strike(Faults faults) {
             faults.disturb(20, 10);
             faults.healLater();
         }
     },
-    CLOCK("the others' clocks are twice as fast as the leader's, and it is cut off") {
+    CLOCK("the leader is isolated, and its clock runs at half speed") {
         @Override
         void strike(Faults faults) {
             faults.leader().clockRuns(50);

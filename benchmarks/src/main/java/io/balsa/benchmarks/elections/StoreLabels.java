@@ -14,7 +14,7 @@ final class StoreLabels {
 
     static String of(Object result) {
         if (result instanceof Outcome.Granted || result instanceof Outcome.Written) {
-            return "yours";
+            return "acquired";
         } else if (result instanceof Outcome.LockHeld) {
             return "held";
         } else if (result instanceof Outcome.Waiting) {
@@ -22,7 +22,7 @@ final class StoreLabels {
         } else if (result instanceof Outcome.PreconditionFailed) {
             return "too late";
         } else if (result instanceof QueryResult.Place place) {
-            return place.holds() ? "it is your turn" : "still waits";
+            return place.holds() ? "lock granted" : "still waiting";
         }
         return "done";
     }

@@ -12,9 +12,9 @@ final class TaughtBully implements Elector {
     /** What nodes tell each other. */
     enum Message implements Payload {
         ELECTION("election"),
-        ANSWER("I live"),
-        COORDINATOR("I lead"),
-        ALIVE("still lead");
+        ANSWER("alive"),
+        COORDINATOR("coordinator"),
+        ALIVE("heartbeat");
 
         private final String label;
 
@@ -62,7 +62,7 @@ final class TaughtBully implements Elector {
 
     private void miss() {
         if (leader != self) {
-            machine.note(leader == 0 ? "misses a leader" : "misses node " + leader);
+            machine.note(leader == 0 ? "has no leader" : "suspects node " + leader);
             leader = 0;
             takesPart = false;
             election();

@@ -1,5 +1,5 @@
 /**
- * Ways to elect a leader, compared by measurement: what is behind {@code docs/ELECTIONS.md} and {@code benchmarks/elections}.
+ * Ways to elect a leader, compared by measurement: what is behind {@code docs/ELECTION-ALGORITHMS.md} and {@code benchmarks/elections}.
  *
  * <h2>A world</h2>
  *

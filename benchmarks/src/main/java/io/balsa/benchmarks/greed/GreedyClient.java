@@ -26,8 +26,7 @@ import picocli.CommandLine.Option;
         mixinStandardHelpOptions = true,
         sortOptions = false,
         showDefaultValues = true,
-        description =
-                "Measures how long a modest client waits alone, and beside one that puts all it can, without a limit and with one.")
+        description = "Measures how a greedy client affects another client's latency, with and without a rate limit.")
 public final class GreedyClient implements Callable<Integer> {
     private static final String MODEST = "127.0.0.1";
     private static final String GREEDY = "127.0.0.2";
@@ -36,19 +35,25 @@ public final class GreedyClient implements Callable<Integer> {
 
     private static final long HIGHEST_MICROS = 60_000_000;
 
-    @Option(names = "--connections", defaultValue = "256", description = "of the greedy client")
+    @Option(names = "--connections", defaultValue = "256", description = "Number of connections of the greedy client.")
     private int connections;
 
-    @Option(names = "--limit", defaultValue = "1000", description = "requests a second for each address")
+    @Option(
+            names = "--limit",
+            defaultValue = "1000",
+            description = "Rate limit per client address, in requests per second.")
     private int limit;
 
-    @Option(names = "--seconds", defaultValue = "10", description = "of each load, and of a warm-up before it")
+    @Option(names = "--seconds", defaultValue = "10", description = "Duration of each measurement and of its warm-up.")
     private int seconds;
 
     @Mixin
     private BalsaOptions balsa = new BalsaOptions();
 
-    @Option(names = "--work-dir", defaultValue = "benchmarks/target/greedy", description = "the clusters' data")
+    @Option(
+            names = "--work-dir",
+            defaultValue = "benchmarks/target/greedy",
+            description = "Directory for cluster data.")
     private Path work = Path.of("benchmarks/target/greedy");
 
     public static void main(String[] arguments) {
@@ -58,8 +63,8 @@ public final class GreedyClient implements Callable<Integer> {
     @Override
     public Integer call() throws Exception {
         measure("alone", 0, List.of());
-        measure("beside a greedy one, no limit", connections, List.of());
-        measure("beside a greedy one, limited", connections, List.of("--client-requests-per-s", "" + limit));
+        measure("with a greedy client, no rate limit", connections, List.of());
+        measure("with a greedy client, rate limited", connections, List.of("--client-requests-per-s", "" + limit));
         return 0;
     }
 
@@ -81,7 +86,7 @@ public final class GreedyClient implements Callable<Integer> {
             Histogram latencies = modest(leader);
             System.out.printf(
                     Locale.ROOT,
-                    "%s: median %.2f ms, p99 %.1f ms; the greedy client has %,d puts/s, %,d refused%n",
+                    "%s: median %.2f ms, p99 %.1f ms; greedy client: %,d puts/s, %,d rejected%n",
                     name,
                     latencies.getValueAtPercentile(50) / 1e3,
                     latencies.getValueAtPercentile(99) / 1e3,
@@ -103,7 +108,7 @@ public final class GreedyClient implements Callable<Integer> {
                 LockSupport.parkNanos(due - System.nanoTime());
                 int status = requests.put();
                 if (status >= 300) {
-                    throw new IOException("a modest put was answered " + status);
+                    throw new IOException("a put from the low-rate client failed with status " + status);
                 }
                 latencies.recordValue((System.nanoTime() - due) / 1_000);
             }

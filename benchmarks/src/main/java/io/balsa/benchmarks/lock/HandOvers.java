@@ -63,7 +63,7 @@ final class HandOvers {
             }
             Thread.sleep(SETTLE_MILLIS);
             if (next.stream().anyMatch(CompletableFuture::isDone)) {
-                throw new IOException("somebody leads beside the holder");
+                throw new IOException("a second candidate became leader while the holder was running");
             }
             List<CompletableFuture<Double>> waits = new ArrayList<>();
             long killedAt = System.nanoTime();
@@ -75,7 +75,7 @@ final class HandOvers {
             }
             Spread spread = Spread.of(millis);
             print(
-                    "another one leads %.1f s after kill -9 (median of %d; %.1f to %.1f), with a ttl of %d s",
+                    "new leader %.1f s after kill -9 (median of %d; %.1f to %.1f), with a TTL of %d s",
                     spread.median() / 1e3, elections, spread.least() / 1e3, spread.greatest() / 1e3, ttl.toSeconds());
         } finally {
             holder.destroyForcibly();
@@ -103,7 +103,7 @@ final class HandOvers {
         }
         Spread spread = Spread.of(millis);
         print(
-                "another one leads %.1f ms after a release (median of %d; %.1f to %.1f)",
+                "new leader %.1f ms after a release (median of %d; %.1f to %.1f)",
                 spread.median(), times, spread.least(), spread.greatest());
     }
 
@@ -135,12 +135,13 @@ final class HandOvers {
             long beganAt = System.nanoTime();
             release.run();
             if (!released.await(PATIENCE_SECONDS, TimeUnit.SECONDS)) {
-                throw new IOException("only " + (releases - released.getCount()) + " of " + releases + " had it");
+                throw new IOException(
+                        "only " + (releases - released.getCount()) + " of " + releases + " waiters acquired the lock");
             }
             double millis = millisSince(beganAt);
             Usage used = cluster.usage().since(before);
             print(
-                    "with %d waiting, the next one leads after %.1f ms, for %.1f ms of the servers' CPU (mean of %d)",
+                    "with %d waiters, a handover takes %.1f ms and %.1f ms of server CPU time (mean of %d)",
                     waiters, millis / releases, used.cpuSeconds() * 1e3 / releases, releases);
         }
     }

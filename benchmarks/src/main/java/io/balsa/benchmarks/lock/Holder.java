@@ -32,7 +32,7 @@ public final class Holder {
                 return process;
             }
         }
-        throw new IOException("the holder has ended without leading");
+        throw new IOException("the holder exited before becoming leader");
     }
 
     /** Recipe, ttl in milliseconds, number of elections, servers. */

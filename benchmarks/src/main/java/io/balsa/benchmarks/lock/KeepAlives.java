@@ -81,7 +81,7 @@ final class KeepAlives implements AutoCloseable {
                 cluster.usage(member).since(leaderBefore).cpuSeconds() / took * 100,
                 cluster.usage().since(allBefore).cpuSeconds() / took * 100);
         if (renewed < due * 99 / 100) {
-            throw new IOException("only " + renewed + " of " + due + " renewals were answered");
+            throw new IOException("only " + renewed + " of " + due + " renewals received a response");
         }
     }
 
@@ -93,8 +93,8 @@ final class KeepAlives implements AutoCloseable {
         channel.read(answer);
         Matcher lease = LEASE.matcher(new String(answer.array(), 0, answer.position(), StandardCharsets.UTF_8));
         if (!lease.find()) {
-            throw new IOException(
-                    "no lease: " + new String(answer.array(), 0, answer.position(), StandardCharsets.UTF_8));
+            throw new IOException("cannot create a lease: "
+                    + new String(answer.array(), 0, answer.position(), StandardCharsets.UTF_8));
         }
         channel.configureBlocking(false);
         channel.register(selector, SelectionKey.OP_READ);
@@ -163,7 +163,7 @@ final class KeepAlives implements AutoCloseable {
             int length = ((SocketChannel) key.channel()).read(answer);
             String text = new String(answer.array(), 0, Math.max(0, length), StandardCharsets.UTF_8);
             if (!text.startsWith("HTTP/1.1 200 ")) {
-                throw new IOException("a renewal was answered: " + text);
+                throw new IOException("unexpected response to a renewal: " + text);
             }
             renewed++;
         }

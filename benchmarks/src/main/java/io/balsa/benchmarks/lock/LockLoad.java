@@ -21,7 +21,7 @@ import picocli.CommandLine.Option;
         mixinStandardHelpOptions = true,
         sortOptions = false,
         showDefaultValues = true,
-        description = "Measures how soon the next one leads, on clusters of three that it starts one after the other.")
+        description = "Measures lock and leadership handover times on local three-node clusters.")
 public final class LockLoad implements Callable<Integer> {
     /** What is measured. */
     enum Test {
@@ -35,34 +35,41 @@ public final class LockLoad implements Callable<Integer> {
         ALIVE
     }
 
-    @Option(names = "--systems", split = ",", defaultValue = "BALSA,ETCD,ZOOKEEPER")
+    @Option(
+            names = "--systems",
+            split = ",",
+            defaultValue = "BALSA,ETCD,ZOOKEEPER",
+            description = "Systems to measure.")
     private List<Recipe> systems = List.of();
 
-    @Option(names = "--tests", split = ",", defaultValue = "CRASH,RELEASE,CROWD,ALIVE")
+    @Option(names = "--tests", split = ",", defaultValue = "CRASH,RELEASE,CROWD,ALIVE", description = "Tests to run.")
     private List<Test> tests = List.of();
 
-    @Option(names = "--times", defaultValue = "20", description = "crashes, and releases")
+    @Option(names = "--times", defaultValue = "20", description = "Number of crashes and releases.")
     private int times;
 
     @Option(names = "--ttl", defaultValue = "15", description = "seconds")
     private int ttl;
 
-    @Option(names = "--waiting", defaultValue = "1000", description = "for one lock")
+    @Option(names = "--waiting", defaultValue = "1000", description = "Number of clients waiting for one lock.")
     private int waiting;
 
-    @Option(names = "--leases", defaultValue = "10000", description = "that are kept alive")
+    @Option(names = "--leases", defaultValue = "10000", description = "Number of leases to keep alive.")
     private int leases;
 
-    @Option(names = "--seconds", defaultValue = "30", description = "how long they are, and before that as a warm-up")
+    @Option(names = "--seconds", defaultValue = "30", description = "Duration of each measurement and of its warm-up.")
     private int seconds;
 
     @Mixin
     private BalsaOptions balsa = new BalsaOptions();
 
-    @Option(names = "--zookeeper-jars", defaultValue = "benchmarks/target/zookeeper")
+    @Option(
+            names = "--zookeeper-jars",
+            defaultValue = "benchmarks/target/zookeeper",
+            description = "Directory with ZooKeeper's server jars.")
     private Path zooKeeperJars = Path.of("benchmarks/target/zookeeper");
 
-    @Option(names = "--work-dir", defaultValue = "benchmarks/target/locks", description = "the clusters' data")
+    @Option(names = "--work-dir", defaultValue = "benchmarks/target/locks", description = "Directory for cluster data.")
     private Path work = Path.of("benchmarks/target/locks");
 
     public static void main(String[] arguments) {

@@ -22,10 +22,10 @@ final class FailOverTable {
                 "system",
                 "timeouts",
                 "fault",
-                "times",
+                "runs",
                 "median",
-                "least",
-                "worst",
+                "min",
+                "max",
                 "slowest client, median",
                 "writes",
                 "lost");

@@ -1,6 +1,6 @@
 /**
  * From single runs to tables: every run is a line in a CSV file, medians and spreads over the rounds are tables in
- * Markdown and curves in SVG, and {@link io.balsa.benchmarks.report.Targets} holds them to what was asked for.
+ * Markdown and curves in SVG.
  */
 @NullMarked
 package io.balsa.benchmarks.report;

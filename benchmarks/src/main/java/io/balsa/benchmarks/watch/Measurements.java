@@ -73,14 +73,14 @@ final class Measurements {
                 long expected = clients.changes() + watches;
                 long startedAt = System.nanoTime();
                 puts.send(i -> "together/key", 1);
-                await("a change to reach all", () -> clients.changes() >= expected);
+                await("a change to reach all watches", () -> clients.changes() >= expected);
                 millis[round] = secondsSince(startedAt) * 1_000;
                 TimeUnit.MILLISECONDS.sleep(500);
             }
             Arrays.sort(millis);
             print(
-                    "%d watches have a change %.0f ms after its put began (median of %d; the first %.0f, the longest %.0f);"
-                            + " no turn of Raft took more than %.0f ms; %d gaps",
+                    "%d watches receive a change %.0f ms after the put starts (median of %d; min %.0f, max"
+                            + " %.0f); longest Raft loop iteration at most %.0f ms; %d gaps",
                     watches,
                     millis[ROUNDS / 2],
                     ROUNDS,
@@ -107,7 +107,7 @@ final class Measurements {
             }
         }
         print(
-                "%d puts/s beside %d idle watches, %d without them",
+                "%d puts/s with %d idle watches, %d without them",
                 beside / TURNS / TURN_SECONDS, watches, alone / TURNS / TURN_SECONDS);
     }
 
@@ -126,8 +126,9 @@ final class Measurements {
             await("the last changes", () -> clients.changes() >= sent || clients.ended() > 0);
             double cpuMicros = (cluster.usage().cpuSeconds() - cpuSeconds) * 1e6 / sent;
             print(
-                    "%d watches of a prefix each, at %.0f puts/s of %d: told %d of %d changes, the last %.0f ms after the"
-                            + " load; %d gaps, %d closed; all servers' processor time %.0f us a put",
+                    "%d watches on separate prefixes, at %.0f puts/s of %d offered: delivered %d of %d"
+                            + " changes, the last %.0f ms after the load ended; %d gaps, %d closed; server CPU time"
+                            + " %.0f us per put",
                     watches,
                     sent / lasted,
                     putsPerSecond,
@@ -167,7 +168,7 @@ final class Measurements {
                     "then it %s after %.0f ms; %d gaps",
                     clients.ended() > 0
                             ? "was disconnected"
-                            : clients.lost() > 0 ? "heard what it had lost" : "had caught up",
+                            : clients.lost() > 0 ? "was notified of the missed changes" : "had caught up",
                     secondsSince(startedAt) * 1_000,
                     clients.gaps());
         }
@@ -185,7 +186,7 @@ final class Measurements {
             long expected = clients.changesOf(readers == STALLED_AMONG ? 0 : 1) + BATCH;
             long putAt = System.nanoTime();
             puts.send(i -> "stalled/key", BATCH);
-            await("others to be told", () -> told(clients, STALLED_AMONG - readers, expected));
+            await("the other watches to receive the change", () -> told(clients, STALLED_AMONG - readers, expected));
             longest = Math.max(longest, secondsSince(putAt) * 1_000);
         }
         return longest;

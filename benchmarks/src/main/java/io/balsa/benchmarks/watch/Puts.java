@@ -48,7 +48,7 @@ final class Puts implements AutoCloseable {
             return -1;
         }
         if (received.startsWith("HTTP/1.1 307")) {
-            throw new IllegalStateException("another server leads by now: measure again");
+            throw new IllegalStateException("the leader changed; repeat the measurement");
         }
         if (!received.startsWith("HTTP/1.1 200")) {
             throw new IllegalStateException(received);

@@ -19,7 +19,7 @@ import picocli.CommandLine.Option;
         mixinStandardHelpOptions = true,
         sortOptions = false,
         showDefaultValues = true,
-        description = "Measures what watches cost, and how soon they are told, on a cluster of three that it starts.")
+        description = "Measures the resource use and delivery latency of watches on a local three-node cluster.")
 public final class WatchLoad implements Callable<Integer> {
     /** What is measured. */
     enum Test {
@@ -40,22 +40,28 @@ public final class WatchLoad implements Callable<Integer> {
             description = "${COMPLETION-CANDIDATES}")
     private List<Test> tests = List.of();
 
-    @Option(names = "--together", defaultValue = "10000", description = "watches of one prefix, and idle ones")
+    @Option(
+            names = "--together",
+            defaultValue = "10000",
+            description = "Number of watches on a shared prefix, and of idle watches.")
     private int together;
 
-    @Option(names = "--apart", defaultValue = "1000", description = "watches of a prefix each")
+    @Option(names = "--apart", defaultValue = "1000", description = "Number of watches on separate prefixes.")
     private int apart;
 
-    @Option(names = "--puts", defaultValue = "20000", description = "a second, for those that are apart")
+    @Option(names = "--puts", defaultValue = "20000", description = "Puts per second in the 'apart' test.")
     private int puts;
 
-    @Option(names = "--seconds", defaultValue = "60", description = "how long a load lasts, and a reader stops")
+    @Option(names = "--seconds", defaultValue = "60", description = "Duration of each load and of the reader's stall.")
     private int seconds;
 
     @Mixin
     private BalsaOptions balsa = new BalsaOptions();
 
-    @Option(names = "--work-dir", defaultValue = "benchmarks/target/watches", description = "the clusters' data")
+    @Option(
+            names = "--work-dir",
+            defaultValue = "benchmarks/target/watches",
+            description = "Directory for cluster data.")
     private Path work = Path.of("benchmarks/target/watches");
 
     public static void main(String[] args) {

@@ -39,7 +39,7 @@ class ElectionsTest {
 
     @Test
     void thePageExplainsAllAlgorithmsAndScenarios() throws Exception {
-        String page = Files.readString(Path.of("../docs/ELECTIONS.md"));
+        String page = Files.readString(Path.of("../docs/ELECTION-ALGORITHMS.md"));
         for (Algorithm algorithm : Algorithm.values()) {
             assertThat(page).contains("| " + algorithm + " ");
         }
@@ -52,15 +52,15 @@ class ElectionsTest {
     @CsvSource(
             delimiter = '|',
             value = {
-                "--algorithm paxos | there is no 'paxos', but [bully, ",
-                "--scenario flood | there is no 'flood', but [crash, ",
-                "--nodes 2 | --nodes: 3 to 31, not 2",
-                "--nodes 5,32 | --nodes: 3 to 31, not 32",
-                "--seeds 0 | --seeds: 1 to 1000000, not 0",
+                "--algorithm paxos | unknown value 'paxos'; expected one of [bully, ",
+                "--scenario flood | unknown value 'flood'; expected one of [crash, ",
+                "--nodes 2 | --nodes must be between 3 and 31, not 2",
+                "--nodes 5,32 | --nodes must be between 3 and 31, not 32",
+                "--seeds 0 | --seeds must be between 1 and 1000000, not 0",
                 "--seeds many | 'many' is not an int",
-                "--seed 7 | it needs one --algorithm, one --scenario",
-                "--seed 7 --algorithm raft --scenario crash --csv x | --csv is for many seeds",
-                "--svg x | --svg draws one world",
+                "--seed 7 | requires one --algorithm, one --scenario",
+                "--seed 7 --algorithm raft --scenario crash --csv x | --csv cannot be combined with --seed",
+                "--svg x | --svg requires --seed",
                 "--colour | Unknown option: '--colour'"
             })
     void aWrongCommandLineIsExplainedInALine(String arguments, String complaint) {
@@ -97,7 +97,10 @@ class ElectionsTest {
         Path svg = directory.resolve("out.svg");
         String[] world = {"--algorithm", "bully", "--scenario", "partition", "--seed", "7"};
         assertThat(run(world)).isZero();
-        assertThat(out.toString()).contains("misses node 5").contains("(lost)").contains("two leaders micros");
+        assertThat(out.toString())
+                .contains("suspects node 5")
+                .contains("(lost)")
+                .contains("two leaders micros");
         assertThat(run("--algorithm", "bully", "--scenario", "partition", "--seed", "7", "--svg", "" + svg))
                 .isZero();
         Document picture =

@@ -48,25 +48,17 @@ final class ReportTest {
     }
 
     @Test
-    void targetsAreJudgedByMedians() {
+    void aRowShowsTheMedianAndRangeOfItsRounds() {
         Results results = new Results();
         for (int round = 1; round <= 3; round++) {
             results.add(run("balsa", round, 256, 60_000L * round));
             results.add(run("etcd", round, 256, 20_000));
             results.add(run("zookeeper", round, 256, 10_000));
         }
-        String table = Targets.table(results).toString();
-        assertThat(table.lines().filter(line -> line.contains("puts/s, 256 clients, Java")))
-                .singleElement()
-                .asString()
-                .contains("60,000")
-                .contains("10,000")
-                .contains("6.00×")
-                .contains("| yes");
-        assertThat(table.lines().filter(line -> line.contains("puts/s, 1 client")))
-                .singleElement()
-                .asString()
-                .contains("not measured");
+        String report = new Report(results, "", List.of(), List.of()).markdown();
+        assertThat(report.replaceAll(" +", " "))
+                .contains("| balsa | 256 | 3 | 10000 | 256 | 60,000 (30,000–90,000) |")
+                .contains("| etcd | 256 | 3 | 10000 | 256 | 10,000 |");
     }
 
     @Test
