@@ -128,11 +128,11 @@ final class Invocation<T> {
     /**
      * The same for what was sent.
      *
-     * @param led the silent one did, as far as was known; else a write that may not be repeated waits on for its redirect
+     * @param isLost whether the server is considered down or partitioned; if not, a write that cannot be retried keeps waiting
      */
-    void leave(Endpoints among, Endpoint silent, Endpoint leader, boolean led) {
+    void leave(Endpoints among, Endpoint silent, Endpoint leader, boolean isLost) {
         HttpTransport.Exchange late = underWayAt(among, silent);
-        if (late != null && (led || repeatable)) {
+        if (late != null && (isLost || repeatable)) {
             leave(late, leader);
         }
     }

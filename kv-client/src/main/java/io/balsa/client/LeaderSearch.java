@@ -146,6 +146,7 @@ final class LeaderSearch {
             if (status != null) {
                 endpoints.heardFrom(server);
                 endpoints.saw(status.revision());
+                endpoints.sawTerm(server, status.term());
             } else if (reply == null) {
                 endpoints.unresponsive(server);
             }

@@ -18,6 +18,8 @@ final class LeaderWatch {
 
     private static final Duration EVERY = Duration.ofMillis(25);
 
+    private static final Duration GRACE_MAX = Duration.ofSeconds(2);
+
     private final Endpoints endpoints;
     private final LeaderSearch search;
     private final Set<Invocation<?>> underWay;
@@ -70,22 +72,39 @@ final class LeaderWatch {
         if (!asking.add(silent)) {
             return;
         }
+        TimeLimit grace = new TimeLimit(gracePeriod(silent));
         var unused = search.find().thenAccept(found -> {
             asking.remove(silent);
             Endpoint leader = found.server();
             if (leader != null && found.leads() && !leader.equals(silent)) {
-                moveFrom(silent, leader, found.term());
+                moveFrom(silent, leader, found.term(), grace);
             }
         });
     }
 
-    private void moveFrom(Endpoint silent, Endpoint leader, long term) {
-        // Without a new term, the silent endpoint is only another route to the same leader, such as a load balancer.
-        boolean led = silent.equals(endpoints.leader()) && term > endpoints.termAt(silent);
+    /**
+     * Returns how long the server has to respond to the leader search. If it led a moment ago, this is shorter than an election and so
+     * does not delay a failover. The longer the client was idle, the more likely the server is now a healthy follower.
+     */
+    private Duration gracePeriod(Endpoint silent) {
+        long nanos = Math.max(SILENCE.toNanos(), endpoints.silentNanos(silent, System.nanoTime()) / 2);
+        return TimeLimit.min(Duration.ofNanos(nanos), GRACE_MAX);
+    }
+
+    private void moveFrom(Endpoint silent, Endpoint leader, long term, TimeLimit grace) {
+        boolean led = silent.equals(endpoints.leader());
         endpoints.failed(silent);
         endpoints.leaderIs(leader);
         // First what was not sent yet: the end of what was sent would send it to the silent server.
         underWay.forEach(call -> call.leaveUnsent(endpoints, silent, leader));
-        underWay.forEach(call -> call.leave(endpoints, silent, leader, led));
+        underWay.forEach(call -> call.leave(endpoints, silent, leader, false));
+        if (led) {
+            timer.arm(grace.left(), () -> {
+                // An endpoint that knows the leader's term forwards to it, and will report the outcome of a write.
+                if (term > endpoints.termAt(silent)) {
+                    underWay.forEach(call -> call.leave(endpoints, silent, leader, true));
+                }
+            });
+        }
     }
 }

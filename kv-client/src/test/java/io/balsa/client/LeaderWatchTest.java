@@ -64,6 +64,42 @@ final class LeaderWatchTest {
     }
 
     @Test
+    void plainWriteWaitsForAFormerLeaderThatForwardsIt() throws Exception {
+        Thread.sleep(4_000); // An idle client misses the election.
+        secondLeads();
+        Semaphore probes = new Semaphore(0);
+        first.script(request -> {
+            if (request.target().equals("/v1/status")) {
+                Thread.sleep(150); // The new leader responds first.
+                probes.release();
+                return status("follower");
+            }
+            resumed.await();
+            return Answer.written(58).with("Raft-Leader-Url", second.url());
+        });
+        var write = client.putAsync("k", "v", PATIENT);
+        probes.acquire();
+        Thread.sleep(2_500); // Longer than the grace period for an unresponsive server.
+        resumed.countDown();
+        assertThat(write.get().modRevision()).isEqualTo(58);
+        assertThat(second.seen())
+                .filteredOn(seen -> seen.target().contains("timeout"))
+                .isEmpty();
+    }
+
+    @Test
+    void plainWriteEndsAsUnknownAtAServerThatMissedTheElection() {
+        first.script(request -> {
+            if (!request.target().equals("/v1/status")) {
+                resumed.await();
+            }
+            return Answer.json(200, status("follower").body().replace("\"term\":2", "\"term\":1"));
+        });
+        secondLeads();
+        assertThat(failure(client.putAsync("k", "v", PATIENT)).code()).isEqualTo("leader_changed");
+    }
+
+    @Test
     void whatMayBeRepeatedGoesToTheNewLeader() throws Exception {
         stop();
         var idempotent = client.putAsync("k", "v", PATIENT, CallOption.exactlyOnce());

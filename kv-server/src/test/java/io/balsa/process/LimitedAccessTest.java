@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.balsa.client.BalsaClient;
-import io.balsa.client.CallOption;
 import io.balsa.client.ClientBuilder;
 import io.balsa.client.ClusterRight;
 import io.balsa.client.ForbiddenException;
@@ -96,8 +95,6 @@ final class LimitedAccessTest {
                 cluster.startAll();
             }
             assertThat(app.access().whoAmI().user()).isEqualTo("app");
-            // A write that cannot be retried may end as unknown at a former leader, so find the new one first.
-            operator.put("after-restart", "x", CallOption.exactlyOnce());
             operator.access().deleteUser("app");
             assertThatThrownBy(() -> app.get("app/1")).isInstanceOf(UnauthenticatedException.class);
         }
