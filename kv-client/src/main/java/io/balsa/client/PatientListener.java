@@ -48,6 +48,7 @@ final class PatientListener implements WatchListener, AutoCloseable {
 
     private void tell(Runnable call) {
         Backoff pauses = new Backoff(PAUSE_NANOS_MAX);
+        boolean hasLoggedOutage = false;
         while (!isClosed()) {
             try {
                 call.run();
@@ -56,10 +57,13 @@ final class PatientListener implements WatchListener, AutoCloseable {
                 if (isClosed() && RecipeFailures.code(failure).equals("closed")) {
                     return; // The client was closed while the listener was using it.
                 }
-                LOG.log(
-                        Level.WARNING,
-                        failure,
-                        () -> "the listener that watches " + what + " failed; it is called again");
+                if (!RecipeFailures.isTransient(failure)) {
+                    LOG.log(Level.WARNING, failure, () -> "the listener of the watch on " + what + " failed; retrying");
+                } else if (!hasLoggedOutage) {
+                    hasLoggedOutage = true;
+                    LOG.warning("the watch on " + what + " is delayed by a failed request; retrying: "
+                            + failure.getMessage());
+                }
             }
             pause(pauses.nextNanos(Duration.ZERO));
         }

@@ -9,9 +9,13 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.logging.LogRecord;
+import java.util.logging.Logger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -226,5 +230,38 @@ final class LockTest {
         assertThatThrownBy(() -> client.lock("")).isInstanceOf(IllegalArgumentException.class);
         assertThatThrownBy(() -> lock.ttl(Duration.ZERO)).isInstanceOf(IllegalArgumentException.class);
         assertThatThrownBy(() -> lock.acquire(Duration.ofSeconds(-1))).isInstanceOf(IllegalArgumentException.class);
+    }
+
+    @Test
+    void onChangeLogsAnOutageOnceAndWithoutAStackTrace() {
+        long holder = locks.enter();
+        server.script(request -> request.target().startsWith("/v1/watch")
+                ? Answer.json(200, "{\"type\":\"progress\",\"revision\":1}\n")
+                : Answer.problem(503, "no_leader", "not_applied", true));
+        AtomicInteger reads = new AtomicInteger();
+        ClientObserver counter = new ClientObserver() {
+            @Override
+            public CallObserver called(CallInfo call) {
+                reads.incrementAndGet();
+                return CallObserver.NONE;
+            }
+        };
+        List<LogRecord> logged = new CopyOnWriteArrayList<>();
+        List<Long> holders = new CopyOnWriteArrayList<>();
+        Logger log = Logger.getLogger(BalsaClient.class.getName());
+        log.setFilter(entry -> !entry.getMessage().contains("lock outage") || !logged.add(entry));
+        try (BalsaClient watcher = BalsaClient.builder()
+                .endpoints(server.url())
+                .deadline(Duration.ofMillis(500))
+                .observer(counter)
+                .build()) {
+            watcher.lock("outage").onChange(now -> holders.add(now.orElseThrow().fence()));
+            Await.until(() -> reads.get() > 2);
+            server.script(locks);
+            Await.until(() -> holders.contains(holder));
+        } finally {
+            log.setFilter(null);
+        }
+        assertThat(logged).hasSize(1).allMatch(entry -> entry.getThrown() == null);
     }
 }
