@@ -19,10 +19,29 @@ public record ClusterStatus(
         @Nullable String leaderUrl,
         long membershipRevision,
         long failureTolerance,
-        List<Member> members) {
+        List<Member> members,
+        String health,
+        String healthSummary,
+        long currentFailureTolerance,
+        List<Finding> findings) {
     public ClusterStatus {
         members = List.copyOf(members);
+        findings = List.copyOf(findings);
     }
+
+    /** Creates a status without health information. */
+    public ClusterStatus(
+            long term,
+            @Nullable String leader,
+            @Nullable String leaderUrl,
+            long membershipRevision,
+            long failureTolerance,
+            List<Member> members) {
+        this(term, leader, leaderUrl, membershipRevision, failureTolerance, members, "unknown", "", -1, List.of());
+    }
+
+    /** A problem or warning from the health check. */
+    public record Finding(String name, String location, String problem, String remedy) {}
 
     /**
      * One server of the cluster.
@@ -37,5 +56,11 @@ public record ClusterStatus(
             String role,
             @Nullable String raftAddress,
             @Nullable String httpUrl,
-            long lag) {}
+            long lag,
+            String health) {
+        /** Creates a member whose health is unknown. */
+        public Member(String id, String role, @Nullable String raftAddress, @Nullable String httpUrl, long lag) {
+            this(id, role, raftAddress, httpUrl, lag, "unknown");
+        }
+    }
 }

@@ -2,7 +2,9 @@ package io.balsa.client;
 
 import com.fasterxml.jackson.core.JsonParser;
 import java.io.IOException;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** Reads what the servers say of themselves. */
@@ -33,7 +35,11 @@ final class StatusAnswers {
                 status.leaderUrl,
                 status.numbers.need("membershipRevision"),
                 status.numbers.need("failureTolerance"),
-                status.need("members", status.members));
+                status.need("members", status.members),
+                status.health,
+                status.healthSummary,
+                status.numbers.orElse("currentFailureTolerance", -1),
+                status.findings);
     }
 
     /** Of a transfer. */
@@ -51,7 +57,21 @@ final class StatusAnswers {
                 member.need("role", member.role),
                 member.raftAddress,
                 member.httpUrl,
-                member.numbers.orElse("lag", -1));
+                member.numbers.orElse("lag", -1),
+                member.health);
+    }
+
+    private static ClusterStatus.Finding finding(JsonParser json) throws IOException {
+        Map<String, String> fields = new HashMap<>();
+        Answers.object(json, (name, value) -> {
+            fields.put(name, value.getValueAsString(""));
+            value.skipChildren();
+        });
+        return new ClusterStatus.Finding(
+                fields.getOrDefault("name", ""),
+                fields.getOrDefault("where", ""),
+                fields.getOrDefault("what", ""),
+                fields.getOrDefault("mend", ""));
     }
 
     private static final class StatusReader implements Answers.MemberReader {
@@ -63,6 +83,9 @@ final class StatusAnswers {
         private @Nullable String raftAddress;
         private @Nullable String httpUrl;
         private String version = "";
+        private String health = "unknown";
+        private String healthSummary = "";
+        private List<ClusterStatus.Finding> findings = List.of();
         private @Nullable List<ClusterStatus.Member> members;
 
         @Override
@@ -75,6 +98,9 @@ final class StatusAnswers {
                 case "raftAddress" -> raftAddress = json.getValueAsString();
                 case "httpUrl" -> httpUrl = json.getValueAsString();
                 case "version" -> version = json.getText();
+                case "health" -> health = json.getValueAsString("unknown");
+                case "healthSummary" -> healthSummary = json.getValueAsString("");
+                case "findings" -> findings = Answers.array(json, StatusAnswers::finding);
                 case "members" -> members = Answers.array(json, StatusAnswers::member);
                 default -> numbers.read(name, json);
             }

@@ -187,6 +187,20 @@ final class BalsaClientTest {
     }
 
     @Test
+    void clusterStatusIncludesTheHealthVerdict() {
+        server.script(request -> Answer.json(200, """
+                {"term":3,"failureTolerance":1,"membershipRevision":7,"currentFailureTolerance":0,
+                 "health":"degraded","healthSummary":"n3 is down",
+                 "findings":[{"name":"member-down","new":{"name":1},"where":"n3","what":"no response","mend":"Start it."}],
+                 "members":[{"id":"n3","role":"voter","health":"down"}]}"""));
+        var member = new ClusterStatus.Member("n3", "voter", null, null, -1, "down");
+        var finding = new ClusterStatus.Finding("member-down", "n3", "no response", "Start it.");
+        assertThat(client.cluster())
+                .isEqualTo(new ClusterStatus(
+                        3, null, null, 7, 1, List.of(member), "degraded", "n3 is down", 0, List.of(finding)));
+    }
+
+    @Test
     void consistencyIsSaidWhenItIsNotTheServersDefault() {
         server.script(request -> Answer.found("k", "v", 1));
         client.get("k", CallOption.consistency(Consistency.STALE));
