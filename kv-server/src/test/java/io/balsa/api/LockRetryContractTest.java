@@ -4,12 +4,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.balsa.api.TestServer.Answer;
+import io.balsa.node.Refusal;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** A response never reports more time than a lease has, or a lock that the lease does not hold. */
 class LockRetryContractTest {
@@ -119,5 +122,32 @@ class LockRetryContractTest {
         assertThat(retry.status()).isEqualTo(202);
         assertThat(retry.json().path("ttlMillis").asLong()).isEqualTo(1_000);
         assertThat(server.get("/v1/locks/old?place=" + lease).code()).isEqualTo("lease_not_found");
+    }
+
+    @ParameterizedTest
+    @EnumSource(
+            value = Refusal.class,
+            names = {"NOT_LEADER", "NO_LEADER", "STOPPING"})
+    void anAbortedWaitIsUnknownAndItsRetryKeepsTheQueueEntry(Refusal reason) throws Exception {
+        String name = reason.name();
+        String lock = "/v1/locks/" + name;
+        long first = hold(name);
+        CompletableFuture<Answer> waiter = CompletableFuture.supplyAsync(() -> post(lock + "?wait=60s", name));
+        await().atMost(Duration.ofMinutes(1)).until(() -> server.node.lockWaits() == 1);
+        long entry =
+                server.get(lock + "?queue").json().requiredAt("/queue/0/lease").asLong();
+        long later = leaseOf(post(lock + "?queue", name + "-later"));
+
+        server.node.refuse(reason, reason == Refusal.NOT_LEADER ? InProcessNode.OTHER : null);
+        Answer aborted = waiter.get();
+        server.node.heal();
+        assertThat(aborted.json().path("outcome").asText()).isEqualTo("unknown");
+        assertThat(aborted.json().path("retryable").asBoolean()).isTrue();
+
+        assertThat(server.delete("/v1/leases/" + first).status()).isEqualTo(200);
+        Answer retry = post(lock + "?wait=60s", name);
+        assertThat(retry.status()).isEqualTo(201);
+        assertThat(leaseOf(retry)).isEqualTo(entry);
+        assertThat(server.get(lock + "?queue").json().findValuesAsText("lease")).containsExactly(String.valueOf(later));
     }
 }
