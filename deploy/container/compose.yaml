@@ -1,4 +1,4 @@
-# Three servers on one machine, to try Balsa or to develop against it; they answer at http://127.0.0.1:8081 to 8083. After mvn package:
+# A three-node cluster for evaluation and development, listening on 127.0.0.1, ports 8081 to 8083. Run mvn package, then:
 #   podman-compose -f deploy/container/compose.yaml up        (or docker compose)
 # `down` keeps the data, `down --volumes` deletes it.
 x-server: &server
@@ -11,7 +11,7 @@ x-server: &server
   tmpfs: [/tmp]
   cap_drop: [ALL]
   security_opt: [no-new-privileges]
-  # A leader hands over first.
+  # Gives the leader time to transfer leadership before it stops.
   stop_grace_period: 30s
 
 x-peers: &peers
@@ -25,7 +25,7 @@ services:
     environment:
       <<: *peers
       BALSA_SERVER_ID: n1
-      # Where followers send clients that write. For clients in containers of this file it is http://n1:8081, which is the default.
+      # The URL to which followers redirect writes. If your clients run in this Compose network, use the default, http://n1:8081.
       BALSA_SERVER_ADVERTISE_HTTP: http://127.0.0.1:8081
   n2:
     <<: *server

@@ -3,54 +3,57 @@ image: balsa:0.1.0
 imagePullPolicy: IfNotPresent
 imagePullSecrets: []
 
-# Three survive the loss of one, five of two. Servers join and leave the cluster by themselves when this changes, also by kubectl scale.
+# Number of servers. Three tolerate one failure; five tolerate two. Members are added and removed automatically when this
+# value changes or when you run kubectl scale.
 replicas: 3
 
 # Runs the pods without servers, for a restore or recovery: see docs/RUNBOOKS-HELM.md.
 maintenance: false
 
-# Options of `balsa server` without their hyphens in front, such as quota-mb: 8192.
+# Options of `balsa server`, without the leading hyphens. Example: {quota-mb: 8192}
 settings: {}
 
 storage:
   size: 20Gi
-  # Empty: the default class. Use local or network disks with quick flushes; each write waits for one.
+  # Storage class; if empty, the default class is used. Choose disks with low fsync latency, because every write waits for fsync.
   className: ""
 
-# Memory: the heap, half as much again for unread responses, 64 MiB of watch history (watch-mb), 150 MiB for Java itself, and
-# 20 to 40 MiB per million keys.
-# No limit for the processor: a server that is held up is taken for dead.
+# Allow memory for the heap, another 50% of the heap size for buffered responses, 64 MiB for watch history (watch-mb),
+# 150 MiB for the JVM, and 20 to 40 MiB per million keys.
+# Do not set a CPU limit: a throttled server can miss heartbeats and be treated as failed.
 resources:
   requests: {cpu: 500m, memory: 768Mi}
   limits: {memory: 2Gi}
 
-# The largest heap, such as 1g; raise the memory above with it. Empty: 256m.
+# Maximum heap size, such as 1g (256m if empty). If you increase it, also increase the memory in `resources`.
 heap: ""
 
-# Flags for Java in place of those that Balsa chooses. Not together with heap.
+# JVM flags that replace Balsa's defaults. Cannot be combined with `heap`.
 javaOptions: ""
 
 tls:
-  # With tls.crt, tls.key and ca.crt, for *.RELEASE-servers.NAMESPACE.svc and RELEASE.NAMESPACE.svc. Empty: plain text.
+  # Name of a Secret with the keys tls.crt, tls.key and ca.crt. If empty, TLS is disabled.
+  # The certificate must be valid for *.RELEASE-servers.NAMESPACE.svc and RELEASE.NAMESPACE.svc.
   secretName: ""
 
 auth:
-  # With the operator's token as `token`. Empty: whoever reaches the servers may do everything.
+  # Name of a Secret with the operator token in the key `token`. If empty, the chart does not enable authentication, and any
+  # client that can reach the servers has full access.
   secretName: ""
 
-# preferred or required: whether servers may share a node when there are too few.
+# Pod anti-affinity: `preferred` lets servers share a node if there are too few nodes; `required` does not.
 separateNodes: preferred
 nodeSelector: {}
 tolerations: []
 
-# Only servers reach the port at which they speak to each other; needs a network plugin that knows policies.
+# Restricts the Raft port to the Balsa pods. Requires a network plugin that enforces NetworkPolicy.
 networkPolicy: true
 
-# For the Prometheus operator.
+# Creates a ServiceMonitor for the Prometheus Operator.
 serviceMonitor:
   enabled: false
   labels: {}
-  # With the token of a user who may view the cluster, as `token`; where access is limited.
+  # Name of a Secret whose key `token` holds a token with permission to view the cluster. Required if authentication is enabled.
   tokenSecretName: ""
-  # With a client certificate as tls.crt and tls.key; required with settings.tls-client-auth.
+  # Name of a Secret with a client certificate in tls.crt and tls.key. Required for mutual TLS (settings.tls-client-auth).
   tlsSecretName: ""

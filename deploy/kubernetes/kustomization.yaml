@@ -1,5 +1,6 @@
-# kubectl apply -k deploy/kubernetes, or a base for a kustomization of your own. Settings are variables of the container `balsa` in the
-# StatefulSet, like BALSA_SERVER_QUOTA_MB. The name `balsa` must stay: namePrefix would part the servers from their names.
+# Apply with `kubectl apply -k deploy/kubernetes`, or use this directory as a Kustomize base. To configure the servers, set
+# environment variables such as BALSA_SERVER_QUOTA_MB on the StatefulSet's `balsa` container.
+# Do not rename the resources (for example with namePrefix): the servers' DNS names depend on the name `balsa`.
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 resources: [balsa.yaml]

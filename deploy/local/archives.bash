@@ -1,6 +1,6 @@
 # shellcheck shell=bash
-# Archives of the classes that a start loads, which make it twice as quick. Each belongs to one build of the JVM and one jar, so they
-# are recorded where Balsa runs. Sourced after jvm.bash; needs curl.
+# Creates class data sharing archives, which halve the startup time. An archive is specific to one JVM build and one jar, so
+# it is created on the machine that runs Balsa. Sourced after jvm.bash; requires curl.
 
 # Whether somebody listens. Where the system has a list, it is asked: a connection could hang in a full queue, look like
 # a free port then, or be the only one that a listener waits for.
@@ -19,7 +19,7 @@ make_class_archives() {
   server=$(class_archive server)
   command=$(class_archive command)
   [[ ! -f $server || $server -ot $JAR || ! -f $command || $command -ot $JAR ]] || return 0
-  printf 'preparing a quick start for this Java (once; a few seconds)\n' >&2
+  printf 'creating class archives for faster startup (takes a few seconds, once per build and JVM)\n' >&2
   rm -f "$server" "$command"
   # They are for speed only: without them everything works. But an interruption is meant for all of this.
   (record_class_archives "$server" "$command") || (($? <= 128)) || exit 130

@@ -51,7 +51,7 @@ build_jar() {
     printf '%s\n' "$output" | LC_ALL=C sed "s/$escape\\[[0-9;]*m//g" >&2
     die $EXIT_BUILD "the build failed; see above"
   fi
-  [[ -f $JAR ]] || die $EXIT_BUILD "the build did not make $JAR"
+  [[ -f $JAR ]] || die $EXIT_BUILD "the build did not produce $JAR"
   touch "$JAR" # Maven leaves one that needs no change as it is: it would be stale each time.
 }
 

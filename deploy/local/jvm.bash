@@ -1,6 +1,6 @@
 # shellcheck shell=bash
-# Which JVM runs Balsa, with which flags, and the classes that it finds prepared. Sourced, not run, by all that start it; they set
-# JAR, and may set ARCHIVES, the directory of the class archives, which else lie beside the jar.
+# Selects the JVM, its flags and its class data sharing archive. Sourced by the launchers, which set JAR and may set ARCHIVES,
+# the directory of the class archives (default: the jar's directory).
 # shellcheck disable=SC2034 # used by those that source it
 
 JAVA_MIN=17
@@ -52,26 +52,27 @@ find_java() {
   fi
   JAVA_MAJOR=${version%%[.-]*}
   # Up to Java 8 the version began with "1.".
-  [[ $JAVA_MAJOR =~ ^[0-9]+$ ]] || die $EXIT_NO_JAVA "cannot tell the version of $JAVA"
+  [[ $JAVA_MAJOR =~ ^[0-9]+$ ]] || die $EXIT_NO_JAVA "cannot determine the version of $JAVA"
   ((JAVA_MAJOR >= JAVA_MIN)) || die $EXIT_NO_JAVA "$JAVA is Java $version; Balsa needs $JAVA_MIN or later"
   JAVA_VERSION=$version
 }
 
-# The JVM flags of a server, here and nowhere else. A small heap that grows when it must: the JVM would otherwise begin with
-# all of it. A young generation in which the changes since the last checkpoint have room: where they had not, they went to the
-# old one, and each second a collection of all of it stopped a busy leader for 40 ms. A survivor space may be nearly full, or
-# as much again would lie idle. The second compiler, whose code is the best and whose work the longest, waits four times as
-# long as by default where loops are what makes code hot: those of a start, of which several servers on few cores otherwise
-# spend their first seconds in it. What is called for each request does not wait. Outside the heap lies the index of the
-# state's keys, 20 to 40 bytes each: as many as the default quota can hold must find room.
+# The server's JVM flags are defined only here:
+# - The heap starts small and grows on demand. By default, the JVM would start with the maximum size.
+# - The young generation is large enough for the changes since the last checkpoint. With a smaller one, they are promoted, and
+#   a full collection pauses a busy leader for 40 ms every second.
+# - Survivor spaces may fill to 85%; the default leaves half of each unused.
+# - The optimizing compiler's thresholds for loops are four times the default. Otherwise, servers that share a few cores spend
+#   their first seconds compiling startup code. Methods called for every request are compiled as early as usual.
+# - Direct memory holds the key index (20 to 40 bytes per key) and must fit as many keys as the default quota allows.
 SERVER_JVM_OPTS=${BALSA_JAVA_OPTS:--Xms44m -Xmx${BALSA_HEAP:-256m} -XX:MaxDirectMemorySize=4g -XX:NewSize=28m -XX:MaxNewSize=28m -XX:SurvivorRatio=3 \
 -XX:TargetSurvivorRatio=85 -XX:+UseSerialGC -XX:Tier4MinInvocationThreshold=2400 -XX:Tier4CompileThreshold=60000 \
 -XX:Tier4BackEdgeThreshold=160000}
 
-# Every two seconds the memory that compilers and LMDB had for a while goes back to the system, where the JVM can: 17.0.9 and 21.
+# Every two seconds, returns native memory freed by the compilers and LMDB to the operating system (JDK 17.0.9 and 21).
 TRIM_NATIVE_HEAP=(-XX:+IgnoreUnrecognizedVMOptions -XX:TrimNativeHeapInterval=2000)
 
-# A command lives for a fraction of a second: compile little, collect simply.
+# Client commands are short-lived, so they use only the fast compiler and the serial collector.
 COMMAND_JVM_OPTS=(-XX:TieredStopAtLevel=1 -XX:+UseSerialGC)
 
 # Sets FLAGS to all JVM flags of a server.

@@ -2,7 +2,7 @@
 rule_files: [alerts.yml]
 evaluation_interval: 15s
 tests:
-  - name: one server that knows no leader, and one that is not there, are no reason to wake anybody
+  - name: no alert while at least one server has a leader
     interval: 15s
     input_series:
       - {series: 'balsa_raft_has_leader{job="a", instance="n1"}', values: "1x40"}
@@ -10,7 +10,7 @@ tests:
       - {series: 'balsa_raft_has_leader{job="a", instance="n3"}', values: "1x4 _x36"}
     alert_rule_test:
       - {eval_time: 5m, alertname: BalsaNoLeader}
-  - name: a cluster that answers no more has no leader either, whatever another one has
+  - name: an unreachable cluster fires the alert even if another cluster has a leader
     interval: 15s
     input_series:
       - {series: 'balsa_raft_has_leader{job="a", instance="n1"}', values: "1x4 stale"}
@@ -20,7 +20,7 @@ tests:
         alertname: BalsaNoLeader
         exp_alerts:
           - exp_labels: {severity: critical, job: a}
-            exp_annotations: {summary: "a: no leader, so no writes"}
+            exp_annotations: {summary: "a: the cluster has no leader and cannot accept writes"}
   - name: a state that approaches its quota
     interval: 15s
     input_series:
@@ -32,7 +32,7 @@ tests:
         alertname: BalsaQuotaNearlyFull
         exp_alerts:
           - exp_labels: {severity: warning, job: a, instance: n1}
-            exp_annotations: {summary: "n1: the state uses 85% of its quota"}
+            exp_annotations: {summary: "n1: stored data uses 85% of the storage quota"}
   - name: states that differ, a disk that fills up, an open port
     interval: 15s
     input_series:
@@ -47,14 +47,14 @@ tests:
         alertname: BalsaStatesDiffer
         exp_alerts:
           - exp_labels: {severity: critical, job: a}
-            exp_annotations: {summary: "a: a server's state differs from the others'"}
+            exp_annotations: {summary: "a: a server's data has diverged from the other replicas"}
       - eval_time: 8m
         alertname: BalsaLittleRoom
         exp_alerts:
           - exp_labels: {severity: warning, job: a, instance: n1}
-            exp_annotations: {summary: "n1: the disk has room for 512MiB more"}
+            exp_annotations: {summary: "n1: only 512MiB of disk space is available"}
       - eval_time: 8m
         alertname: BalsaOpenPorts
         exp_alerts:
           - exp_labels: {severity: warning, job: a, instance: n1}
-            exp_annotations: {summary: "n1: other machines get in without a certificate"}
+            exp_annotations: {summary: "n1: a port accepts unauthenticated connections from other machines"}

@@ -82,7 +82,7 @@ public final class Documents {
     }
 
     private static String changelog(String version, String maintainer, Instant time) {
-        return "balsa (" + version + ") unstable; urgency=medium\n\n  * See the changelog of Balsa itself.\n\n -- " + maintainer + "  "
+        return "balsa (" + version + ") unstable; urgency=medium\n\n  * See CHANGELOG.md in the Balsa source repository.\n\n -- " + maintainer + "  "
                 + DateTimeFormatter.RFC_1123_DATE_TIME.format(time.atOffset(ZoneOffset.UTC)).replace("GMT", "+0000") + "\n";
     }
 
@@ -90,11 +90,11 @@ public final class Documents {
         request("TH", "BALSA", "1", DateTimeFormatter.ISO_LOCAL_DATE.format(time.atOffset(ZoneOffset.UTC)), "Balsa " + version);
         page.append(".ad l\n");
         request("SH", "NAME");
-        text("balsa - run and use a key-value store that stays right and available while servers fail");
+        text("balsa - server and command-line client of the Balsa replicated key-value store");
         request("SH", "SYNOPSIS");
         text("balsa COMMAND [OPTION...] [ARGUMENT...]");
         request("SH", "COMMON OPTIONS");
-        text("Of all commands that talk to servers:");
+        text("These options apply to all commands that connect to a cluster:");
         common.values().forEach(this::describe);
         request("SH", "COMMANDS");
         for (CommandLine command : balsa.getSubcommands().values()) {
@@ -103,8 +103,8 @@ public final class Documents {
         request("SH", "EXAMPLES AND EXIT STATUS");
         example(balsa.getCommandSpec().usageMessage().footer());
         request("SH", "FILES");
-        item("/etc/balsa/balsa.conf", "settings of the server that the service runs");
-        item("/var/lib/balsa", "its data");
+        item("/etc/balsa/balsa.conf", "Configuration file of the systemd service.");
+        item("/var/lib/balsa", "Data directory of the systemd service.");
         return page.toString();
     }
 

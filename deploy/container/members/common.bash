@@ -1,10 +1,10 @@
 # shellcheck shell=bash
-# What a server in a StatefulSet has to know of it: which one it is, how many there shall be, and who the cluster's members are.
-# Pod balsa-0 is server n1. Sourced, not run.
+# Shared functions for a server in a StatefulSet: its identity, the desired replica count and the cluster membership.
+# Pod balsa-0 runs server n1. Sourced, not run.
 # shellcheck disable=SC2034 # used by those that source it
 
-POD_NAME=${POD_NAME:?names this pod, like balsa-0}
-POD_NAMESPACE=${POD_NAMESPACE:?is the namespace of this pod}
+POD_NAME=${POD_NAME:?must be set to the pod name, such as balsa-0}
+POD_NAMESPACE=${POD_NAMESPACE:?must be set to the namespace of the pod}
 SET=${POD_NAME%-*}
 NUMBER=$((${POD_NAME##*-} + 1))
 VOLUME=/var/lib/balsa

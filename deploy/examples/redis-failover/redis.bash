@@ -1,10 +1,10 @@
 # shellcheck shell=bash disable=SC2034,SC2154
-# What node and lead have in common. Sourced; wants $port.
+# Functions shared by node and lead. Set $port before sourcing this file.
 
-# A Redis that follows this has no primary, and takes no writes.
-NOBODY=(127.0.0.1 1)
+# An unused address. A replica of this address has no primary and rejects writes.
+NO_PRIMARY=(127.0.0.1 1)
 
 redis() { timeout 1 redis-cli -p "$port" "$@"; }
 
-# master or slave; nothing while Redis does not answer.
+# Prints master or slave, or nothing if Redis does not respond.
 role() { redis role 2>/dev/null | sed -n 1p; }

@@ -9,7 +9,7 @@ import java.time.Duration;
 import java.util.concurrent.CountDownLatch;
 
 /**
- * A service that runs on several machines and works on one of them: it keeps a report in PostgreSQL up to date while it leads.
+ * A service that runs on several machines but is active on only one: the elected leader updates a report in PostgreSQL.
  *
  * <pre>java -cp kv-client.jar:postgresql.jar Service.java NAME JDBC-URL</pre>
  */
@@ -23,25 +23,25 @@ final class Service {
                 .value(name)
                 .elect(held -> lead(name, database, held));
         Runtime.getRuntime().addShutdownHook(new Thread(() -> {
-            election.close(); // The next one leads at once, not after the ttl.
+            election.close(); // Resign, so that the next candidate does not have to wait for the TTL.
             client.close();
         }));
         new CountDownLatch(1).await();
     }
 
     private static void lead(String name, String database, Held held) throws SQLException, InterruptedException {
-        System.out.println(name + " leads with fence " + held.fence());
+        System.out.println(name + " is the leader with fencing token " + held.fence());
         try (Connection connection = DriverManager.getConnection(database)) {
             while (held.isAlive()) {
                 write(connection, held.fence(), "by " + name);
                 Thread.sleep(100);
             }
         } finally {
-            System.out.println(name + " leads no longer");
+            System.out.println(name + " is no longer the leader");
         }
     }
 
-    /** The trigger of schema.sql compares the fence: also a leader that was paused right here changes nothing. */
+    /** The trigger in schema.sql checks the fencing token, so a former leader cannot overwrite its successor's report. */
     private static void write(Connection connection, long fence, String text) throws SQLException {
         String sql = "INSERT INTO report VALUES (1, ?, ?)"
                 + " ON CONFLICT (id) DO UPDATE SET fence = excluded.fence, text = excluded.text";

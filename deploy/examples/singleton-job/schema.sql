@@ -1,12 +1,12 @@
--- A table that the holder of a lock writes. Whoever had the lock before has a smaller fence, and is refused.
+-- A table written by the lock holder. The trigger rejects updates whose fencing token is lower than the stored one.
 CREATE TABLE report (id int PRIMARY KEY, fence bigint NOT NULL, text text NOT NULL);
 
-CREATE FUNCTION refuse_old_fence() RETURNS trigger LANGUAGE plpgsql AS $$
+CREATE FUNCTION reject_stale_fencing_token() RETURNS trigger LANGUAGE plpgsql AS $$
 BEGIN
   IF NEW.fence < OLD.fence THEN
-    RAISE EXCEPTION 'fence % is older than %: another one holds the lock', NEW.fence, OLD.fence;
+    RAISE EXCEPTION 'fencing token % is older than %: another client has acquired the lock', NEW.fence, OLD.fence;
   END IF;
   RETURN NEW;
 END $$;
 
-CREATE TRIGGER fenced BEFORE UPDATE ON report FOR EACH ROW EXECUTE FUNCTION refuse_old_fence();
+CREATE TRIGGER fenced BEFORE UPDATE ON report FOR EACH ROW EXECUTE FUNCTION reject_stale_fencing_token();

@@ -1,4 +1,4 @@
-{{- /* All resources are called after the release. */}}
+{{- /* All resources are named after the release. */}}
 {{- define "balsa.selector" -}}
 app.kubernetes.io/name: balsa
 app.kubernetes.io/instance: {{ .Release.Name }}

@@ -1,4 +1,4 @@
-# How the cluster began. The servers write it; without it, a server with a new volume could begin a second cluster.
+# Bootstrap state, written by the servers. It prevents a server with an empty volume from bootstrapping a second cluster.
 apiVersion: v1
 kind: ConfigMap
 metadata:
@@ -12,7 +12,7 @@ kind: ServiceAccount
 metadata:
   {{- include "balsa.metadata" . | nindent 2 }}
 ---
-# A server asks how many there shall be, and keeps that record. It may do nothing else.
+# Allows the servers only to read the replica count and to read and update the bootstrap state.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: Role
 metadata:

@@ -1,4 +1,4 @@
-# Nodes are emptied one server at a time.
+# Node drains evict one server at a time.
 apiVersion: policy/v1
 kind: PodDisruptionBudget
 metadata:

@@ -10,7 +10,7 @@ metadata:
     {{- toYaml . | nindent 4 }}
     {{- end }}
 spec:
-  # Each cluster is a job of its own, as the alerts expect.
+  # The alert rules expect a separate job for each cluster.
   jobLabel: app.kubernetes.io/instance
   selector:
     matchLabels:

@@ -1,4 +1,4 @@
-# For clients: any server that is ready.
+# The client service, which routes to any ready server.
 apiVersion: v1
 kind: Service
 metadata:
@@ -9,7 +9,7 @@ spec:
   ports:
     - {name: http, port: 8081, targetPort: http}
 ---
-# Gives each server a name that stays. They must find each other before any of them is ready.
+# Gives each server a stable DNS name. The names must resolve before the pods are ready, so that the servers can elect a leader.
 apiVersion: v1
 kind: Service
 metadata:

@@ -11,7 +11,7 @@ metadata:
 spec:
   replicas: {{ .Values.replicas }}
   serviceName: {{ .Release.Name }}-servers
-  # All at once, since the first is ready only when it has found others. Upgrades still go one by one.
+  # Pods start in parallel, because none is ready until a majority is running. Upgrades still replace one pod at a time.
   podManagementPolicy: Parallel
   updateStrategy:
     type: RollingUpdate
@@ -25,7 +25,7 @@ spec:
         {{- include "balsa.selector" . | nindent 8 }}
     spec:
       serviceAccountName: {{ .Release.Name }}
-      # Variables for each service of the namespace would be noise.
+      # Balsa does not use the environment variables that Kubernetes adds for each service.
       enableServiceLinks: false
       # A pod waits until its server is removed after a scale-down, or while the majority depends on it.
       terminationGracePeriodSeconds: 600
@@ -78,7 +78,7 @@ spec:
               valueFrom: {fieldRef: {fieldPath: metadata.namespace}}
             - name: BALSA_SERVER_CLUSTER_ID
               value: {{ .Release.Name }}
-            # For `balsa …` in this container.
+            # Used by `balsa` commands that run in this container.
             - name: BALSA_ENDPOINTS
               value: {{ include "balsa.scheme" . }}://$(POD_NAME).{{ .Release.Name }}-servers.$(POD_NAMESPACE).svc:8081
             {{- with .Values.tls.secretName }}
@@ -125,13 +125,13 @@ spec:
             - {name: http, containerPort: 8081}
             - {name: raft, containerPort: 9081}
           {{- if not .Values.maintenance }}
-          # A large store is checked before the server answers.
+          # The server verifies its store before it responds, which can take minutes for a large store.
           startupProbe:
             {{ include "balsa.probe" (list . "/livez") }}
             periodSeconds: 2
             timeoutSeconds: 5
             failureThreshold: 900
-          # Not whether there is a leader: restarts would not bring one, and could end the last servers that have the data.
+          # Liveness does not require a leader: restarts would not help, and could stop the last servers that have the data.
           livenessProbe:
             {{ include "balsa.probe" (list . "/livez") }}
             periodSeconds: 10
@@ -168,7 +168,7 @@ spec:
         - name: tmp
           emptyDir: {sizeLimit: 64Mi}
         {{- with .Values.tls.secretName }}
-        # A key that every user may read is refused.
+        # The server rejects a world-readable private key.
         - name: tls
           secret: {secretName: {{ . }}, defaultMode: 0440}
         {{- end }}

@@ -29,26 +29,27 @@
    :validate [#(and % (<= 1 % most)) (str "must be 1 to " most)]])
 
 (def ^:private options
-  [["-w" "--workload NAME" (str "What clients do: " (names tests/workloads))
+  [["-w" "--workload NAME" (str "Client workload: " (names tests/workloads))
     :default "register" :validate [tests/workloads (str "must be one of " (names tests/workloads))]]
-   [nil "--nemesis FAULTS" (str "none, or some of " (names nemesis/faults) ", separated by commas; two overlap")
+   [nil "--nemesis FAULTS" (str "Faults to inject, up to two at a time: none, or a comma-separated list of "
+                                (names nemesis/faults))
     :default [:kill :partition] :default-desc "kill,partition"
     :parse-fn parse-nemesis
-    :validate [#(every? nemesis/faults %) (str "must be none or some of " (names nemesis/faults))]]
-   (number "--time-limit SECONDS" "How long clients work and faults go on" 30 86400)
-   (number "--rate OPS" "Operations a second, of all clients together" 200 100000)
-   (number "--concurrency N" "Clients" 10 1000)
-   (number "--nodes N" "Servers" 3 9)
-   [nil "--net KIND" "proxies, or netns: packets of a cut link vanish; needs root, ip and nft"
+    :validate [#(every? nemesis/faults %) (str "must be none or a comma-separated list of " (names nemesis/faults))]]
+   (number "--time-limit SECONDS" "Duration of the workload and fault injection" 30 86400)
+   (number "--rate OPS" "Total operations per second across all clients" 200 100000)
+   (number "--concurrency N" "Number of clients" 10 1000)
+   (number "--nodes N" "Number of servers" 3 9)
+   [nil "--net KIND" "Partition method: proxies, or netns to drop packets (requires root, ip and nft)"
     :default "proxies" :validate [#{"proxies" "netns"} "must be proxies or netns"]]
-   [nil "--via ROUTE" "direct, or proxy: the Java client reaches only a TCP load balancer"
+   [nil "--via ROUTE" "How the Java client connects: direct, or proxy (through a TCP load balancer)"
     :default "direct" :validate [#{"direct" "proxy"} "must be direct or proxy"]]
-   [nil "--seed N" "What clients ask for and which faults come; drawn when missing"
-    :parse-fn parse-long :validate [some? "must be a whole number"]]
-   [nil "--only TEXTS" "Of controls: those whose bug has one of these in its name, separated by commas"
+   [nil "--seed N" "Seed for generating operations and faults (default: random)"
+    :parse-fn parse-long :validate [some? "must be an integer"]]
+   [nil "--only TEXTS" "Run only the controls whose name contains one of these comma-separated strings"
     :default [""] :default-desc "" :parse-fn #(str/split % #",")]
-   (number "--port N" "Of serve: where" 8080 65535)
-   ["-h" "--help" "This text"]])
+   (number "--port N" "HTTP port for the serve command" 8080 65535)
+   ["-h" "--help" "Show this help"]])
 
 (defn- usage
   "The help text."
@@ -56,16 +57,16 @@
   (str/join \newline
             ["Usage: jepsen/run COMMAND [OPTIONS]"
              ""
-             "  test         one workload against some faults"
-             "  test-all     every workload, each against the faults that it has most to fear from"
-             "  test-recipes the Java client's workloads under kills, pauses and partitions, directly and through a proxy"
-             "  controls     servers with planted bugs, each of which must be found within two minutes"
-             "  analyze DIR  judge the history of a run again"
-             "  serve        look at the runs in a browser"
+             "  test         run one workload with the selected faults"
+             "  test-all     run every workload with the faults most likely to break it"
+             "  test-recipes run the Java client workloads with kills, pauses and partitions, directly and via a proxy"
+             "  controls     run servers with planted bugs; each bug must be detected within two minutes"
+             "  analyze DIR  check the history of an earlier run again"
+             "  serve        start a web server for browsing the results"
              ""
              summary
              ""
-             "Exit codes: 0 valid, 1 invalid, 2 unknown. Of controls: 0 all found, 1 one got away."]))
+             "Exit codes: 0 valid, 1 invalid, 2 unknown. For controls: 0 all bugs detected, 1 a bug was missed."]))
 
 (defn- exit-code
   "0, 1 or 2 for a verdict."

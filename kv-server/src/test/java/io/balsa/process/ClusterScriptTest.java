@@ -128,25 +128,25 @@ final class ClusterScriptTest {
     @Test
     @Tag("slow")
     void aClusterIsStartedBrokenMendedAndRemoved() throws Exception {
-        says(0, "1 server(s) up, n1 leads", up());
-        says(STATE, "the cluster runs already; see: " + script + " --dir " + shown(run) + " status", up());
-        says(USAGE, "unknown server 'n2'; known are: n1", cluster("kill", "n2"));
-        says(USAGE, "which server? one of: n1", cluster("pause"));
-        says(0, "n1 is paused", cluster("pause", "n1"));
+        says(0, "1 server(s) up, leader: n1", up());
+        says(STATE, "the cluster is already running; see: " + script + " --dir " + shown(run) + " status", up());
+        says(USAGE, "unknown server 'n2'; choose one of: n1", cluster("kill", "n2"));
+        says(USAGE, "missing server ID; choose one of: n1", cluster("pause"));
+        says(0, "n1 paused", cluster("pause", "n1"));
         says(0, " paused ", cluster("status"));
-        says(STATE, "the cluster runs already", up());
-        says(0, "n1 goes on", cluster("resume", "n1"));
-        says(0, "n1 is killed", cluster("kill", "n1"));
+        says(STATE, "the cluster is already running", up());
+        says(0, "n1 resumed", cluster("resume", "n1"));
+        says(0, "n1 killed", cluster("kill", "n1"));
         for (String command : new String[] {"kill", "pause", "resume"}) {
-            says(STATE, "n1 does not run", cluster(command, "n1"));
+            says(STATE, "n1 is not running", cluster(command, "n1"));
         }
         says(0, " down ", cluster("status"));
         try (ServerSocket taken = listen(basePort)) {
             says(STATE, "port " + taken.getLocalPort() + " is in use; free it", cluster("restart", "n1"));
         }
-        says(0, "n1 is back", cluster(Map.of("RECORD_ARCHIVES", "yes"), "restart", "n1"));
+        says(0, "n1 restarted", cluster(Map.of("RECORD_ARCHIVES", "yes"), "restart", "n1"));
         says(0, "all servers are down", cluster("down"));
-        says(STATE, "holds the data of a cluster of 1", cluster("up", "--nodes", "3"));
+        says(STATE, "contains the data of a 1-node cluster", cluster("up", "--nodes", "3"));
         says(0, "removed the cluster", cluster("wipe"));
         says(STATE, "there is no cluster", cluster("wipe"));
     }
@@ -164,14 +164,14 @@ final class ClusterScriptTest {
                 "Logs: " + shown(run) + "/n*/server.log",
                 cluster("up", "--nodes", "3", "--base-port", Integer.toString(basePort)));
         for (String id : new String[] {"n1", "n2", "n3"}) {
-            says(0, id + " is killed", cluster("kill", id));
+            says(0, id + " killed", cluster("kill", id));
         }
-        says(0, "n1 is back, and waits for 1 more server(s) before one can lead: ", cluster("restart", "n1"));
+        says(0, "n1 restarted, but a majority requires 1 more server(s). Run: ", cluster("restart", "n1"));
         String command = out.substring(out.indexOf(": ") + 2).strip();
         assertThat(command).endsWith(" restart n2");
-        says(0, "n2 is back\n", run(Map.of(), "bash", "-c", command));
-        says(0, "n1 is paused", cluster("pause", "n1"));
-        says(0, "n2 is back, and waits for 1 more server(s)", cluster("restart", "n2"));
+        says(0, "n2 restarted\n", run(Map.of(), "bash", "-c", command));
+        says(0, "n1 paused", cluster("pause", "n1"));
+        says(0, "n2 restarted, but a majority requires 1 more server(s)", cluster("restart", "n2"));
         assertThat(out).contains(" restart n3");
     }
 
@@ -181,7 +181,7 @@ final class ClusterScriptTest {
         try (ServerSocket taken = listen(basePort + offset)) {
             says(
                     STATE,
-                    "port " + taken.getLocalPort() + " is in use; free it, or choose others with --base-port",
+                    "port " + taken.getLocalPort() + " is in use; free it, or choose other ports with --base-port",
                     up());
         }
         try (ServerSocket taken = new ServerSocket()) { // On all addresses, which takes this one, too.
@@ -221,22 +221,22 @@ final class ClusterScriptTest {
             bound.setReuseAddress(false);
             bound.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), basePort));
             says(STATE, "127.0.0.1:" + basePort + ": Address already in use", up());
-            assertThat(err).contains("n1 ended while starting").contains("the cluster did not start");
+            assertThat(err).contains("n1 exited during startup").contains("the cluster did not start");
         }
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"0", "-1", "x", "64527", "99999", "08081", "", "70000000000000000000"})
     void aBasePortThatIsNoneIsRefusedWithTheRange(String port) throws Exception {
-        says(USAGE, "--base-port is a number from 1 to 64526, not '" + port + "'", cluster("up", "--base-port", port));
+        says(USAGE, "--base-port must be a number from 1 to 64526, not '" + port + "'", cluster("up", "--base-port", port));
     }
 
     @Test
     void aCommandLineThatIsNotUnderstoodIsRefused() throws Exception {
         says(USAGE, "--base-port needs a value", cluster("up", "--base-port"));
         says(USAGE, "unknown option 'extra'", cluster("up", "extra"));
-        says(USAGE, "--nodes is a number from 1 to 9, not '10'", cluster("up", "--nodes", "10"));
-        says(USAGE, "--preset is lan, standard or wan, not 'fast'", cluster("up", "--preset", "fast"));
+        says(USAGE, "--nodes must be a number from 1 to 9, not '10'", cluster("up", "--nodes", "10"));
+        says(USAGE, "--preset must be lan, standard or wan, not 'fast'", cluster("up", "--preset", "fast"));
         says(USAGE, "unknown command 'start'", cluster("start"));
         for (String command : new String[] {"status", "down", "kill", "pause", "resume", "restart"}) {
             says(STATE, "there is no cluster in " + run, cluster(command));
@@ -273,7 +273,7 @@ final class ClusterScriptTest {
     void aServerThatCannotStartIsNamedWithItsLog() throws Exception {
         says(
                 FAILED,
-                "n1 ended while starting: ",
+                "n1 exited during startup: ",
                 cluster(
                         Map.of("BALSA_JAVA_OPTS", "-XX:NoSuchFlag", "RECORD_ARCHIVES", "yes"),
                         "up",
@@ -296,16 +296,16 @@ final class ClusterScriptTest {
     @Test
     void aBuildShowsItsStagesAndDefersTheClassArchives() throws Exception {
         Map<String, String> maven = fakeMaven("mv built.jar kv-server/target/kv-server.jar");
-        says(0, "n1 leads", cluster(maven, "up", "--nodes", "1", "--base-port", Integer.toString(basePort)));
+        says(0, "leader: n1", cluster(maven, "up", "--nodes", "1", "--base-port", Integer.toString(basePort)));
         assertThat(err)
                 .containsSubsequence(
                         "downloading dependencies",
                         "compiling kv-server (7 files)",
                         "packaging kv-server",
                         "starting 1")
-                .doesNotContain("[INFO]", "\033", "preparing a quick start");
+                .doesNotContain("[INFO]", "\033", "creating class archives");
         says(0, "-Xmx", cluster("jvm-flags"));
-        assertThat(err).contains("preparing a quick start");
+        assertThat(err).contains("creating class archives");
     }
 
     @Test
