@@ -37,10 +37,11 @@
       <outputDirectory/>
       <includes>
         <include>LICENSE</include>
-        <include>CHANGELOG.md</include>
-        <include>README.md</include>
-        <include>docs/**</include>
       </includes>
+    </fileSet>
+    <fileSet>
+      <directory>${documents}/manual</directory>
+      <outputDirectory/>
     </fileSet>
     <fileSet>
       <directory>${root}/deploy/local</directory>
@@ -62,9 +63,6 @@
     <fileSet>
       <directory>${root}/deploy/examples</directory>
       <outputDirectory>share/examples</outputDirectory>
-      <includes>
-        <include>redis-failover/*</include>
-      </includes>
     </fileSet>
     <fileSet>
       <directory>${root}/deploy/monitoring</directory>

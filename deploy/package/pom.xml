@@ -50,6 +50,21 @@
               </arguments>
             </configuration>
           </execution>
+          <execution>
+            <id>manual</id>
+            <phase>prepare-package</phase>
+            <goals>
+              <goal>exec</goal>
+            </goals>
+            <configuration>
+              <executable>${java.home}/bin/java</executable>
+              <arguments>
+                <argument>${project.basedir}/Manual.java</argument>
+                <argument>${root}</argument>
+                <argument>${documents}/manual</argument>
+              </arguments>
+            </configuration>
+          </execution>
         </executions>
       </plugin>
       <plugin>
@@ -189,12 +204,12 @@
                   </mapper>
                 </data>
                 <data>
-                  <src>${root}/deploy/examples/redis-failover</src>
+                  <src>${root}/deploy/examples</src>
                   <type>directory</type>
-                  <includes>README.md,redis.bash</includes>
+                  <excludes>redis-failover/lead,redis-failover/node</excludes>
                   <mapper>
                     <type>perm</type>
-                    <prefix>/usr/share/doc/balsa/examples/redis-failover</prefix>
+                    <prefix>/usr/share/doc/balsa/examples</prefix>
                   </mapper>
                 </data>
                 <data>

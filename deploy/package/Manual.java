@@ -1,0 +1,69 @@
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.regex.MatchResult;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/**
+ * Copies the manual for the tar.gz archive and adapts its links to the archive's layout. A link to a file that is not in the archive
+ * is replaced by the file's path in the repository. Usage: {@code java Manual.java REPOSITORY OUTPUT-DIRECTORY}
+ */
+public final class Manual {
+    private static final List<String> CONTENTS = List.of("README.md", "CHANGELOG.md", "docs");
+
+    /** The locations that assembly.xml gives to other linked files. */
+    private static final Map<String, String> PACKAGED = Map.of(
+            "LICENSE", "LICENSE",
+            "deploy/examples", "share/examples",
+            "deploy/monitoring", "share/examples/monitoring",
+            "deploy/local/jvm.bash", "lib/jvm.bash");
+
+    /** Captures the text, path and fragment of a relative link. */
+    private static final Pattern LINK = Pattern.compile("!?\\[([^\\[\\]]*)]\\(([^)#:\\s]+)([^):\\s]*)\\)");
+
+    public static void main(String[] args) throws IOException {
+        Path repository = Path.of(args[0]).toRealPath();
+        Path output = Files.createDirectories(Path.of(args[1]));
+        for (Path stale : childrenFirst(output)) {
+            Files.delete(stale);
+        }
+        for (String name : CONTENTS) {
+            for (Path source : childrenFirst(repository.resolve(name))) {
+                Path page = repository.relativize(source);
+                Path copy = output.resolve(page);
+                Files.createDirectories(copy.getParent());
+                if (page.toString().endsWith(".md")) {
+                    Matcher links = LINK.matcher(Files.readString(source));
+                    Files.writeString(copy, links.replaceAll(link -> Matcher.quoteReplacement(adapt(page, link))));
+                } else if (Files.isRegularFile(source)) {
+                    Files.copy(source, copy);
+                }
+            }
+        }
+    }
+
+    private static String adapt(Path page, MatchResult link) {
+        Path target = page.resolveSibling(link.group(2)).normalize();
+        if (CONTENTS.stream().anyMatch(target::startsWith)) {
+            return link.group();
+        }
+        for (Map.Entry<String, String> packaged : PACKAGED.entrySet()) {
+            if (target.startsWith(packaged.getKey())) {
+                String path = packaged.getValue() + target.toString().substring(packaged.getKey().length());
+                return "[" + link.group(1) + "](" + "../".repeat(page.getNameCount() - 1) + path + link.group(3) + ")";
+            }
+        }
+        return link.group(1) + " (`" + target + "` in the source repository)";
+    }
+
+    private static List<Path> childrenFirst(Path root) throws IOException {
+        try (Stream<Path> files = Files.walk(root)) {
+            return files.sorted(Comparator.reverseOrder()).toList();
+        }
+    }
+}
