@@ -109,7 +109,7 @@ need_server() {
 
 need_packages() {
   local sources
-  mapfile -t sources < <(git ls-files deploy)
+  mapfile -t sources < <(git ls-files deploy docs README.md CHANGELOG.md)
   need_build deploy/package deploy/package/target/balsa.deb "${sources[@]}"
 }
 
@@ -153,4 +153,12 @@ maven() {
 }
 
 # maven_tests CLASSES ARGUMENT...: runs the selected test classes, whatever their tier.
-maven_tests() { maven "${REUSE_BUILD[@]}" -Pfull -Dsurefire.failIfNoSpecifiedTests=false -Dtest="$1" "${@:2}"; }
+# CLASSES is None to run no unit tests. Maven would silently ignore a pattern whose classes were renamed or moved.
+maven_tests() {
+  local patterns pattern
+  IFS=, read -ra patterns <<<"$1"
+  for pattern in "${patterns[@]}"; do
+    [[ $pattern == None || -n $(git ls-files ":(glob)**/${pattern#!}.java") ]] || fail "no test class matches $pattern"
+  done
+  maven "${REUSE_BUILD[@]}" -Pfull -Dsurefire.failIfNoSpecifiedTests=false -Dtest="$1" "${@:2}"
+}

@@ -37,22 +37,24 @@ record_class_archives() {
   trap 'exit 143' TERM HUP
   server_flags
   FLAGS+=(-XX:TieredStopAtLevel=1) # These servers exit before the optimizing compiler would pay off.
-  local ports=() port url='' i
-  while ((${#ports[@]} < 2)); do
+  local ports=() port url i cluster=archive-$$-$RANDOM
+  while ((${#ports[@]} < 3)); do
     port=$((20000 + RANDOM % 12000))
-    port_is_used $port || [[ $port == "${ports[0]:-}" ]] || ports+=("$port")
+    port_is_used $port || [[ $port == "${ports[0]:-}" || $port == "${ports[1]:-}" ]] || ports+=("$port")
   done
   for i in 1 2; do
     local own=()
     ((i > 1)) || own=("-XX:ArchiveClassesAtExit=$work/server.jsa")
-    "$JAVA" "${FLAGS[@]}" ${own[@]+"${own[@]}"} -jar "$JAR" server --id n$i --data-dir "$work/n$i" --http 127.0.0.1:0 \
+    "$JAVA" "${FLAGS[@]}" ${own[@]+"${own[@]}"} -jar "$JAR" server --id n$i --data-dir "$work/n$i" --cluster-id "$cluster" \
+      --http "127.0.0.1:$((i == 1 ? ports[2] : 0))" \
       --raft "127.0.0.1:${ports[i - 1]}" --peers "n1=127.0.0.1:${ports[0]},n2=127.0.0.1:${ports[1]}" --preset lan \
       </dev/null >"$work/n$i.log" 2>&1 &
     pids+=($!)
   done
+  url=http://127.0.0.1:${ports[2]}
   for _ in {1..600}; do
-    url=$(sed -n 's/.* serves HTTP on \([0-9.:]*\),.*/http:\/\/\1/p' "$work/n1.log")
-    if [[ -n $url ]] && curl -sf -o /dev/null "$url/readyz"; then
+    # The cluster ID ensures that the write below never goes to another server that took the port first.
+    if curl -sf --max-time 5 -o /dev/null "$url/readyz" && [[ $(curl -sf --max-time 5 "$url/v1/status") == *"\"$cluster\""* ]]; then
       curl -sfL -o /dev/null -X PUT --data-binary hello "$url/v1/kv/greeting" || true
       curl -sfL -o /dev/null "$url/v1/kv/greeting" -o /dev/null "$url/v1/kv?prefix=g" -o /dev/null "$url/metrics" || true
       command_flags

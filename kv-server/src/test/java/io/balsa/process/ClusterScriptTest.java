@@ -228,7 +228,10 @@ final class ClusterScriptTest {
     @ParameterizedTest
     @ValueSource(strings = {"0", "-1", "x", "64527", "99999", "08081", "", "70000000000000000000"})
     void aBasePortThatIsNoneIsRefusedWithTheRange(String port) throws Exception {
-        says(USAGE, "--base-port must be a number from 1 to 64526, not '" + port + "'", cluster("up", "--base-port", port));
+        says(
+                USAGE,
+                "--base-port must be a number from 1 to 64526, not '" + port + "'",
+                cluster("up", "--base-port", port));
     }
 
     @Test
