@@ -39,6 +39,11 @@ final class Bystander implements AutoCloseable {
         return lock.isAlive();
     }
 
+    /** Returns why the lock was lost. Blocks while it is held. */
+    String lossReason() {
+        return lock.lost().join();
+    }
+
     /** Returns the longest time without a successful write since the last call. */
     long takeLongestGapMillis() {
         return TimeUnit.NANOSECONDS.toMillis(

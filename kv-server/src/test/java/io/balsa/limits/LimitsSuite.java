@@ -133,7 +133,7 @@ public final class LimitsSuite {
         }
         boolean holdsLock = bystander.holdsLock();
         if (!holdsLock) {
-            wrong.add("the bystander lost its lock");
+            wrong.add("the bystander lost its lock: " + bystander.lossReason());
         }
         if (wrong.isEmpty()) {
             passed++;
