@@ -26,6 +26,11 @@ final class Backoff {
         this.lastNanos = lastNanos;
     }
 
+    /** Returns the default backoff, with no pause longer than {@code nanos}. */
+    static Backoff atMost(long nanos) {
+        return new Backoff(Math.min(LAST_NANOS, nanos));
+    }
+
     long nextNanos(Duration serverWish) {
         long own = Math.min(lastNanos, FIRST_NANOS << Math.min(rounds++, DOUBLINGS_MAX));
         long wish = Math.min(SERVER_WISH_MAX_NANOS, serverWish.toNanos());

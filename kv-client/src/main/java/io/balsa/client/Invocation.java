@@ -16,13 +16,14 @@ import org.jspecify.annotations.Nullable;
  * ends at the deadline at the latest.
  *
  * <p>Events (an answer, the end of an attempt's time, the deadline, the caller's cancel) come on any thread. At most one
- * attempt is under way; an event about an earlier one is ignored. {@code result} is never completed under the lock,
+ * attempt is under way; an event about an earlier one is ignored, except the success of an {@link #overdue} one.
+ * {@code result} is never completed under the lock,
  * since that runs the caller's code.
  */
 final class Invocation<T> {
     /** Two servers that name each other as leader, during a change, must not be asked in a tight circle. */
     private static final int REDIRECTS_IN_A_ROW_MAX = 3;
-    /** An attempt that may be repeated gets half of the time that is left, but not less than this. */
+    /** An attempt that may be repeated gets half of the time that is left (a renewal a quarter), but not less than this. */
     private static final long ATTEMPT_MIN_NANOS = Duration.ofMillis(250).toNanos();
 
     private final Operation<T> operation;
@@ -41,7 +42,7 @@ final class Invocation<T> {
     // Guarded by this.
     private final Attempts attempts = new Attempts();
     private final Set<Endpoint> triedThisRound = new HashSet<>();
-    private final Backoff backoff = new Backoff();
+    private final Backoff backoff;
     /** Endpoints that answered as no Balsa server does. */
     private Set<Endpoint> strangers = Set.of();
 
@@ -52,6 +53,9 @@ final class Invocation<T> {
     private @Nullable Endpoint asked;
     private long askedAtNanos;
     private HttpTransport.@Nullable Exchange exchange;
+    /** The first attempt of a lease renewal that took too long. It stays open: an overloaded cluster would delay each retry as much. */
+    private HttpTransport.@Nullable Exchange overdue;
+
     private @Nullable ScheduledFuture<?> attemptTimer;
     private @Nullable ScheduledFuture<?> backoffTimer;
 
@@ -73,6 +77,7 @@ final class Invocation<T> {
         this.credentials = credentials;
         this.timer = timer;
         this.deadline = options.deadline();
+        this.backoff = operation.isRenewal() ? Backoff.atMost(deadline.toNanos() / 8) : new Backoff();
         this.endNanos = System.nanoTime() + deadline.toNanos();
     }
 
@@ -159,7 +164,10 @@ final class Invocation<T> {
 
     private void release() {
         HttpTransport.Exchange unfinished;
+        HttpTransport.Exchange earlier;
         synchronized (this) {
+            earlier = overdue;
+            overdue = null;
             unfinished = exchange;
             exchange = null;
             if (attemptTimer != null) {
@@ -171,6 +179,9 @@ final class Invocation<T> {
         }
         if (unfinished != null) {
             unfinished.abort();
+        }
+        if (earlier != null) {
+            earlier.abort();
         }
     }
 
@@ -216,7 +227,7 @@ final class Invocation<T> {
             exchange = started;
             if (repeatable) {
                 long left = endNanos - System.nanoTime();
-                long nanos = Math.max(left / 2, ATTEMPT_MIN_NANOS);
+                long nanos = Math.max(left / (operation.isRenewal() ? 4 : 2), ATTEMPT_MIN_NANOS);
                 attemptTimer = schedule(() -> attemptTooLong(started, nanos), nanos);
             }
         }
@@ -265,6 +276,7 @@ final class Invocation<T> {
     private boolean giveUpAttempt(HttpTransport.@Nullable Exchange late, String why) {
         Endpoint endpoint;
         boolean before;
+        boolean mayStayOpen = late != null && operation.isRenewal() && late.maybeSent();
         synchronized (this) {
             endpoint = asked;
             if (late == null || exchange != late || endpoint == null) {
@@ -274,6 +286,10 @@ final class Invocation<T> {
             before = maybeApplied;
             attempts.addGivenUp(endpoint, why);
             noteUnserved(endpoint, true);
+            if (mayStayOpen && overdue == null && !result.isDone()) {
+                overdue = late;
+                return true;
+            }
         }
         late.abort();
         if (!late.maybeSent()) {
@@ -297,19 +313,47 @@ final class Invocation<T> {
         endpoints.unresponsive(endpoint);
     }
 
+    private synchronized boolean endAttempt(HttpTransport.Exchange ended) {
+        if (exchange != ended) {
+            return false;
+        }
+        exchange = null;
+        if (attemptTimer != null) {
+            attemptTimer.cancel(false);
+        }
+        return true;
+    }
+
+    private synchronized boolean endOverdue(HttpTransport.Exchange ended) {
+        if (overdue != ended) {
+            return false;
+        }
+        overdue = null;
+        return true;
+    }
+
+    private void answeredLate(Endpoint endpoint, HttpTransport.Reply reply) {
+        if (Verdict.of(reply) instanceof Verdict.Done) {
+            try {
+                T value = operation.decoder().decode(reply);
+                endpoints.responded(endpoint, reply, wantsLeader);
+                result.complete(value);
+            } catch (IOException | RuntimeException malformed) {
+                // The current attempt decides.
+            }
+        }
+    }
+
     private void answered(
             HttpTransport.Exchange of,
             Endpoint endpoint,
             HttpTransport.@Nullable Reply reply,
             @Nullable Throwable error) {
-        synchronized (this) {
-            if (exchange != of) {
-                return;
+        if (!endAttempt(of)) {
+            if (endOverdue(of) && reply != null) {
+                answeredLate(endpoint, reply);
             }
-            exchange = null;
-            if (attemptTimer != null) {
-                attemptTimer.cancel(false);
-            }
+            return;
         }
         if (reply == null) {
             unanswered(endpoint, TransportException.of(error));

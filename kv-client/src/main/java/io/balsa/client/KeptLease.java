@@ -108,7 +108,7 @@ final class KeptLease implements Lease {
         long left = remaining().toNanos();
         if (left > 0 && beginRenewal()) {
             long sentAtNanos = home.nowNanos();
-            Duration deadline = Duration.ofNanos(Math.min(left, Math.min(quarterNanos, CALL_NANOS_MAX)));
+            Duration deadline = Duration.ofNanos(Math.min(left, CALL_NANOS_MAX));
             var unused = home.renew(id, deadline).whenComplete((granted, failure) -> {
                 if (failure == null) {
                     renewed(sentAtNanos);

@@ -50,6 +50,10 @@ record Operation<T>(
         return new Operation<>(TRANSFER, target, false, false, request, null, decoder);
     }
 
+    boolean isRenewal() {
+        return batchForm != null && batchForm.queue() == BatchForm.Queue.RENEWALS;
+    }
+
     boolean isTransfer() {
         return verb.equals(TRANSFER);
     }

@@ -89,6 +89,33 @@ final class LeaseTest {
         assertThat(lease.lost()).isNotDone();
     }
 
+    /** As in an overloaded cluster, where a retry takes as long as the attempt before it. */
+    @Test
+    void aRenewalSucceedsByAResponseThatArrivesAfterItsRetry() throws Exception {
+        AtomicInteger count = new AtomicInteger();
+        CountDownLatch retried = new CountDownLatch(1);
+        FakeServer server = server(request -> {
+            if (!request.target().contains("keepalive")) {
+                return good(request);
+            }
+            if (count.getAndIncrement() > 0) {
+                retried.countDown();
+                return Answer.problem(429, "busy", "not_applied", true);
+            }
+            try {
+                retried.await();
+            } catch (InterruptedException closing) {
+                Thread.currentThread().interrupt();
+            }
+            return good(request);
+        });
+        assertThat(client(server)
+                        .keepAlive(1233, CallOption.deadline(Duration.ofSeconds(4)))
+                        .id())
+                .isEqualTo(1233);
+        assertThat(count).hasValueGreaterThan(1);
+    }
+
     @Test
     void renewalGoesOnAfterRefusedConnections() throws Exception {
         FakeServer first = server(LeaseTest::good);
