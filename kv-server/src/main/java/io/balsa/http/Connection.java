@@ -43,6 +43,9 @@ final class Connection extends ChannelInboundHandlerAdapter {
     /** How long a client may read nothing of a large response while memory for responses is scarce. */
     private static final long SCARCE_STALL_MILLIS = 5_000;
 
+    /** Parsing a larger body would take the Raft thread far longer than the handover that a move saves. */
+    private static final int MOVING_BODY_BYTES_MAX = 256 << 10;
+
     final ConnectionTimes times;
     final Client client;
     private final Channel channel;
@@ -120,7 +123,9 @@ final class Connection extends ChannelInboundHandlerAdapter {
     }
 
     private boolean moves(HttpRequest request) {
-        if (isRead(request) || request.decoderResult().isFailure()) {
+        if (isRead(request)
+                || request.decoderResult().isFailure()
+                || HttpUtil.getContentLength(request, 0L) > MOVING_BODY_BYTES_MAX) {
             return false;
         }
         Resource resource = dispatcher.routes.find(request.uri());
@@ -227,6 +232,10 @@ final class Connection extends ChannelInboundHandlerAdapter {
             if (exchange.ends && exchange.isSent()) {
                 closeWhenSent();
             }
+        } else if (exchange.ends && exchange.isSent() && channel.config().isAutoRead()) {
+            // A rejected upload gets one read per pass of the event loop, so that it delays others little.
+            channel.config().setAutoRead(false);
+            channel.eventLoop().execute(this::resume);
         }
     }
 

@@ -250,6 +250,8 @@ class MovingConnectionTest {
         String value = "v".repeat(1_000_000);
         try (Wire wire = wire()) {
             assertThat(wire.send(put("late", value)).answer()).startsWith("HTTP/1.1 201 ");
+            assertThat(isAtRaft(wire)).as("after a large upload").isFalse();
+            assertThat(wire.send(put("small", "v")).answer()).startsWith("HTTP/1.1 201 ");
             assertThat(isAtRaft(wire)).isTrue();
             long reads = server.node.reads();
             for (int i = 0; i < 10; i++) {
