@@ -252,6 +252,11 @@ public final class KvStateMachine {
         return query.giveTo(queries);
     }
 
+    /** Like {@link #query}, but a count returns null after {@code workMax}. The next call continues it if nothing was applied in between. */
+    public @Nullable QueryResult querySlice(Query query, long workMax) {
+        return queries.slice(query, workMax);
+    }
+
     /**
      * What is known of earlier attempts at this very command, as of {@link #lastApplied}.
      *

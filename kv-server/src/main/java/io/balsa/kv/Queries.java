@@ -16,6 +16,8 @@ final class Queries implements Query.Handler<QueryResult> {
     private final AccessTable access;
     private final Rules rules;
     private final Function<Query.EarlierAttempt, Precedent> precedents;
+    private final KeyCounter counter;
+    private long sliceWork = Long.MAX_VALUE;
 
     Queries(
             MeteredState state,
@@ -32,6 +34,16 @@ final class Queries implements Query.Handler<QueryResult> {
         this.access = access;
         this.rules = rules;
         this.precedents = precedents;
+        this.counter = new KeyCounter(state);
+    }
+
+    /** See {@link KvStateMachine#querySlice}. */
+    @Nullable
+    QueryResult slice(Query query, long workMax) {
+        sliceWork = workMax;
+        QueryResult result = query.giveTo(this);
+        sliceWork = Long.MAX_VALUE;
+        return result instanceof QueryResult.Count && query.isScan() && counter.isUnfinished() ? null : result;
     }
 
     @Override
@@ -47,13 +59,8 @@ final class Queries implements Query.Handler<QueryResult> {
 
     @Override
     public QueryResult onCount(Query.Count query) {
-        long[] seen = {0};
-        scanKeys(query.range(), record -> {
-            seen[0]++;
-            return seen[0] <= query.countMax();
-        });
-        boolean capped = seen[0] > query.countMax();
-        return new QueryResult.Count(revision.last(), capped ? query.countMax() : seen[0], capped);
+        // An empty count runs between the slices of a long one, and must not restart it.
+        return (query.isScan() ? counter : new KeyCounter(state)).count(query, revision.last(), sliceWork);
     }
 
     @Override

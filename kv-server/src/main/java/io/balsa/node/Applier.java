@@ -18,6 +18,7 @@ final class Applier {
     private final KvStateMachine stateMachine;
     private final PendingWrites writes;
     private final WritePacer pacer;
+    private final ReadyReads reads;
     private final TurnBudget budget;
     private final LongSupplier nanoClock;
     private final ArrayDeque<LogEntry> backlog = new ArrayDeque<>();
@@ -35,12 +36,14 @@ final class Applier {
             KvStateMachine stateMachine,
             PendingWrites writes,
             WritePacer pacer,
+            ReadyReads reads,
             TurnBudget budget,
             LongSupplier nanoClock) {
         this.raft = raft;
         this.stateMachine = stateMachine;
         this.writes = writes;
         this.pacer = pacer;
+        this.reads = reads;
         this.budget = budget;
         this.nanoClock = nanoClock;
     }
@@ -56,7 +59,7 @@ final class Applier {
     }
 
     private boolean hasRoom() {
-        return stateMachine.hasRoom() && budget.allowsApplying();
+        return stateMachine.hasRoom() && budget.allowsApplying() && !reads.isScanning();
     }
 
     /** Does one turn's work; {@code committed} is empty unless it {@link #wantsEntries}. */

@@ -108,8 +108,8 @@ public final class RaftLoop implements OnceWrites.Decided {
         this.heldWrites = new HeldWrites(proposals, timeouts.electionMillisMax() / Timeouts.TICK_MILLIS);
         this.onceWrites = new OnceWrites(proposals, timeouts.electionMillisMax() / Timeouts.TICK_MILLIS);
         this.pacer = new WritePacer(raft, budget.work(), this::propose);
-        this.applier = new Applier(raft, stateMachine, writes, pacer, budget, nanoClock);
         this.readyReads = new ReadyReads(raft, stateMachine, observer, budget);
+        this.applier = new Applier(raft, stateMachine, writes, pacer, readyReads, budget, nanoClock);
         this.reads = new WaitingReads(
                 raft, readyReads, observer, 2 * timeouts.heartbeatMillis() / Timeouts.TICK_MILLIS, firstReadId);
         this.lockWaits = new LockWaits(raft, stateMachine, proposals);

@@ -1,6 +1,7 @@
 package io.balsa.node;
 
 import io.balsa.kv.KvStateMachine;
+import io.balsa.kv.QueryResult;
 import io.balsa.raft.Raft;
 import java.util.ArrayDeque;
 import java.util.List;
@@ -30,6 +31,9 @@ final class ReadyReads {
     /** Sampled once per turn, so that neither lane starves the other. */
     private boolean hasMemory = true;
 
+    /** Whether the first queued scan has begun. */
+    private boolean scanning;
+
     ReadyReads(Raft raft, KvStateMachine stateMachine, Observer observer, TurnBudget budget) {
         this.raft = raft;
         this.stateMachine = stateMachine;
@@ -46,6 +50,11 @@ final class ReadyReads {
         return size() > 0 && budget.allowsReads();
     }
 
+    /** Whether a scan spans turns now. Applying an entry would restart it. */
+    boolean isScanning() {
+        return scanning;
+    }
+
     void beginTurn() {
         points.turnWork = 0;
         scans.turnWork = 0;
@@ -55,9 +64,7 @@ final class ReadyReads {
     /** Serves the read now if the budget allows, and otherwise in a later turn. */
     void add(WaitingReads.Read read, Consistency consistency, long nowNanos) {
         Lane lane = read.query().isScan() ? scans : points;
-        if (lane.queue.isEmpty() && isOpen(lane)) {
-            execute(lane, read, consistency, nowNanos);
-        } else {
+        if (!lane.queue.isEmpty() || !isOpen(lane) || !execute(lane, read, consistency, nowNanos)) {
             lane.queue.add(new Queued(read, consistency));
         }
     }
@@ -70,7 +77,15 @@ final class ReadyReads {
     private void serveQueued(Lane lane, long nowNanos) {
         while (!lane.queue.isEmpty() && isOpen(lane)) {
             Queued next = lane.queue.remove();
-            execute(lane, next.read(), next.consistency(), nowNanos);
+            if (!execute(lane, next.read(), next.consistency(), nowNanos)) {
+                lane.queue.addFirst(next);
+                scanning = true;
+                return;
+            }
+            if (scanning && lane == scans) {
+                scanning = false;
+                return; // Entries are applied before the next scan begins.
+            }
         }
     }
 
@@ -78,22 +93,28 @@ final class ReadyReads {
         return hasMemory && lane.turnWork < budget.work() && !stateMachine.isApplying();
     }
 
-    private void execute(Lane lane, WaitingReads.Read read, Consistency consistency, long nowNanos) {
+    /** Returns false if the read needs another turn. */
+    private boolean execute(Lane lane, WaitingReads.Read read, Consistency consistency, long nowNanos) {
         if (read.reply() instanceof OptionalRead optional && !optional.isNeeded()) {
             optional.accept(new ReadResult.Refused(Refusal.BUSY, raft.leader(), raft.currentTerm()));
-            return;
+            return true;
         }
         long before = stateMachine.work();
-        observer.readServed(consistency, nowNanos - read.startedAtNanos());
-        read.reply()
-                .accept(new ReadResult.Served(
-                        stateMachine.query(read.query()), consistency, raft.leader(), raft.currentTerm()));
+        QueryResult result = stateMachine.querySlice(read.query(), budget.work());
         lane.turnWork += stateMachine.work() - before;
+        if (result == null) {
+            return false;
+        }
+        observer.readServed(consistency, nowNanos - read.startedAtNanos());
+        read.reply().accept(new ReadResult.Served(result, consistency, raft.leader(), raft.currentTerm()));
+        return true;
     }
 
     void removeIf(Predicate<WaitingReads.Read> refused) {
+        Queued first = scans.queue.peek();
         for (Lane lane : List.of(points, scans)) {
             lane.queue.removeIf(queued -> refused.test(queued.read()));
         }
+        scanning &= first != null && first.equals(scans.queue.peek());
     }
 }

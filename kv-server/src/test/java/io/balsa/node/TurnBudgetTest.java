@@ -136,6 +136,36 @@ final class TurnBudgetTest {
         assertThat(machine.work() - before).isLessThan(VALUE.remaining());
     }
 
+    @ParameterizedTest
+    @EnumSource(Consistency.class)
+    void longCountsSpanTurnsShowOneRevisionAndLetWritesThrough(Consistency consistency) {
+        int keys = 30_000;
+        List<Input> puts = IntStream.range(0, keys)
+                .mapToObj(i -> write(smallPut("k5" + i)))
+                .toList();
+        for (boolean more = loop.turn(puts); more; ) {
+            more = loop.turn(List.of());
+        }
+        turn(Collections.nCopies(3, read(new Query.Count(ALL, 100_000), consistency)));
+        for (int i = 0; i < 100 && read.size() < 3; i++) {
+            // A key before those that have been counted, and the read that starts a watch.
+            turn(List.of(
+                    write(smallPut("k0" + i)),
+                    node -> node.read(new Query.Count(ALL, 0), consistency, TICKS, ignored -> {})));
+        }
+        // Each revision has added one key.
+        assertThat(results())
+                .hasSize(3)
+                .doesNotHaveDuplicates()
+                .allSatisfy(result -> assertThat(result)
+                        .isEqualTo(new QueryResult.Count(result.revision(), result.revision(), false)));
+        assertThat(results().get(0).revision()).isGreaterThanOrEqualTo(keys);
+    }
+
+    private static Command smallPut(String key) {
+        return new Command.Put(Key.of(key), ByteBuffer.allocate(1), Precondition.NONE, false);
+    }
+
     @Test
     void deferredWritesKeepTheirOrder() {
         List<Input> inputs = new ArrayList<>(Collections.nCopies(VALUES, write(put(0))));
