@@ -3,23 +3,28 @@ info:
   title: Balsa
   version: "1"
   description: |
-    A Raft-replicated key-value store, written for curl: the value is the body, metadata are headers, answers are JSON,
-    errors are RFC 9457 problems that say what became of the write.
+    HTTP API of Balsa, a Raft-replicated key-value store. Values are sent as request bodies and metadata as headers. Responses
+    are JSON, and errors are RFC 9457 problem details.
 
-    * Keys are 1 to 480 bytes of UTF-8. In the path `a%2Fb` and `a/b` are the same key, and `+` is a plus. Clients and
-      proxies that tidy up paths (`//`, `/./`, `/../`) need `?key=` instead. There a plus is `%2B`, a blank `%20`: a `+` is refused with 400,
-      since half of all senders mean a blank by it. Only in a value that has `%20`, too, it can but be a plus.
-    * Revisions are one 64-bit counter for the whole store. A key's ETag is its modRevision in quotes, `"57"`. Where an
-      `Accept` header asks for the bytes of the value it is `"57-raw"`, as caches must tell the two apart. Either is good for `If-Match`.
-    * What is read is marked `Cache-Control: no-cache`, errors `no-store`: a cache in between answers nothing by itself.
-    * A server that does not lead answers a write with 307 and the leader's address: `curl -L` just works.
-    * What is not understood is refused with 400, never ignored: unknown query parameters, and the header `If-Fence` where it guards nothing.
-    * HEAD is answered like GET, without the body. Any other method is refused with 405 and `Allow`.
-    * HTTP/1.1 and 1.0. The target may be a whole URL. With `Expect: 100-continue` a server that does not lead redirects before it takes the body.
-    * Where access is limited, a request has `Authorization: Bearer TOKEN`, or comes with a client certificate. Else it is refused with
-      401 `unauthenticated`; with 403 `forbidden` if the right is missing, whether the key exists or not.
-    * `outcome` is `not_applied` (the write did not and will not happen) or `unknown` (it may have, or may yet: retry only
-      when `retryable` is true, or read first).
+    * Keys are 1 to 480 bytes of UTF-8. In a path, `a%2Fb` and `a/b` are the same key, and `+` is a literal plus sign. If your
+      client or proxy normalizes paths (`//`, `/./`, `/../`), use the `?key=` parameter instead.
+    * In a query string, encode a plus sign as `%2B` and a space as `%20`. An unencoded `+` is ambiguous and is rejected with
+      400. If the same value also contains `%20`, the `+` is accepted as a plus sign.
+    * The revision is a 64-bit counter for the entire store. A key's ETag is its `modRevision` in quotes, such as `"57"`. If the
+      `Accept` header selects the raw value, the ETag is `"57-raw"`, so that caches can distinguish the two representations.
+      `If-Match` accepts both forms.
+    * Read responses have `Cache-Control: no-cache` and errors have `no-store`, so HTTP caches do not serve stale data.
+    * A follower redirects writes to the leader with status 307. Use `curl -L` to follow the redirect.
+    * Unknown query parameters are rejected with 400. The `If-Fence` header is also rejected on routes that do not support it.
+    * HEAD returns the same response as GET, without the body. Unsupported methods are rejected with 405 and an `Allow` header.
+    * The server supports HTTP/1.1 and HTTP/1.0. The request target may be an absolute URL. With `Expect: 100-continue`, a
+      follower sends its redirect before it reads the body.
+    * When authentication is enabled, requests need an `Authorization: Bearer TOKEN` header or a client certificate. A request
+      without valid credentials fails with 401 `unauthenticated`. A request without the required permission fails with 403
+      `forbidden`, whether or not the key exists.
+    * Every error has an `outcome` field. `not_applied` means that the write has not taken effect and never will. `unknown`
+      means that the write may have taken effect or may do so later. After an unknown outcome, retry only if `retryable` is
+      true; otherwise read the key first.
 tags:
   - name: keys
   - name: leases
@@ -36,9 +41,9 @@ paths:
       tags: [keys]
       summary: Read a key
       description: |
-        Linearizable by default, on any server. The value comes as text when it is UTF-8, else as base64; `?raw` gives the bytes, and
-        so does an `Accept` header that prefers `application/octet-stream` to `application/json`. Conditions are looked at once the key was
-        found: first `If-Match`, then `If-None-Match`.
+        Reads are linearizable by default, and any server can serve them. The value is returned as text if it is valid UTF-8,
+        and as base64 otherwise. To get the raw bytes, use `?raw` or an `Accept` header that prefers `application/octet-stream`
+        to `application/json`. Preconditions are evaluated only if the key exists: first `If-Match`, then `If-None-Match`.
       parameters:
         - $ref: '#/components/parameters/raw'
         - $ref: '#/components/parameters/consistency'
@@ -76,8 +81,9 @@ paths:
       tags: [keys]
       summary: Write a key
       description: |
-        201 when it created the key. `If-Match` compares and sets, `If-Match: *` updates only, `If-None-Match: *` creates only. A value
-        is written as a whole: `Content-Range` is refused.
+        Returns 201 if the key was created and 200 if it was updated. Use `If-Match` with an ETag for compare-and-set,
+        `If-Match: *` to update only an existing key, or `If-None-Match: *` to create only a new key. Partial writes are not
+        supported, so `Content-Range` is rejected.
       parameters:
         - $ref: '#/components/parameters/prev'
         - $ref: '#/components/parameters/ttl'
@@ -129,8 +135,7 @@ paths:
       operationId: deleteKey
       tags: [keys]
       summary: Delete a key
-      description: |
-        `deleted` is 0 when there was no such key.
+      description: If the key does not exist, the request succeeds and `deleted` is 0.
       parameters:
         - $ref: '#/components/parameters/prev'
         - $ref: '#/components/parameters/timeout'
@@ -168,11 +173,11 @@ paths:
     post:
       operationId: append
       tags: [keys]
-      summary: Add a value behind all others of a prefix
+      summary: Create a sequential key under a prefix
       description: |
-        Here `key` is a prefix of at most 460 bytes, like `queue/`. The new key is the prefix and the revision of this write, in 20 digits:
-        no two appends get the same key, and keys sort in the order in which they were added. 412 when somebody has put a key of
-        just that name.
+        The `key` parameter is a prefix of at most 460 bytes, such as `queue/`. The new key is the prefix followed by the
+        revision of this write, padded to 20 digits. Generated keys are therefore unique and sort in creation order. Returns 412
+        if a key with the generated name already exists.
       parameters:
         - $ref: '#/components/parameters/ttl'
         - $ref: '#/components/parameters/lease'
@@ -221,11 +226,12 @@ paths:
     get:
       operationId: list
       tags: [keys]
-      summary: Read a range of keys, a page at a time
+      summary: List a range of keys
       description: |
-        With `key`: exactly as GET /v1/kv/{key}, with its parameters and headers.
-        Otherwise the keys that both `prefix` and the bounds allow, in the order of their bytes. Each page is read at its own
-        revision. `cursor` continues the same query.
+        Returns one page of the keys that match `prefix`, `start` and `end`, in byte order. Pass `cursor` to get the next page.
+        Pages are read separately and may reflect different revisions.
+
+        With the `key` parameter, this route behaves like `GET /v1/kv/{key}` and accepts the same parameters and headers.
       parameters:
         - $ref: '#/components/parameters/keyInQuery'
         - $ref: '#/components/parameters/prefix'
@@ -271,9 +277,8 @@ paths:
     put:
       operationId: putKeyByQuery
       tags: [keys]
-      summary: Write a key whose name does not fit into a path
-      description: |
-        As PUT /v1/kv/{key}.
+      summary: Write a key specified in the query string
+      description: Equivalent to `PUT /v1/kv/{key}`. Use this form for keys that path normalization would change.
       parameters:
         - $ref: '#/components/parameters/keyInQueryRequired'
         - $ref: '#/components/parameters/prev'
@@ -325,10 +330,12 @@ paths:
     delete:
       operationId: deleteRange
       tags: [keys]
-      summary: Delete a range of keys at one revision
+      summary: Delete a range of keys atomically
       description: |
-        With `key`: exactly as DELETE /v1/kv/{key}. Otherwise `prefix`, `start` or `end` is needed; of more than 10,000 keys
-        none is deleted.
+        Requires `prefix`, `start` or `end`. If the range contains more than 10,000 keys, the request fails and nothing is
+        deleted.
+
+        With the `key` parameter, this route behaves like `DELETE /v1/kv/{key}`.
       parameters:
         - $ref: '#/components/parameters/keyInQuery'
         - $ref: '#/components/parameters/prefix'
@@ -370,9 +377,8 @@ paths:
     post:
       operationId: appendByQuery
       tags: [keys]
-      summary: Append to a prefix that does not fit into a path
-      description: |
-        As POST /v1/kv/{key}.
+      summary: Create a sequential key under a prefix specified in the query string
+      description: Equivalent to `POST /v1/kv/{key}`. Use this form for prefixes that path normalization would change.
       parameters:
         - $ref: '#/components/parameters/keyInQueryRequired'
         - $ref: '#/components/parameters/ttl'
@@ -422,15 +428,16 @@ paths:
     post:
       operationId: txn
       tags: [keys]
-      summary: Look at several keys and change several, as one
+      summary: Execute a transaction
       description: |
-        If all conditions in `if` hold, the operations in `then` take place, otherwise those in `else`: all of them at one revision, or
-        none. Each operation sees what those before it did. `results` has one result for each operation that took place, with the
-        members of the single answer; null when a `get` finds no key.
+        If all conditions in `if` are true, the server executes the operations in `then`; otherwise it executes those in `else`.
+        The operations are applied atomically at a single revision, and each one sees the effects of the previous ones.
+        `results` has one entry per executed operation, with the same fields as the response to a standalone request. The entry
+        for a `get` is null if the key does not exist.
 
-        `incr` adds to a whole number in decimal digits; a key that does not exist counts as 0. If the value is something else, or the sum
-        does not fit into 64 bits, nothing is changed (409 `not_a_number`). A key is written once at most in `then`, and once in
-        `else`. What is read is at most 2 MiB together; with more, nothing is changed (413).
+        `incr` increments a value that is stored as a decimal integer, and treats a missing key as 0. If the value is not an
+        integer or the sum overflows 64 bits, the transaction fails with 409 `not_a_number`. Each branch may write a given key
+        only once. A transaction that reads more than 2 MiB fails with 413. A failed transaction changes nothing.
       parameters:
         - $ref: '#/components/parameters/timeout'
         - $ref: '#/components/parameters/idempotencyKey'
@@ -439,7 +446,7 @@ paths:
         - $ref: '#/components/parameters/forward'
         - $ref: '#/components/parameters/raftForward'
       requestBody:
-        description: At most 1.5 MiB, and 128 entries in each list. Its content type is ignored.
+        description: The transaction, at most 1.5 MiB with up to 128 entries per list. The content type is ignored.
         required: true
         content:
           application/json:
@@ -483,8 +490,8 @@ paths:
       tags: [leases]
       summary: List leases
       description: |
-        In the order of their ids, including those of locks and of keys with a ttl. Only operators see other users' leases.
-        `limit` bounds how many are examined, so a page can be short or empty although `more` is true.
+        Returns leases in ID order, including leases created for locks and for keys with a TTL. Only operators can see other
+        users' leases. `limit` applies to the number of leases examined, so a page can be short or empty even if `more` is true.
       parameters:
         - $ref: '#/components/parameters/limit'
         - $ref: '#/components/parameters/cursor'
@@ -506,10 +513,14 @@ paths:
     post:
       operationId: grantLease
       tags: [leases]
-      summary: Make a lease
+      summary: Create a lease
       description: |
-        Keys that are written with `?lease=` end with it. It ends when nobody has kept it alive for its ttl; never earlier, whatever
-        happens to the servers: without a leader no time passes.
+        A lease expires if it is not renewed within its time to live (TTL). Keys attached to it with `?lease=` are then deleted.
+        Server failures never cause a lease to expire early, because the TTL does not count down while the cluster has no
+        leader.
+
+        A retry with the same `Idempotency-Key` returns the original lease and renews it to its full TTL. If that lease has
+        expired or was revoked, the retry fails with 404 `lease_not_found`.
       parameters:
         - $ref: '#/components/parameters/timeout'
         - $ref: '#/components/parameters/idempotencyKey'
@@ -555,7 +566,7 @@ paths:
     get:
       operationId: getLease
       tags: [leases]
-      summary: Read how long a lease lives
+      summary: Get a lease and its remaining TTL
       parameters:
         - $ref: '#/components/parameters/leaseInPath'
         - $ref: '#/components/parameters/consistency'
@@ -582,7 +593,7 @@ paths:
     delete:
       operationId: endLease
       tags: [leases]
-      summary: End a lease, and all its keys with it
+      summary: Revoke a lease and delete its keys
       parameters:
         - $ref: '#/components/parameters/leaseInPath'
         - $ref: '#/components/parameters/timeout'
@@ -619,8 +630,10 @@ paths:
     post:
       operationId: keepLeaseAlive
       tags: [leases]
-      summary: Keep a lease alive
-      description: It has its whole ttl again. One that has ended is not made anew (404).
+      summary: Renew a lease
+      description: |
+        Resets the remaining time to the full TTL, even if the request reuses an `Idempotency-Key`. Returns 404 if the lease has
+        expired or was revoked.
       parameters:
         - $ref: '#/components/parameters/leaseInPath'
         - $ref: '#/components/parameters/timeout'
@@ -657,18 +670,36 @@ paths:
     post:
       operationId: acquireLock
       tags: [locks]
-      summary: Take a lock, or lead
+      summary: Acquire a lock
       description: |
-        Whoever is first in the queue holds it, until the lease that the answer calls `fence` ends: keep it alive by
-        `POST /v1/leases/{fence}/keepalive`. The fence is greater than that of any holder before. Writes with `If-Fence` take place only
-        while their sender holds the lock.
+        Locks are granted in request order and can also be used for leader election. The `fence` field of the response is the
+        fencing token, which is greater than the token of every previous holder. A write that passes this token in `If-Fence` is
+        applied only while the lock is still held. The token is also the ID of the lock's lease. To keep the lock, renew the
+        lease with `POST /v1/leases/{fence}/keepalive`.
 
-        With `wait` the request has a place in the queue; 409 `lock_held` when the time is over. Without an `Idempotency-Key` the
-        place is given up then, or when the connection closes. With one it is kept for another `ttl`: the same request, sent again,
-        goes on waiting there, at whichever server leads; `lease` names the place, for `DELETE /v1/leases/{id}`.
+        With `wait`, the request joins the lock's queue and blocks until the lock is acquired. If the wait times out, it fails
+        with 409 `lock_held`. Without an `Idempotency-Key`, the queue entry is removed on timeout or when the connection closes.
+        With an `Idempotency-Key`, the entry is kept for one more TTL, so a retry keeps its position even after a leader change.
+        To leave the queue, pass the `lease` field of the error to `DELETE /v1/leases/{id}`.
 
-        With `queue` nobody waits: 202 gives a place in the queue, a lease that its owner keeps alive. `GET` with `place` tells when it
-        holds the lock.
+        With `queue`, the request does not block. If the lock is held, it returns 202 with the lease ID of a new queue entry.
+        Keep renewing that lease, and wait for the lock with `GET /v1/locks/{name}?place={lease}&wait=30s`.
+
+        Permissions are checked again when a wait ends. If the token or permission was revoked in the meantime, the queue entry
+        is removed and the request fails with 401 or 403.
+
+        A retry with the same `Idempotency-Key` reuses the lease of the first attempt:
+
+        * If the first attempt acquired the lock, the retry returns 201 with the same fencing token.
+        * If the first attempt returned 202, the retry returns 202 with the same lease ID.
+        * If the first attempt timed out in the queue, the retry continues to wait. It returns 201 as soon as the entry holds
+          the lock, including when the lock was granted between the two attempts.
+        * In these 201 and 202 responses, the lease has been renewed to its full TTL.
+        * If the lease has expired or was revoked, the retry fails with 404 `lease_not_found`. Use a new idempotency key to
+          request the lock again.
+        * For compatibility with older Java clients, a request with both `queue` and `Idempotency-Since` returns 202 with
+          `ttlMillis` set to 1000 instead of that 404. A subsequent `GET` with `place` then fails with `lease_not_found`. This
+          exception does not apply to requests that ask for forwarding.
       parameters:
         - $ref: '#/components/parameters/lockInPath'
         - $ref: '#/components/parameters/lockWait'
@@ -688,7 +719,7 @@ paths:
               required: [ttl]
               properties:
                 ttl: {$ref: '#/components/schemas/Ttl'}
-                value: {description: "What others see of the holder, like an address; at most 1,024 bytes.", type: [string, 'null']}
+                value: {description: "Holder information that other clients can read, such as an address. At most 1,024 bytes.", type: [string, 'null']}
       responses:
         '201':
           $ref: '#/components/responses/Held'
@@ -723,10 +754,10 @@ paths:
     get:
       operationId: getLock
       tags: [locks]
-      summary: Read who holds a lock
+      summary: Get the holder of a lock
       description: |
-        With `place` the leader answers as soon as this place in the queue holds the lock, and with 409 `lock_held` when the time is over.
-        404 `lease_not_found`: the place is gone.
+        With `place`, the leader responds as soon as that queue entry acquires the lock. The request fails with 409 `lock_held`
+        if the wait times out, or with 404 `lease_not_found` if the entry is not in this lock's queue.
       parameters:
         - $ref: '#/components/parameters/lockInPath'
         - $ref: '#/components/parameters/place'
@@ -762,10 +793,11 @@ paths:
     delete:
       operationId: releaseLock
       tags: [locks]
-      summary: Free a lock
+      summary: Release a lock
       description: |
-        Whoever is next in the queue holds it at once. The fence says whose lock is meant: a late release frees no newer one (409
-        `fence_lost`). To free a lock that somebody else holds, read its fence first.
+        The next waiter in the queue acquires the lock immediately. If `fence` is not the current holder's fencing token, the
+        request fails with 409 `fence_lost`. A delayed request therefore cannot release a later holder's lock. To force the
+        release of another client's lock, first read its fencing token with `GET`.
       parameters:
         - $ref: '#/components/parameters/lockInPath'
         - $ref: '#/components/parameters/fence'
@@ -834,19 +866,19 @@ paths:
     post:
       operationId: batch
       tags: [keys]
-      summary: Many operations in one request, each with its own outcome
+      summary: Execute multiple independent operations in one request
       description: |
-        The operations are independent: nothing is atomic, and an error of one touches no other. Each is a write or a read as
-        on its own route; all writes of a batch usually share one commit. `results` has the answers in the order of `operations`,
-        with the members of the single answer, and its status in `status`.
+        A batch is not atomic: each operation succeeds or fails independently, as if it were a standalone request. The writes in
+        a batch are usually committed together. `results` has one entry per operation, in request order. Each entry contains the
+        fields of the standalone response and its HTTP status in `status`.
 
-        200 when the batch was understood. What is not the shape below, more than 1,024 operations or more than 1.5 MiB refuse
-        the whole batch. What one operation may not have (a key or value too long, broken base64, an impossible condition) is the
-        own error of that operation. A batch with writes is redirected to the leader (307) when this server refused all of them; one that
-        only reads is served by any server.
+        A well-formed batch returns 200. The entire batch is rejected if it is malformed, has more than 1,024 operations, or
+        exceeds 1.5 MiB. An oversized key or value, invalid base64 or an unsatisfiable precondition fails only the affected
+        operation. The batch is redirected to the leader with 307 if all of its writes were rejected because this server is not
+        the leader. Any server can serve a read-only batch.
 
-        The values that are read are at most 2 MiB together: further reads end with `batch_full` and can be asked for again.
-        Left out of the single routes: `raw` and `prev`.
+        A batch returns at most 2 MiB of keys and values. Reads beyond that limit fail with `batch_full` and can be retried. The
+        `raw` and `prev` options are not available in a batch.
       parameters:
         - $ref: '#/components/parameters/idempotencySince'
         - $ref: '#/components/parameters/consistency'
@@ -854,7 +886,7 @@ paths:
         - $ref: '#/components/parameters/forward'
         - $ref: '#/components/parameters/raftForward'
       requestBody:
-        description: At most 1.5 MiB. Its content type is ignored.
+        description: The batch, at most 1.5 MiB. The content type is ignored.
         required: true
         content:
           application/json:
@@ -878,7 +910,7 @@ paths:
     get:
       operationId: cluster
       tags: [cluster]
-      summary: The members, the leader and the health of the cluster
+      summary: Get the cluster's members, leader and health
       description: |
         This server queries all other members and waits up to 500 ms for them. The health fields are not part of the
         response to a membership change.
@@ -893,9 +925,10 @@ paths:
     get:
       operationId: servers
       tags: [cluster]
-      summary: What every server tells of itself
+      summary: Get the status of all servers
       description: |
-        This server asks all others, which have a second to answer. Those that do not are named under `unreachable`.
+        This server queries all other members and waits up to one second. Members that do not respond are listed in
+        `unreachable`.
       responses:
         '200':
           $ref: '#/components/responses/Servers'
@@ -909,10 +942,11 @@ paths:
     post:
       operationId: addMember
       tags: [cluster]
-      summary: Take a server in
+      summary: Add a member
       description: |
-        The server must be running with `--join`, of this cluster and empty: the leader dials it first, and answers 422 with
-        the reason when it cannot be used. It becomes a learner, and a voter once it has caught up, unless `promote` is false.
+        The new server must be running with `--join` and an empty data directory, and must not belong to another cluster. The
+        leader first connects to the server, and returns 422 with the reason if it cannot be added. The server joins as a
+        learner (a non-voting member). Unless `promote` is false, it is promoted to voter once it has caught up.
       parameters:
         - $ref: '#/components/parameters/timeout'
         - $ref: '#/components/parameters/ifMatchMembership'
@@ -955,10 +989,10 @@ paths:
     delete:
       operationId: removeMember
       tags: [cluster]
-      summary: Let a server go
+      summary: Remove a member
       description: |
-        Refused with 409 `quorum_at_risk` when too few of the voters that would be left are alive. A leader that removes itself
-        hands over once that is committed.
+        Fails with 409 `quorum_at_risk` if too few of the remaining voters are reachable to form a quorum. If the leader itself
+        is removed, it transfers leadership after the change is committed.
       parameters:
         - $ref: '#/components/parameters/memberId'
         - $ref: '#/components/parameters/timeout'
@@ -992,9 +1026,8 @@ paths:
     post:
       operationId: promoteMember
       tags: [cluster]
-      summary: Make a learner a voter
-      description: |
-        Refused with 409 `not_caught_up` while it lacks too much or is not heard from.
+      summary: Promote a learner to voter
+      description: Fails with 409 `not_caught_up` if the learner is unreachable or lags too far behind the leader.
       parameters:
         - $ref: '#/components/parameters/memberId'
         - $ref: '#/components/parameters/timeout'
@@ -1028,9 +1061,8 @@ paths:
     post:
       operationId: transferLeadership
       tags: [cluster]
-      summary: Hand leadership over
-      description: |
-        To `target`, or to the server that has caught up best.
+      summary: Transfer leadership
+      description: Transfers leadership to `target`, or to the most up-to-date voter if no target is given.
       parameters:
         - $ref: '#/components/parameters/timeout'
         - $ref: '#/components/parameters/forward'
@@ -1064,10 +1096,10 @@ paths:
     get:
       operationId: elections
       tags: [cluster]
-      summary: The last elections, the latest first
+      summary: List recent Raft elections, newest first
       description: |
-        Each explained in one sentence, from what this server and all others that answer within a second have in their
-        journals. Servers that do not answer are named under `unreachable`. Each keeps its last 1,000.
+        Each election includes a one-sentence explanation, based on the records of all servers that respond within one second.
+        Servers that do not respond are listed in `unreachable`. Each server stores its last 1,000 elections.
       parameters:
         - $ref: '#/components/parameters/electionsLimit'
         - $ref: '#/components/parameters/local'
@@ -1087,7 +1119,7 @@ paths:
     get:
       operationId: election
       tags: [cluster]
-      summary: One term's election, with what each server knows of it
+      summary: Get the election for a term, including each server's record
       parameters:
         - $ref: '#/components/parameters/local'
       responses:
@@ -1103,9 +1135,8 @@ paths:
     get:
       operationId: access
       tags: [access]
-      summary: Whether access is limited, and who you are
-      description: |
-        As this server knows it. Anybody may ask.
+      summary: Get the authentication status and the current user
+      description: The response reflects this server's local state. No credentials are required.
       responses:
         '200':
           $ref: '#/components/responses/Access'
@@ -1116,10 +1147,11 @@ paths:
     put:
       operationId: limitAccess
       tags: [access]
-      summary: Limit access, or open it to everybody
+      summary: Enable or disable authentication
       description: |
-        Turned on, everybody has to say who he is: by `Authorization: Bearer TOKEN`, or by a certificate that the server has checked.
-        The answer has a token of the user `operator`, who may do everything. It is told once.
+        When authentication is enabled, clients must send `Authorization: Bearer TOKEN` or present a trusted client certificate.
+        Enabling authentication returns a token for the `operator` user, which has all permissions. The token cannot be
+        retrieved later.
       parameters:
         - $ref: '#/components/parameters/timeout'
         - $ref: '#/components/parameters/forward'
@@ -1153,7 +1185,7 @@ paths:
     get:
       operationId: roles
       tags: [access]
-      summary: All roles
+      summary: List roles
       parameters:
         - $ref: '#/components/parameters/consistency'
         - $ref: '#/components/parameters/timeout'
@@ -1180,7 +1212,7 @@ paths:
     get:
       operationId: role
       tags: [access]
-      summary: One role
+      summary: Get a role
       parameters:
         - $ref: '#/components/parameters/consistency'
         - $ref: '#/components/parameters/timeout'
@@ -1206,11 +1238,17 @@ paths:
     put:
       operationId: putRole
       tags: [access]
-      summary: Make a role, or change what it may do
+      summary: Create a role or replace its permissions
       description: |
-        `read`, `write` and `watch` are for keys that begin with the prefix, `lock` is to take locks whose names do; `read` and `watch` also show who holds those.
-        `cluster` is `view` (metrics, members, elections), `backup` (also backups) or `operate` (changes all of it, and who may do what).
-        A range of keys is allowed where one grant covers all of it.
+        The `read`, `write` and `watch` permissions apply to keys that start with the grant's prefix. The `lock` permission
+        allows acquiring locks whose names start with the prefix. `read` and `watch` also allow viewing the holders of those
+        locks. A range request is allowed only if a single grant covers the entire range.
+
+        The `cluster` field sets one of three permission levels:
+
+        * `view` allows reading metrics, members and elections.
+        * `backup` also allows downloading backups.
+        * `operate` also allows changing the cluster and managing users and roles.
       parameters:
         - $ref: '#/components/parameters/timeout'
         - $ref: '#/components/parameters/forward'
@@ -1247,7 +1285,7 @@ paths:
     delete:
       operationId: deleteRole
       tags: [access]
-      summary: Remove a role that no user has
+      summary: Delete a role that is not assigned to any user
       parameters:
         - $ref: '#/components/parameters/timeout'
         - $ref: '#/components/parameters/forward'
@@ -1275,7 +1313,7 @@ paths:
     get:
       operationId: users
       tags: [access]
-      summary: All users
+      summary: List users
       parameters:
         - $ref: '#/components/parameters/consistency'
         - $ref: '#/components/parameters/timeout'
@@ -1302,7 +1340,7 @@ paths:
     get:
       operationId: user
       tags: [access]
-      summary: One user
+      summary: Get a user
       parameters:
         - $ref: '#/components/parameters/consistency'
         - $ref: '#/components/parameters/timeout'
@@ -1328,9 +1366,8 @@ paths:
     put:
       operationId: putUser
       tags: [access]
-      summary: Make a user, or change his roles
-      description: |
-        Who shows a certificate with this name is this user, too.
+      summary: Create a user or replace the user's roles
+      description: A client that presents a trusted certificate issued to this name is also authenticated as this user.
       parameters:
         - $ref: '#/components/parameters/timeout'
         - $ref: '#/components/parameters/forward'
@@ -1369,7 +1406,7 @@ paths:
     delete:
       operationId: deleteUser
       tags: [access]
-      summary: Remove a user, with his tokens
+      summary: Delete a user and revoke the user's tokens
       parameters:
         - $ref: '#/components/parameters/timeout'
         - $ref: '#/components/parameters/forward'
@@ -1421,9 +1458,8 @@ paths:
     post:
       operationId: newToken
       tags: [access]
-      summary: Give a user one more token
-      description: |
-        It is told once. A user has up to 16, so that one can be replaced while both work.
+      summary: Create a token for a user
+      description: The token is returned only once. A user can have up to 16 tokens, so tokens can be rotated without downtime.
       parameters:
         - $ref: '#/components/parameters/timeout'
         - $ref: '#/components/parameters/forward'
@@ -1437,7 +1473,7 @@ paths:
               additionalProperties: false
               description: Without a `ttl` the token does not expire.
               properties:
-                label: {type: string, maxLength: 64, description: Up to 64 bytes without control characters.}
+                label: {type: string, maxLength: 64, description: "A label of up to 64 bytes, without control characters."}
                 ttl: {$ref: '#/components/schemas/Ttl'}
       responses:
         '201':
@@ -1465,12 +1501,12 @@ paths:
       - name: id
         in: path
         required: true
-        description: As the user shows it.
+        description: The token ID, as listed by `GET /v1/users/{name}/tokens`.
         schema: {type: string, pattern: '^[0-9a-f]{16}$'}
     delete:
       operationId: deleteToken
       tags: [access]
-      summary: Make a token worthless
+      summary: Revoke a token
       parameters:
         - $ref: '#/components/parameters/timeout'
         - $ref: '#/components/parameters/forward'
@@ -1496,61 +1532,70 @@ paths:
     get:
       operationId: watch
       tags: [keys]
-      summary: Be told what is changed, as it is changed
+      summary: Watch keys and locks for changes
       description: |
-        `curl -N 'http://127.0.0.1:8081/v1/watch?prefix=app/&initial'`. Any server tells of all changes, in order, once, and never of a part
-        of a revision alone.
+        Any server can serve a watch. Changes are delivered in revision order without duplicates, and the changes of one
+        revision are delivered together. Example: `curl -N 'http://127.0.0.1:8081/v1/watch?prefix=app/&initial'`.
 
-        The answer is a stream of Server-Sent Events, for which a browser has `EventSource`. Each has the `type` of its JSON as `event`. With
-        `Accept: application/x-ndjson` the same JSON comes alone, an object a line. With `wait` it is one answer, once something
-        has matched or the time is over.
+        By default, the response is a stream of Server-Sent Events, which browsers can read with `EventSource`. The event name
+        is the `type` field of the JSON payload. With `Accept: application/x-ndjson`, the stream contains one JSON object per
+        line. With `wait`, the request is a long poll that returns when a matching change occurs or the wait times out.
 
-        * `put` and `delete` tell what was changed. With `"more":true` more of the same revision follows.
-        * `delete` has `"expired":true` where the time of the key's lease was over.
-        * `lock` tells who holds a lock since; fence 0: nobody.
-        * `progress` says that everything up to its `revision` was told: at the beginning, and whenever nothing else was said for 15 s. What was
-          changed before the first one is for who needs it to read, from then on, or to have told by `initial`.
-        * `compacted` says that changes were lost: the server knows those of the last few minutes only. With `initial` the present keys follow,
-          then `progress`; else `progress` does, and the keys are to be read again, from then on.
-        * `no-leader` says that this server is cut off from the others. The stream goes on once it is not; other servers may know more by now.
+        * `put` and `delete` events report changes to keys. `"more":true` means that more events of the same revision follow.
+        * A `delete` event has `"expired":true` if the key was deleted because its lease expired.
+        * A `lock` event reports the new holder of a lock. `fence` is 0 if the lock is now free.
+        * A `progress` event confirms that all changes up to its `revision` have been delivered. It is sent when the watch
+          starts and after about 15 seconds without events. To get the existing keys without missing a change, use `initial` or
+          read them after the first `progress` event.
+        * A `compacted` event means that the watch missed changes that are no longer in the server's history. The history is
+          limited by size (`--watch-mb`) and is cleared on restart. With `initial`, the server then sends the current keys,
+          followed by `progress`. Without `initial`, read the keys again after the next `progress` event.
+        * A `no-leader` event means that this server has no contact with a leader, so other servers may have newer changes. The
+          stream resumes when contact is restored.
 
-        Who is cut off goes on, at any server, behind the last event without `more`: with `from`, or with its id as `Last-Event-ID`, which
-        `EventSource` sends by itself. Where both are given the header counts.
+        After a disconnect, you can resume the watch on any server, starting after the last event that did not have `more`. Set
+        `from` to that event's revision plus one, or send the event's ID in `Last-Event-ID`, as `EventSource` does
+        automatically. The header takes precedence over `from`.
       parameters:
         - name: prefix
           in: query
-          description: "Keys that begin with this; may be repeated. Without any `prefix`, `key` or `lock`: all keys. At most 16 in all."
+          description: |
+            A key prefix to watch. A request may have up to 16 `prefix`, `key` and `lock` parameters in total. If it has none,
+            all keys are watched.
           schema: {type: array, items: {type: string}, maxItems: 16}
         - name: key
           in: query
-          description: This key; may be repeated.
+          description: A key to watch. This parameter may be repeated.
           schema: {type: array, items: {type: string, minLength: 1}, maxItems: 16}
         - name: lock
           in: query
-          description: This lock; may be repeated.
+          description: A lock to watch. This parameter may be repeated.
           schema: {type: array, items: {type: string, minLength: 1}, maxItems: 16}
         - name: from
           in: query
-          description: "The first revision whose changes are wanted. Without it: from now on."
+          description: The revision to start from, inclusive. By default, only new changes are delivered.
           schema: {$ref: '#/components/schemas/Revision'}
         - name: initial
           in: query
           description: |
-            Begin with the present keys, as `put` events with `"more":true`, up to a `progress`; from there on what was told is the whole
-            state. A key that is changed meanwhile may come more than once, at last as it is. Where there is a revision to go on
-            from it begins there instead, and tells the present keys only if changes were lost.
+            Sends the existing keys first, as `put` events with `"more":true`. A `progress` event marks the end of this initial
+            state. A key that changes in the meantime may be sent more than once, and its last event has the current value. If a
+            start revision is also given, the watch resumes from that revision and sends the existing keys only if changes were
+            missed.
           schema: {type: string, enum: ['', 'true', 'false']}
         - name: wait
           in: query
-          description: "One answer, at the latest after this time, like 500ms or 30s, up to 60s. Not with `initial`."
+          description: |
+            Enables long polling and sets the maximum wait, such as `500ms` or `30s`. The limit is 60s. Cannot be combined with
+            `initial`.
           schema: {type: string, pattern: '^[0-9]+(ms|s)$'}
         - name: Last-Event-ID
           in: header
-          description: The id of the last event that had one.
+          description: The last event ID that the client received. The watch resumes after that event.
           schema: {type: string, pattern: '^[0-9]{0,18}$'}
         - name: Accept
           in: header
-          description: "Weighs `application/x-ndjson` against `text/event-stream`."
+          description: "Selects the stream format: `text/event-stream` (the default) or `application/x-ndjson`."
           schema: {type: string}
       responses:
         '200':
@@ -1573,11 +1618,12 @@ paths:
     get:
       operationId: backup
       tags: [operation]
-      summary: A backup of everything
+      summary: Download a full backup
       description: |
-        Whatever was acknowledged before the request is in it. It comes as fast as the client takes it, one at a time from each server, and
-        ends with four zero bytes: without them it is not whole. `balsa backup` checks that, `balsa restore` makes a new cluster of it.
-        Needs the cluster permission `backup` or `operate`, and is written to the audit log.
+        The backup contains every write that was acknowledged before the request. Each server streams one backup at a time, as
+        fast as the client reads it. A complete backup ends with four zero bytes, which `balsa backup` verifies. Use
+        `balsa restore` to create a new cluster from a backup. The request requires the `backup` or `operate` cluster permission
+        and is recorded in the audit log.
       parameters:
         - $ref: '#/components/parameters/timeout'
       responses:
@@ -1601,7 +1647,7 @@ paths:
     get:
       operationId: limits
       tags: [operation]
-      summary: What a request may ask for at most
+      summary: Get the server's limits
       responses:
         '200':
           $ref: '#/components/responses/Limits'
@@ -1613,7 +1659,7 @@ paths:
     get:
       operationId: status
       tags: [operation]
-      summary: What this server knows about itself
+      summary: Get the status of this server
       responses:
         '200':
           $ref: '#/components/responses/Status'
@@ -1625,7 +1671,7 @@ paths:
     get:
       operationId: livez
       tags: [operation]
-      summary: Does this process work
+      summary: Check whether the server is alive (liveness probe)
       responses:
         '200':
           $ref: '#/components/responses/Probe'
@@ -1639,7 +1685,7 @@ paths:
     get:
       operationId: readyz
       tags: [operation]
-      summary: Should this server get traffic
+      summary: Check whether the server is ready for traffic (readiness probe)
       parameters:
         - $ref: '#/components/parameters/verbose'
       responses:
@@ -1655,7 +1701,7 @@ paths:
     get:
       operationId: metrics
       tags: [operation]
-      summary: Meters for Prometheus
+      summary: Get Prometheus metrics
       responses:
         '200':
           $ref: '#/components/responses/Metrics'
@@ -1667,7 +1713,7 @@ paths:
     get:
       operationId: version
       tags: [operation]
-      summary: Which software this is
+      summary: Get the server version
       responses:
         '200':
           $ref: '#/components/responses/Version'
@@ -1679,7 +1725,7 @@ paths:
     get:
       operationId: dashboard
       tags: [operation]
-      summary: The way to the dashboard
+      summary: Redirect to the dashboard
       responses:
         '308':
           $ref: '#/components/responses/Moved'
@@ -1692,13 +1738,14 @@ paths:
       - name: file
         in: path
         required: true
-        description: "Empty: the page itself."
+        description: The file name. An empty name returns the dashboard's HTML page.
         schema: {type: string}
     get:
       operationId: dashboardFile
       tags: [operation]
-      summary: The dashboard
-      description: A page for browsers, and what it needs. It uses the routes here, with the token that its user gives it.
+      summary: Get a dashboard file
+      description: |
+        Serves the static files of the web dashboard. The dashboard calls this API with the token that the user signs in with.
       parameters:
         - $ref: '#/components/parameters/ifNoneMatchRead'
       responses:
@@ -1716,7 +1763,7 @@ paths:
     get:
       operationId: openapi
       tags: [operation]
-      summary: This document
+      summary: Get this OpenAPI document
       responses:
         '200':
           $ref: '#/components/responses/OpenApi'
@@ -1729,13 +1776,13 @@ components:
     keyInPath:
       name: key
       in: path
-      description: "Percent-encoded; slashes may stay."
+      description: The key, percent-encoded. Slashes do not need to be encoded.
       required: true
       schema: {type: string, minLength: 1}
     keyInQuery:
       name: key
       in: query
-      description: One key instead of a range.
+      description: Selects a single key instead of a range.
       schema: {type: string}
     keyInQueryRequired:
       name: key
@@ -1746,21 +1793,24 @@ components:
     raw:
       name: raw
       in: query
-      description: Answer with the bytes of the value.
+      description: Returns the raw bytes of the value instead of JSON.
       schema: {type: string, enum: ['', 'true', 'false']}
     prev:
       name: prev
       in: query
-      description: Answer with what the key was before, or null.
+      description: Includes the previous value and metadata of the key in the response, or null if the key did not exist.
       schema: {type: string, enum: ['', 'true', 'false']}
     consistency:
       name: consistency
       in: query
-      description: >-
-        `linearizable`: at least as new as when the request came, confirmed by a majority; `lease`: the same, but the leader answers
-        without asking while it holds a lease, which trusts that no server's monotonic clock is wrong by more than a tenth. Where
-        there is no lease, on followers, without `--read-leases`, or after a hand-over, `lease` is served as `linearizable`;
-        the header `Raft-Consistency` says what was served. `stale`: what this server has.
+      description: |
+        The consistency level of the read. The `Raft-Consistency` response header reports the level that was used.
+
+        * `linearizable` reads reflect every write that completed before the request, as confirmed by a majority of the voters.
+        * `lease` reads give the same guarantee, but the leader skips the confirmation while it holds a read lease. This assumes
+          that no server's monotonic clock drifts by more than 10%. The read falls back to `linearizable` on followers, without
+          `--read-leases`, and when the leader has no read lease, such as after a leadership transfer.
+        * `stale` reads are served from this server's local state, which may be out of date.
       schema: {type: string, enum: [linearizable, lease, stale], default: linearizable}
     memberId:
       name: id
@@ -1770,7 +1820,9 @@ components:
     ifMatchMembership:
       name: If-Match
       in: header
-      description: "The membership's revision in quotes, as `ETag` of `GET /v1/cluster` says it; else 412."
+      description: |
+        The expected membership revision in quotes, from the `ETag` of `GET /v1/cluster`. The request fails with 412 if the
+        membership has changed.
       schema: {type: string, pattern: '^(\*|"(0|[1-9][0-9]{0,17})")$'}
     leaseInPath:
       name: id
@@ -1780,33 +1832,35 @@ components:
     lockInPath:
       name: name
       in: path
-      description: "1 to 255 bytes, percent-encoded; slashes may stay."
+      description: The lock name (1 to 255 bytes), percent-encoded. Slashes do not need to be encoded.
       required: true
       schema: {type: string, minLength: 1}
     lockPrefix:
       name: prefix
       in: query
-      description: Locks whose names begin with this.
+      description: Lists only locks whose names start with this prefix.
       schema: {type: string}
     lockWait:
       name: wait
       in: query
-      description: "How long to wait for others, like `30s`; at most 60s. Without it a lock that is held is refused at once."
+      description: |
+        The maximum time to wait for the lock, such as `30s`. The limit is 60s. By default, the request fails immediately if
+        another client holds the lock.
       schema: {type: string, pattern: '^[0-9]{1,9}(ms|s)$'}
     lockQueue:
       name: queue
       in: query
-      description: Take a place in the queue, and do not wait.
+      description: If the lock is held, joins its queue and returns immediately. Cannot be combined with `wait`.
       schema: {type: string, enum: ['', 'true', 'false']}
     lockQueueShown:
       name: queue
       in: query
-      description: Tell who waits, too. A page of a list then has at most 100 locks.
+      description: Includes the waiters in the response. When listing locks, this limits a page to 100 locks.
       schema: {type: string, enum: ['', 'true', 'false']}
     forward:
       name: forward
       in: query
-      description: A follower forwards the request to the leader and returns the result, instead of redirecting.
+      description: Makes a follower forward the request to the leader and return the result, instead of redirecting the client.
       schema: {type: string, enum: ['', 'true', 'false']}
     raftForward:
       name: Raft-Forward
@@ -1816,127 +1870,146 @@ components:
     place:
       name: place
       in: query
-      description: The lease that is a place in the queue.
+      description: The lease ID of the queue entry to wait for.
       schema: {type: integer, minimum: 1}
     fence:
       name: fence
       in: query
-      description: What the holder was told.
+      description: The fencing token of the current holder.
       required: true
       schema: {type: integer, minimum: 1}
     ifFence:
       name: If-Fence
       in: header
-      description: "`NAME=FENCE`, the name percent-encoded: the write takes place only while this lock is held with this fence; else 409 `fence_lost`."
+      description: |
+        A percent-encoded lock name and a fencing token, in the form `NAME=FENCE`. The write is applied only if the lock is held
+        with that token. Otherwise it fails with 409 `fence_lost`.
       schema: {type: string, pattern: '^.+=[1-9][0-9]{0,17}$'}
     ttl:
       name: ttl
       in: query
-      description: "The key ends after this time, like `30s`, `15m` or `24h`, unless its lease is kept alive: the answer tells it. A later write without `ttl` or `lease` lets the key stay."
+      description: |
+        The key's time to live, such as `30s`, `15m` or `24h`. The key is attached to a new lease, which you can renew with the
+        ID in the response. A later write without `ttl` or `lease` makes the key permanent.
       schema: {$ref: '#/components/schemas/Ttl'}
     lease:
       name: lease
       in: query
-      description: The key ends with this lease; 404 `lease_not_found` if that is over.
+      description: |
+        Attaches the key to this lease, so that the key is deleted when the lease expires or is revoked. Fails with 404
+        `lease_not_found` if the lease does not exist.
       schema: {type: integer, minimum: 1}
     timeout:
       name: timeout
       in: query
-      description: "How long to wait, like `500ms` or `2s`; at most 60s."
+      description: The request timeout, such as `500ms` or `2s`. The limit is 60s.
       schema: {type: string, pattern: '^[0-9]{1,9}(ms|s)$', default: 5s}
     prefix:
       name: prefix
       in: query
-      description: Keys that begin with this.
+      description: Selects keys that start with this prefix.
       schema: {type: string}
     start:
       name: start
       in: query
-      description: Keys from this one on.
+      description: The start of the key range, inclusive.
       schema: {type: string}
     end:
       name: end
       in: query
-      description: Keys before this one.
+      description: The end of the key range, exclusive.
       schema: {type: string}
     limit:
       name: limit
       in: query
-      description: Keys and folders of a page.
+      description: The maximum number of entries per page. When listing keys, folders count as entries.
       schema: {type: integer, minimum: 1, maximum: 1000, default: 100}
     electionsLimit:
       name: limit
       in: query
-      description: How many elections at most.
+      description: The maximum number of elections to return.
       schema: {type: integer, minimum: 1, maximum: 1000, default: 20}
     local:
       name: local
       in: query
       description: |
-        Only what this server knows; no other one is asked. With `Accept: application/octet-stream` in the form in which
-        servers tell each other, which may change from version to version.
+        Returns only this server's records, without querying other servers. With `Accept: application/octet-stream`, the
+        response uses an internal binary format that may change between versions.
       schema: {type: boolean, default: false}
     cursor:
       name: cursor
       in: query
-      description: "From the page before, which had the same parameters."
+      description: The cursor returned with the previous page. The other parameters must be unchanged.
       schema: {type: string}
     keys:
       name: keys
       in: query
-      description: Leave the values out.
+      description: Returns keys without their values.
       schema: {type: string, enum: ['', 'true', 'false']}
     reverse:
       name: reverse
       in: query
-      description: From the last key to the first.
+      description: Returns keys in descending order.
       schema: {type: string, enum: ['', 'true', 'false']}
     delimiter:
       name: delimiter
       in: query
-      description: "List as folders: keys with this text behind the prefix come once, up to it, in `folders`."
+      description: |
+        Groups keys into folders. If a key contains the delimiter after the prefix, only the part up to the delimiter is
+        returned. Each such part is listed once in `folders`.
       schema: {type: string}
     count:
       name: count
       in: query
-      description: "Only how many there are, counted up to 100,000."
+      description: Returns only the number of matching keys. Counting stops at 100,000.
       schema: {type: string, enum: ['', 'true', 'false']}
     verbose:
       name: verbose
       in: query
-      description: Say what was checked.
+      description: Includes the result of each check in the response.
       schema: {type: string, enum: ['', 'true', 'false']}
     ifMatch:
       name: If-Match
       in: header
       description: |
-        The key must have one of these ETags, or exist (`*`); else 412. A weak tag, and one that is not Balsa's, fits nothing. With an
-        `Idempotency-Key` a write names one revision.
+        Requires the key to have one of these ETags, or to exist if the value is `*`. Otherwise the request fails with 412. Weak
+        ETags and ETags that are not in Balsa's format never match. A write with an `Idempotency-Key` may specify only one
+        revision.
       schema: {type: string}
     ifNoneMatchWrite:
       name: If-None-Match
       in: header
-      description: "`*`: the key must not exist."
+      description: Set to `*` to write the key only if it does not exist.
       schema: {type: string, enum: ['*']}
     ifNoneMatchRead:
       name: If-None-Match
       in: header
-      description: "The client has these; 304 when one is the ETag that the answer would have. A list of keys has none."
+      description: |
+        The ETags that the client has cached. The server returns 304 if one of them matches the current ETag. Key listings have
+        no ETag.
       schema: {type: string}
     idempotencyKey:
       name: Idempotency-Key
       in: header
-      description: "The name of this write, 1 to 128 bytes of UTF-8: a retry under the same name is not applied again. In quotes, as a string of a structured field, it is the same name."
+      description: |
+        A unique identifier for this write, 1 to 128 bytes of UTF-8. A retry with the same identifier is not applied a second
+        time. The value may also be quoted as an HTTP structured field string.
       schema: {type: string}
     idempotencySince:
       name: Idempotency-Since
       in: header
-      description: "Beside `Idempotency-Key`, with the first attempt as with all others: a revision that the store had before it (`Kv-Revision`). The write is then applied once however late it is repeated; 409 `idempotency_key_forgotten` when nobody can tell any more. In a batch it holds for every operation with an `idempotencyKey`. Without it, a repetition whose key is no longer remembered (see `/v1/limits`) is taken for a new write."
+      description: |
+        A store revision (`Kv-Revision`) that the client observed before the first attempt. Send the same value with
+        `Idempotency-Key` on every attempt. The write is then applied at most once, regardless of how late it is retried. If the
+        server can no longer determine whether the write was applied, it returns 409 `idempotency_key_forgotten`. Without this
+        header, a retry is treated as a new write once its idempotency key has been evicted (see `/v1/limits`). In a batch, the
+        header applies to every operation that has an `idempotencyKey`.
       schema: {type: string, pattern: '^[0-9]{1,18}$'}
     accept:
       name: Accept
       in: header
-      description: "Weighs `application/octet-stream`, the bytes of the value, against `application/json`; who wants neither gets JSON."
+      description: |
+        Selects the response format: `application/octet-stream` for the raw value, or `application/json`. The default is JSON.
       schema: {type: string}
     userOrRole:
       name: name
@@ -1945,31 +2018,31 @@ components:
       schema: {$ref: '#/components/schemas/Name'}
   headers:
     WWW-Authenticate:
-      description: With 401.
+      description: The authentication scheme. Sent with status 401.
       schema: {const: Bearer}
-    Kv-Revision: {description: The store's revision that the answer shows., required: true, schema: {type: string, pattern: '^[0-9]+$'}}
+    Kv-Revision: {description: The store revision that the response reflects., required: true, schema: {type: string, pattern: '^[0-9]+$'}}
     Kv-Revision-Optional: {description: The store's revision., schema: {type: string, pattern: '^[0-9]+$'}}
-    Raft-Term: {description: The term of the server that answered., required: true, schema: {type: string, pattern: '^[0-9]+$'}}
-    Raft-Term-Optional: {description: The term of the server that answered., schema: {type: string, pattern: '^[0-9]+$'}}
-    Raft-Leader: {description: Who leads as far as is known., schema: {type: string, pattern: '^n[0-9]+$'}}
+    Raft-Term: {description: The Raft term of the responding server., required: true, schema: {type: string, pattern: '^[0-9]+$'}}
+    Raft-Term-Optional: {description: The Raft term of the responding server., schema: {type: string, pattern: '^[0-9]+$'}}
+    Raft-Leader: {description: "The ID of the current leader, if known.", schema: {type: string, pattern: '^n[0-9]+$'}}
     Raft-Leader-Url: {description: The leader's advertised URL. A follower sends it if the request asked for forwarding., schema: {type: string}}
-    Raft-Node: {description: Who answered., required: true, schema: {type: string, pattern: '^n[0-9]+$'}}
-    Raft-Consistency: {description: How fresh the read was., required: true, schema: {type: string, enum: [linearizable, lease, stale]}}
-    Raft-Consistency-Optional: {description: How fresh the read was., schema: {type: string, enum: [linearizable, lease, stale]}}
-    ETag: {description: The modRevision in quotes., required: true, schema: {type: string, pattern: '^"[0-9]+"$'}}
-    ETag-File: {description: Of the file's content., required: true, schema: {type: string, pattern: '^"[0-9a-f]{24}"$'}}
-    ETag-Read: {description: "The key's modRevision in quotes; with `-raw` behind it where an `Accept` header has asked for the bytes.", required: true, schema: {type: string, pattern: '^"[0-9]+(-raw)?"$'}}
-    ETag-Optional: {description: "The same, where the answer is about one key.", schema: {type: string, pattern: '^"[0-9]+(-raw)?"$'}}
-    No-Cache: {description: A cache may keep the answer and asks again each time., required: true, schema: {type: string, const: no-cache}}
-    No-Store: {description: No cache keeps an error., required: true, schema: {type: string, const: no-store}}
-    Cache-Control: {description: '`no-cache` with what was read, `no-store` with an error.', schema: {type: string, enum: [no-cache, no-store]}}
-    Vary: {description: The answer depends on this header., schema: {type: string, const: Accept}}
-    X-Content-Type-Options: {description: A browser takes them for what they are said to be., schema: {type: string, const: nosniff}}
-    Location: {description: Where to send the same request., required: true, schema: {type: string}}
-    Location-Of-Key: {description: Where the new key is., required: true, schema: {type: string, pattern: '^/v1/kv'}}
-    Retry-After: {description: Seconds to wait., required: true, schema: {type: string, pattern: '^[0-9]+$'}}
-    Retry-After-Optional: {description: Seconds to wait., schema: {type: string, pattern: '^[0-9]+$'}}
-    Allow: {description: With 405., schema: {type: string}}
+    Raft-Node: {description: The ID of the responding server., required: true, schema: {type: string, pattern: '^n[0-9]+$'}}
+    Raft-Consistency: {description: The consistency level used for the read., required: true, schema: {type: string, enum: [linearizable, lease, stale]}}
+    Raft-Consistency-Optional: {description: The consistency level used for the read., schema: {type: string, enum: [linearizable, lease, stale]}}
+    ETag: {description: "The revision of the last modification, in quotes.", required: true, schema: {type: string, pattern: '^"[0-9]+"$'}}
+    ETag-File: {description: A hash of the file's content., required: true, schema: {type: string, pattern: '^"[0-9a-f]{24}"$'}}
+    ETag-Read: {description: The key's `modRevision` in quotes. It has the suffix `-raw` if the `Accept` header selected the raw value., required: true, schema: {type: string, pattern: '^"[0-9]+(-raw)?"$'}}
+    ETag-Optional: {description: The key's ETag. Sent only in responses for a single key., schema: {type: string, pattern: '^"[0-9]+(-raw)?"$'}}
+    No-Cache: {description: Caches must revalidate the response before reusing it., required: true, schema: {type: string, const: no-cache}}
+    No-Store: {description: Caches must not store the response., required: true, schema: {type: string, const: no-store}}
+    Cache-Control: {description: Set to `no-cache` for successful reads and to `no-store` for errors., schema: {type: string, enum: [no-cache, no-store]}}
+    Vary: {description: The response depends on the `Accept` request header., schema: {type: string, const: Accept}}
+    X-Content-Type-Options: {description: Disables MIME type sniffing in browsers., schema: {type: string, const: nosniff}}
+    Location: {description: The URL to resend the request to., required: true, schema: {type: string}}
+    Location-Of-Key: {description: The URL of the new key., required: true, schema: {type: string, pattern: '^/v1/kv'}}
+    Retry-After: {description: The number of seconds to wait before retrying., required: true, schema: {type: string, pattern: '^[0-9]+$'}}
+    Retry-After-Optional: {description: The number of seconds to wait before retrying., schema: {type: string, pattern: '^[0-9]+$'}}
+    Allow: {description: The supported methods. Sent with status 405., schema: {type: string}}
   responses:
     LeasePage:
       description: A page of leases.
@@ -1998,7 +2071,7 @@ components:
         application/json:
           schema: {$ref: '#/components/schemas/TokenList'}
     Key:
-      description: "The key."
+      description: The key's value and metadata.
       headers:
         Cache-Control: {$ref: '#/components/headers/No-Cache'}
         Raft-Node: {$ref: '#/components/headers/Raft-Node'}
@@ -2015,7 +2088,7 @@ components:
           schema: {$ref: '#/components/schemas/KeyValue'}
         application/octet-stream: {}
     NotModified:
-      description: "The client has the current value."
+      description: The client's cached value is still current.
       headers:
         Cache-Control: {$ref: '#/components/headers/No-Cache'}
         Raft-Node: {$ref: '#/components/headers/Raft-Node'}
@@ -2027,7 +2100,7 @@ components:
         ETag: {$ref: '#/components/headers/ETag-Read'}
         Vary: {$ref: '#/components/headers/Vary'}
     Listing:
-      description: "A page, a count, or, with `key`, a key."
+      description: A page of keys, a key count (with `count`), or a single key (with `key`).
       headers:
         Cache-Control: {$ref: '#/components/headers/No-Cache'}
         Raft-Node: {$ref: '#/components/headers/Raft-Node'}
@@ -2048,7 +2121,7 @@ components:
               - $ref: '#/components/schemas/KeyValue'
         application/octet-stream: {}
     Written:
-      description: "It was written."
+      description: The key was written.
       headers:
         Raft-Node: {$ref: '#/components/headers/Raft-Node'}
         Raft-Term: {$ref: '#/components/headers/Raft-Term'}
@@ -2060,7 +2133,7 @@ components:
         application/json:
           schema: {$ref: '#/components/schemas/Written'}
     Lease:
-      description: "It lives."
+      description: The lease was created or renewed.
       headers:
         Raft-Node: {$ref: '#/components/headers/Raft-Node'}
         Raft-Term: {$ref: '#/components/headers/Raft-Term'}
@@ -2084,7 +2157,7 @@ components:
         application/json:
           schema: {$ref: '#/components/schemas/LeaseFound'}
     Held:
-      description: "The lock is held."
+      description: The lock was acquired.
       headers:
         Raft-Node: {$ref: '#/components/headers/Raft-Node'}
         Raft-Term: {$ref: '#/components/headers/Raft-Term'}
@@ -2095,7 +2168,7 @@ components:
         application/json:
           schema: {$ref: '#/components/schemas/Held'}
     Queued:
-      description: "It is another's; this is a place in its queue."
+      description: Another client holds the lock, and the request was added to the queue.
       headers:
         Raft-Node: {$ref: '#/components/headers/Raft-Node'}
         Raft-Term: {$ref: '#/components/headers/Raft-Term'}
@@ -2106,7 +2179,7 @@ components:
         application/json:
           schema: {$ref: '#/components/schemas/Queued'}
     Holder:
-      description: "Who holds it."
+      description: The current holder of the lock.
       headers:
         Cache-Control: {$ref: '#/components/headers/No-Cache'}
         Raft-Node: {$ref: '#/components/headers/Raft-Node'}
@@ -2119,7 +2192,7 @@ components:
         application/json:
           schema: {$ref: '#/components/schemas/Holder'}
     Holders:
-      description: "Who holds what."
+      description: A page of locks and their holders.
       headers:
         Cache-Control: {$ref: '#/components/headers/No-Cache'}
         Raft-Node: {$ref: '#/components/headers/Raft-Node'}
@@ -2132,7 +2205,7 @@ components:
         application/json:
           schema: {$ref: '#/components/schemas/Holders'}
     Deleted:
-      description: "How many keys were deleted."
+      description: The number of deleted keys.
       headers:
         Raft-Node: {$ref: '#/components/headers/Raft-Node'}
         Raft-Term: {$ref: '#/components/headers/Raft-Term'}
@@ -2143,7 +2216,7 @@ components:
         application/json:
           schema: {$ref: '#/components/schemas/Deleted'}
     Appended:
-      description: "It was written under a new key."
+      description: The value was stored under a new sequential key.
       headers:
         Raft-Node: {$ref: '#/components/headers/Raft-Node'}
         Raft-Term: {$ref: '#/components/headers/Raft-Term'}
@@ -2157,7 +2230,7 @@ components:
           schema: {$ref: '#/components/schemas/KeyOnly'}
           example: {key: queue/00000000000000000058, version: 1, createRevision: 58, modRevision: 58}
     TxnResults:
-      description: "What took place."
+      description: The results of the transaction.
       headers:
         Raft-Node: {$ref: '#/components/headers/Raft-Node'}
         Raft-Term: {$ref: '#/components/headers/Raft-Term'}
@@ -2174,7 +2247,7 @@ components:
               - {key: a, version: 2, createRevision: 57, modRevision: 58}
               - {value: 42, key: n, version: 42, createRevision: 9, modRevision: 58}
     BatchResults:
-      description: "The answers, in the order of the operations."
+      description: The result of each operation, in request order.
       headers:
         Raft-Node: {$ref: '#/components/headers/Raft-Node'}
         Raft-Term: {$ref: '#/components/headers/Raft-Term'}
@@ -2186,7 +2259,7 @@ components:
         application/json:
           schema: {$ref: '#/components/schemas/BatchResults'}
     Cluster:
-      description: "The members."
+      description: The members and the leader of the cluster.
       headers:
         Cache-Control: {$ref: '#/components/headers/Cache-Control'}
         ETag: {$ref: '#/components/headers/ETag'}
@@ -2198,7 +2271,7 @@ components:
         application/json:
           schema: {$ref: '#/components/schemas/Cluster'}
     Elections:
-      description: "The elections."
+      description: The most recent elections.
       headers:
         Cache-Control: {$ref: '#/components/headers/No-Cache'}
         Raft-Node: {$ref: '#/components/headers/Raft-Node'}
@@ -2224,7 +2297,7 @@ components:
           schema: {$ref: '#/components/schemas/Election'}
         application/octet-stream: {}
     Transferred:
-      description: "Another server leads."
+      description: Leadership was transferred.
       headers:
         Raft-Node: {$ref: '#/components/headers/Raft-Node'}
         Raft-Term: {$ref: '#/components/headers/Raft-Term'}
@@ -2234,7 +2307,7 @@ components:
         application/json:
           schema: {$ref: '#/components/schemas/Transferred'}
     Limits:
-      description: "The limits."
+      description: The server's limits.
       headers:
         Cache-Control: {$ref: '#/components/headers/No-Cache'}
         Raft-Node: {$ref: '#/components/headers/Raft-Node'}
@@ -2242,7 +2315,7 @@ components:
         application/json:
           schema: {$ref: '#/components/schemas/Limits'}
     Status:
-      description: "The status."
+      description: The server's status.
       headers:
         Cache-Control: {$ref: '#/components/headers/No-Cache'}
         Raft-Node: {$ref: '#/components/headers/Raft-Node'}
@@ -2254,7 +2327,7 @@ components:
         application/json:
           schema: {$ref: '#/components/schemas/Status'}
     Version:
-      description: "The version."
+      description: The server's version.
       headers:
         Cache-Control: {$ref: '#/components/headers/No-Cache'}
         Raft-Node: {$ref: '#/components/headers/Raft-Node'}
@@ -2262,14 +2335,14 @@ components:
         application/json:
           schema: {$ref: '#/components/schemas/Version'}
     Probe:
-      description: "200: yes. 503: no."
+      description: The status is 200 if the check passed and 503 if it failed.
       headers:
         Cache-Control: {$ref: '#/components/headers/Cache-Control'}
         Raft-Node: {$ref: '#/components/headers/Raft-Node'}
       content:
         text/plain: {}
     Metrics:
-      description: "Prometheus text, or OpenMetrics when it is accepted."
+      description: Metrics in the Prometheus text format, or in OpenMetrics format if the `Accept` header requests it.
       headers:
         Cache-Control: {$ref: '#/components/headers/No-Cache'}
         Raft-Node: {$ref: '#/components/headers/Raft-Node'}
@@ -2278,7 +2351,7 @@ components:
         text/plain: {}
         application/openmetrics-text: {}
     Moved:
-      description: "It is there."
+      description: A permanent redirect to the dashboard.
       headers:
         Cache-Control: {$ref: '#/components/headers/No-Store'}
         Raft-Node: {$ref: '#/components/headers/Raft-Node'}
@@ -2286,12 +2359,12 @@ components:
       content:
         text/plain: {}
     DashboardFile:
-      description: "A file of the page."
+      description: The requested dashboard file.
       headers:
         Cache-Control: {$ref: '#/components/headers/No-Cache'}
         Raft-Node: {$ref: '#/components/headers/Raft-Node'}
         ETag: {$ref: '#/components/headers/ETag-File'}
-        Content-Security-Policy: {description: "The page runs these files' scripts alone, and talks to its own server alone.", required: true, schema: {type: string}}
+        Content-Security-Policy: {description: Restricts the dashboard to its own scripts and to same-origin requests., required: true, schema: {type: string}}
         X-Content-Type-Options: {$ref: '#/components/headers/X-Content-Type-Options'}
         X-Frame-Options: {schema: {type: string, const: DENY}}
         Referrer-Policy: {schema: {type: string, const: no-referrer}}
@@ -2302,18 +2375,18 @@ components:
         text/javascript: {}
         image/svg+xml: {}
     DashboardNotModified:
-      description: "The browser has it."
+      description: The browser's cached copy is still current.
       headers:
         Cache-Control: {$ref: '#/components/headers/No-Cache'}
         Raft-Node: {$ref: '#/components/headers/Raft-Node'}
         ETag: {$ref: '#/components/headers/ETag-File'}
-        Content-Security-Policy: {description: "The page runs these files' scripts alone, and talks to its own server alone.", required: true, schema: {type: string}}
+        Content-Security-Policy: {description: Restricts the dashboard to its own scripts and to same-origin requests., required: true, schema: {type: string}}
         X-Content-Type-Options: {$ref: '#/components/headers/X-Content-Type-Options'}
         X-Frame-Options: {schema: {type: string, const: DENY}}
         Referrer-Policy: {schema: {type: string, const: no-referrer}}
         Cross-Origin-Resource-Policy: {schema: {type: string, const: same-origin}}
     Servers:
-      description: "All servers that answered."
+      description: The status of each server that responded.
       headers:
         Cache-Control: {$ref: '#/components/headers/No-Cache'}
         Raft-Node: {$ref: '#/components/headers/Raft-Node'}
@@ -2331,12 +2404,12 @@ components:
       content:
         application/yaml: {}
     Watch:
-      description: "A stream, whose events have the schema named here, each by itself; with `wait` one answer."
+      description: A stream of events, each of which matches this schema. With `wait`, the response is a single JSON object.
       headers:
         Cache-Control: {$ref: '#/components/headers/Cache-Control'}
         Raft-Node: {$ref: '#/components/headers/Raft-Node'}
         Vary: {$ref: '#/components/headers/Vary'}
-        X-Accel-Buffering: {description: "Has nginx pass each event on at once.", schema: {type: string, const: 'no'}}
+        X-Accel-Buffering: {description: "Disables response buffering in nginx, so that events are delivered immediately.", schema: {type: string, const: 'no'}}
       content:
         text/event-stream:
           schema: {$ref: '#/components/schemas/WatchEvent'}
@@ -2345,7 +2418,7 @@ components:
         application/json:
           schema: {$ref: '#/components/schemas/WatchAnswer'}
     NotLeader:
-      description: "Another server leads: send it the same request."
+      description: This server is not the leader. Resend the request to the URL in `Location`.
       headers:
         Cache-Control: {$ref: '#/components/headers/No-Store'}
         Raft-Node: {$ref: '#/components/headers/Raft-Node'}
@@ -2359,7 +2432,7 @@ components:
         application/problem+json:
           schema: {$ref: '#/components/schemas/Problem'}
     Busy:
-      description: "Try again in a moment."
+      description: The server is overloaded or the client exceeded a limit. Retry after the delay in `Retry-After`.
       headers:
         Cache-Control: {$ref: '#/components/headers/No-Store'}
         Raft-Node: {$ref: '#/components/headers/Raft-Node'}
@@ -2373,7 +2446,7 @@ components:
         application/problem+json:
           schema: {$ref: '#/components/schemas/Problem'}
     Unavailable:
-      description: "No leader, a change of leader, or a shutdown."
+      description: The cluster has no leader, the leader changed, or the server is shutting down.
       headers:
         Cache-Control: {$ref: '#/components/headers/No-Store'}
         Raft-Node: {$ref: '#/components/headers/Raft-Node'}
@@ -2387,7 +2460,7 @@ components:
         application/problem+json:
           schema: {$ref: '#/components/schemas/Problem'}
     ReadProblem:
-      description: "The key does not exist."
+      description: The key or lease does not exist, or the lock is not held.
       headers:
         Cache-Control: {$ref: '#/components/headers/No-Store'}
         Raft-Node: {$ref: '#/components/headers/Raft-Node'}
@@ -2406,9 +2479,9 @@ components:
         Raft-Node: {$ref: '#/components/headers/Raft-Node'}
       content:
         application/octet-stream:
-          schema: {description: "A line of JSON that says of which cluster it is, then bytes."}
+          schema: {description: "A JSON header line that identifies the cluster, followed by binary data."}
     Access:
-      description: "Who you are."
+      description: The authentication status and the current user's permissions.
       headers:
         Cache-Control: {$ref: '#/components/headers/Cache-Control'}
         Raft-Node: {$ref: '#/components/headers/Raft-Node'}
@@ -2421,7 +2494,7 @@ components:
         application/json:
           schema: {$ref: '#/components/schemas/Access'}
     AccessTurned:
-      description: "It is so now."
+      description: The new authentication status.
       headers:
         Cache-Control: {$ref: '#/components/headers/Cache-Control'}
         Raft-Node: {$ref: '#/components/headers/Raft-Node'}
@@ -2486,7 +2559,7 @@ components:
         application/json:
           schema: {$ref: '#/components/schemas/User'}
     Token:
-      description: "The token."
+      description: The new token and its ID.
       headers:
         Cache-Control: {$ref: '#/components/headers/Cache-Control'}
         Raft-Node: {$ref: '#/components/headers/Raft-Node'}
@@ -2499,7 +2572,7 @@ components:
         application/json:
           schema: {$ref: '#/components/schemas/Token'}
     Removed:
-      description: "Whether there was one."
+      description: The `deleted` field is 1 if the item was deleted, or 0 if it did not exist.
       headers:
         Cache-Control: {$ref: '#/components/headers/Cache-Control'}
         Raft-Node: {$ref: '#/components/headers/Raft-Node'}
@@ -2512,7 +2585,7 @@ components:
         application/json:
           schema: {$ref: '#/components/schemas/Removed'}
     Problem:
-      description: "What went wrong."
+      description: The request failed. The body describes the error.
       headers:
         WWW-Authenticate: {$ref: '#/components/headers/WWW-Authenticate'}
         Cache-Control: {$ref: '#/components/headers/No-Store'}
@@ -2543,11 +2616,11 @@ components:
               ttlMillis: {type: integer, format: int64}
               remainingMillis: {type: integer, format: int64}
               keys: {type: integer}
-              owner: {type: [string, 'null'], description: The user who created it.}
-              lock: {type: [string, 'null'], description: The lock that it holds or waits for.}
+              owner: {type: [string, 'null'], description: The user who created the lease.}
+              lock: {type: [string, 'null'], description: The lock that this lease holds or is queued for.}
               waiting: {type: boolean, description: True if the lease is waiting in the queue of `lock`; false if it holds the lock or has none.}
         more: {type: boolean}
-        cursor: {type: string, description: Requests the next page.}
+        cursor: {type: string, description: The cursor for requesting the next page.}
         revision: {type: integer, format: int64}
     TokenList:
       type: object
@@ -2561,19 +2634,19 @@ components:
             properties:
               id: {type: string}
               label: {type: string}
-              created: {type: [string, 'null'], format: date-time, description: Null for tokens from before command version 5.}
+              created: {type: [string, 'null'], format: date-time, description: The creation time. Null for tokens created by older releases (before command version 5).}
               expires: {type: [string, 'null'], format: date-time}
-    Name: {description: Of a user or role., type: string, pattern: '^[A-Za-z0-9._@-]{1,64}$'}
+    Name: {description: A user name or role name., type: string, pattern: '^[A-Za-z0-9._@-]{1,64}$'}
     Access:
       type: object
       additionalProperties: false
       required: [enabled, user, roles, grants, cluster]
       properties:
         enabled: {type: boolean}
-        user: {description: "Null: nobody that is known here.", type: [string, 'null']}
+        user: {description: "The authenticated user, or null if the request has no valid credentials.", type: [string, 'null']}
         roles: {type: array, items: {$ref: '#/components/schemas/Name'}}
-        grants: {description: "What you may do with keys and locks: while access is not limited, everything.", type: array, items: {$ref: '#/components/schemas/Grant'}}
-        cluster: {description: The same for the cluster., enum: [view, backup, operate, null]}
+        grants: {description: "The caller's permissions on keys and locks. While authentication is disabled, every caller has all permissions.", type: array, items: {$ref: '#/components/schemas/Grant'}}
+        cluster: {description: The caller's cluster permission level., enum: [view, backup, operate, null]}
     AccessTurn:
       type: object
       additionalProperties: false
@@ -2586,14 +2659,14 @@ components:
       required: [enabled]
       properties:
         enabled: {type: boolean}
-        user: {description: Whose the token is., const: operator}
-        token: {description: "There when access was not limited before.", type: string, pattern: '^balsa_[A-Za-z0-9_-]{43}$'}
+        user: {description: The user that the token belongs to., const: operator}
+        token: {description: The operator's token. Present only if this request enabled authentication., type: string, pattern: '^balsa_[A-Za-z0-9_-]{43}$'}
     Grant:
       type: object
       additionalProperties: false
       required: [prefix, rights]
       properties:
-        prefix: {description: "Empty: all.", type: string}
+        prefix: {description: The prefix of the keys and lock names that the grant covers. An empty prefix covers all of them., type: string}
         rights: {type: array, minItems: 1, items: {enum: [read, write, lock, watch]}}
     RoleDraft:
       type: object
@@ -2628,7 +2701,7 @@ components:
       properties:
         name: {$ref: '#/components/schemas/Name'}
         roles: {type: array, items: {$ref: '#/components/schemas/Name'}}
-        tokens: {description: What his tokens are called; none of them can be used., type: array, items: {type: string, pattern: '^[0-9a-f]{16}$'}}
+        tokens: {description: The IDs of the user's tokens. An ID cannot be used to authenticate., type: array, items: {type: string, pattern: '^[0-9a-f]{16}$'}}
     Users:
       type: object
       additionalProperties: false
@@ -2649,13 +2722,13 @@ components:
       properties:
         deleted: {enum: [0, 1]}
     Revision: {type: integer, minimum: 0}
-    Ttl: {description: "1s to 365d.", type: string, pattern: '^[0-9]{1,9}(ms|s|m|h|d)$'}
+    Ttl: {description: "The time to live, from `1s` to `365d`.", type: string, pattern: '^[0-9]{1,9}(ms|s|m|h|d)$'}
     Lease:
       type: object
       additionalProperties: false
       required: [lease, ttlMillis]
       properties:
-        lease: {description: What it is called., type: integer, minimum: 1}
+        lease: {description: The lease ID., type: integer, minimum: 1}
         ttlMillis: {type: integer, minimum: 1000}
     LeaseFound:
       type: object
@@ -2665,14 +2738,14 @@ components:
         lease: {type: integer, minimum: 1}
         ttlMillis: {type: integer, minimum: 1000}
         remainingMillis: {type: integer, minimum: 1}
-        keys: {description: How many end with it., type: integer, minimum: 0}
+        keys: {description: The number of keys attached to the lease., type: integer, minimum: 0}
     Held:
       type: object
       additionalProperties: false
       required: [name, fence, ttlMillis]
       properties:
         name: {type: string, minLength: 1}
-        fence: {description: "For `If-Fence`; also the lease to keep alive.", type: integer, minimum: 1}
+        fence: {description: The fencing token to send in `If-Fence`. It is also the ID of the lease to renew., type: integer, minimum: 1}
         ttlMillis: {type: integer, minimum: 1000}
     Queued:
       type: object
@@ -2680,7 +2753,7 @@ components:
       required: [name, lease, ttlMillis]
       properties:
         name: {type: string, minLength: 1}
-        lease: {description: "The place, to keep alive; the fence once it holds the lock.", type: integer, minimum: 1}
+        lease: {description: "The lease ID of the queue entry, which the client must renew. It becomes the fencing token when the lock is acquired.", type: integer, minimum: 1}
         ttlMillis: {type: integer, minimum: 1000}
     Holder:
       type: object
@@ -2689,22 +2762,23 @@ components:
       properties:
         name: {type: string, minLength: 1}
         fence: {type: integer, minimum: 1}
-        value: {description: What the holder says of itself., type: string}
+        value: {description: The value that the holder supplied when it requested the lock., type: string}
         ttlMillis: {type: integer, minimum: 1000}
-        remainingMillis: {description: "Before the lock is another's, unless it is kept alive.", type: integer, minimum: 1}
+        remainingMillis: {description: The time until the lock expires unless it is renewed., type: integer, minimum: 1}
         queue:
-          description: "With `queue`: who waits for it, the next one first; up to 1,000, in a list 10."
+          description: |
+            The waiters in queue order, if `queue` was requested. Up to 1,000 are returned, or 10 per lock when listing locks.
           type: array
           items:
             type: object
             additionalProperties: false
             required: [lease, value, ttlMillis, remainingMillis]
             properties:
-              lease: {description: "The place; the fence once it holds the lock.", type: integer, minimum: 1}
-              value: {description: What who waits says of itself., type: string}
+              lease: {description: The lease ID of the queue entry. It becomes the fencing token when the lock is acquired., type: integer, minimum: 1}
+              value: {description: The value that the waiter supplied when it requested the lock., type: string}
               ttlMillis: {type: integer, minimum: 1000}
-              remainingMillis: {description: "Before the place is given up, unless it is kept alive.", type: integer, minimum: 1}
-        queueIsLonger: {description: "With `queue`: more wait than are told.", type: boolean}
+              remainingMillis: {description: The time until the queue entry expires unless it is renewed., type: integer, minimum: 1}
+        queueIsLonger: {description: True if the list of waiters is truncated. Present only if `queue` was requested., type: boolean}
     Holders:
       type: object
       additionalProperties: false
@@ -2722,14 +2796,14 @@ components:
       properties:
         key: {type: string, minLength: 1}
         value: {type: string}
-        encoding: {description: How `value` stands for the bytes., enum: [utf8, base64]}
-        version: {description: 1 when created; one more at each write., type: integer, minimum: 1}
+        encoding: {description: The encoding of `value`., enum: [utf8, base64]}
+        version: {description: Starts at 1 when the key is created and increases by one with each write., type: integer, minimum: 1}
         createRevision: {$ref: '#/components/schemas/Revision'}
         modRevision: {$ref: '#/components/schemas/Revision'}
-        lease: {description: The lease with which the key ends., type: integer, minimum: 1}
+        lease: {description: The ID of the lease that the key is attached to., type: integer, minimum: 1}
     WatchEvent:
       oneOf:
-        - title: A key was written, or is there
+        - title: A key was written or is part of the initial state
           type: object
           additionalProperties: false
           required: [type, revision, key, value, encoding, version, createRevision, modRevision]
@@ -2738,11 +2812,11 @@ components:
             revision: {$ref: '#/components/schemas/Revision'}
             key: {type: string, minLength: 1}
             value: {type: string}
-            encoding: {description: How `value` stands for the bytes., enum: [utf8, base64]}
+            encoding: {description: The encoding of `value`., enum: [utf8, base64]}
             version: {type: integer, minimum: 1}
             createRevision: {$ref: '#/components/schemas/Revision'}
             modRevision: {$ref: '#/components/schemas/Revision'}
-            lease: {description: The lease with which the key ends., type: integer, minimum: 1}
+            lease: {description: The ID of the lease that the key is attached to., type: integer, minimum: 1}
             more: {$ref: '#/components/schemas/More'}
         - title: A key was deleted
           type: object
@@ -2752,9 +2826,9 @@ components:
             type: {const: delete}
             revision: {$ref: '#/components/schemas/Revision'}
             key: {type: string, minLength: 1}
-            expired: {description: "The time of its lease was over.", type: boolean}
+            expired: {description: True if the key was deleted because its lease expired., type: boolean}
             more: {$ref: '#/components/schemas/More'}
-        - title: A lock has another holder, or has one
+        - title: A lock changed holder or is part of the initial state
           type: object
           additionalProperties: false
           required: [type, revision, name, fence, value]
@@ -2762,37 +2836,37 @@ components:
             type: {const: lock}
             revision: {$ref: '#/components/schemas/Revision'}
             name: {type: string, minLength: 1}
-            fence: {description: "0: nobody holds it.", type: integer, minimum: 0}
-            value: {description: What the holder says of itself., type: string}
+            fence: {description: "The holder's fencing token, or 0 if the lock is free.", type: integer, minimum: 0}
+            value: {description: The value that the holder supplied when it requested the lock., type: string}
             more: {$ref: '#/components/schemas/More'}
-        - title: Everything up to this revision was told
+        - title: All changes up to this revision were delivered
           type: object
           additionalProperties: false
           required: [type, revision]
           properties:
             type: {const: progress}
             revision: {$ref: '#/components/schemas/Revision'}
-        - title: Changes were lost
+        - title: The watch missed changes that are no longer available
           type: object
           additionalProperties: false
           required: [type, oldest]
           properties:
             type: {const: compacted}
-            oldest: {description: The first revision that a watch can begin with., type: integer, minimum: 1}
-        - title: The server is cut off from the others
+            oldest: {description: The oldest revision that a watch can start from., type: integer, minimum: 1}
+        - title: The server has no contact with a leader
           type: object
           additionalProperties: false
           required: [type]
           properties:
             type: {const: no-leader}
-    More: {description: 'What follows belongs to it: this is no place to go on from.', const: true}
+    More: {description: More events of the same revision or of the initial state follow. Do not resume a watch from this event., const: true}
     WatchAnswer:
       type: object
       additionalProperties: false
       required: [events, next]
       properties:
         events: {type: array, items: {$ref: '#/components/schemas/WatchEvent'}}
-        next: {description: The `from` of the next request., type: integer, minimum: 1}
+        next: {description: The revision to pass as `from` in the next request., type: integer, minimum: 1}
     KeyOnly:
       type: object
       additionalProperties: false
@@ -2802,9 +2876,9 @@ components:
         version: {type: integer, minimum: 1}
         createRevision: {$ref: '#/components/schemas/Revision'}
         modRevision: {$ref: '#/components/schemas/Revision'}
-        lease: {description: The lease with which the key ends., type: integer, minimum: 1}
+        lease: {description: The ID of the lease that the key is attached to., type: integer, minimum: 1}
     Previous:
-      description: With `?prev`; null when there was none.
+      description: The previous state of the key, or null if it did not exist. Present only with `?prev`.
       oneOf:
         - type: 'null'
         - $ref: '#/components/schemas/KeyValue'
@@ -2817,7 +2891,7 @@ components:
         version: {type: integer, minimum: 1}
         createRevision: {$ref: '#/components/schemas/Revision'}
         modRevision: {$ref: '#/components/schemas/Revision'}
-        lease: {description: The lease with which the key ends., type: integer, minimum: 1}
+        lease: {description: The ID of the lease that the key is attached to., type: integer, minimum: 1}
         prev: {$ref: '#/components/schemas/Previous'}
     Deleted:
       type: object
@@ -2843,7 +2917,7 @@ components:
           type: array
           items: {type: string, minLength: 1}
         more: {type: boolean}
-        cursor: {description: When there is more., type: string, pattern: '^[A-Za-z0-9_-]+$'}
+        cursor: {description: The cursor for requesting the next page. Present only if `more` is true., type: string, pattern: '^[A-Za-z0-9_-]+$'}
         revision: {$ref: '#/components/schemas/Revision'}
     Count:
       type: object
@@ -2851,7 +2925,7 @@ components:
       required: [count, capped, revision]
       properties:
         count: {type: integer, minimum: 0, maximum: 100000}
-        capped: {description: There are more than were counted., type: boolean}
+        capped: {description: True if counting stopped at the limit and more keys exist., type: boolean}
         revision: {$ref: '#/components/schemas/Revision'}
     Batch:
       type: object
@@ -2875,11 +2949,11 @@ components:
         op: {const: put}
         key: {type: string, minLength: 1}
         value: {type: string}
-        encoding: {description: How `value` stands for the bytes., enum: [utf8, base64], default: utf8}
+        encoding: {description: The encoding of `value`., enum: [utf8, base64], default: utf8}
         ifMatch: {$ref: '#/components/schemas/Match'}
-        ifNoneMatch: {description: Create only., const: '*'}
+        ifNoneMatch: {description: Writes the key only if it does not exist., const: '*'}
         ttl: {$ref: '#/components/schemas/Ttl'}
-        lease: {description: The lease with which the key ends., type: integer, minimum: 1}
+        lease: {description: The ID of the lease that the key is attached to., type: integer, minimum: 1}
         fence: {$ref: '#/components/schemas/Fence'}
         idempotencyKey: {$ref: '#/components/schemas/IdempotencyKey'}
     BatchGet:
@@ -2908,7 +2982,7 @@ components:
       properties:
         op: {const: keepalive}
         lease: {type: integer, minimum: 1}
-    Fence: {description: "Only while this lock is held with this fence: `NAME=FENCE`, as in `If-Fence`.", type: string, pattern: '^.+=[1-9][0-9]{0,17}$'}
+    Fence: {description: "A lock name and a fencing token in the form `NAME=FENCE`, as in `If-Fence`. The operation is applied only if the lock is held with that token.", type: string, pattern: '^.+=[1-9][0-9]{0,17}$'}
     Txn:
       type: object
       additionalProperties: false
@@ -2929,7 +3003,7 @@ components:
           maxItems: 128
           items: {$ref: '#/components/schemas/TxnOperation'}
     TxnCondition:
-      description: One comparison, by equality. The numbers of a key that does not exist are 0.
+      description: An equality test on one attribute of a key. The version and revisions of a missing key are 0.
       type: object
       additionalProperties: false
       required: [key]
@@ -2945,7 +3019,7 @@ components:
         createRevision: {$ref: '#/components/schemas/Revision'}
         version: {type: integer, minimum: 0}
         value: {type: string}
-        encoding: {description: How `value` stands for the bytes., enum: [utf8, base64], default: utf8}
+        encoding: {description: The encoding of `value`., enum: [utf8, base64], default: utf8}
         exists: {type: boolean}
     TxnOperation:
       type: object
@@ -2960,8 +3034,8 @@ components:
           properties:
             key: {type: string, minLength: 1}
             value: {type: string}
-            encoding: {description: How `value` stands for the bytes., enum: [utf8, base64], default: utf8}
-            lease: {description: The lease with which the key ends., type: integer, minimum: 1}
+            encoding: {description: The encoding of `value`., enum: [utf8, base64], default: utf8}
+            lease: {description: The ID of the lease that the key is attached to., type: integer, minimum: 1}
         delete: {$ref: '#/components/schemas/TxnKey'}
         get: {$ref: '#/components/schemas/TxnKey'}
         incr:
@@ -2970,7 +3044,7 @@ components:
           required: [key]
           properties:
             key: {type: string, minLength: 1}
-            by: {description: May be negative., type: integer, format: int64, default: 1}
+            by: {description: "The amount to add, which may be negative.", type: integer, format: int64, default: 1}
     TxnKey:
       type: object
       additionalProperties: false
@@ -2982,14 +3056,14 @@ components:
       additionalProperties: false
       required: [succeeded, revision, results]
       properties:
-        succeeded: {description: Whether all conditions held., type: boolean}
+        succeeded: {description: True if all conditions were met., type: boolean}
         revision: {$ref: '#/components/schemas/Revision'}
         results:
           type: array
           maxItems: 128
           items:
             oneOf:
-              - {description: A `get` of a key that does not exist., type: 'null'}
+              - {description: The result of a `get` for a key that does not exist., type: 'null'}
               - $ref: '#/components/schemas/KeyValue'
               - $ref: '#/components/schemas/KeyOnly'
               - $ref: '#/components/schemas/Deleted'
@@ -2999,17 +3073,17 @@ components:
       additionalProperties: false
       required: [value, key, version, createRevision, modRevision]
       properties:
-        value: {description: The new number., type: integer, format: int64}
+        value: {description: The value after the increment., type: integer, format: int64}
         key: {type: string, minLength: 1}
         version: {type: integer, minimum: 1}
         createRevision: {$ref: '#/components/schemas/Revision'}
         modRevision: {$ref: '#/components/schemas/Revision'}
     Match:
-      description: A modRevision, or `*` for any.
+      description: A `modRevision` to match, or `*` to match any existing key.
       oneOf:
         - {type: integer, minimum: 1}
         - {const: '*'}
-    IdempotencyKey: {description: "The name of this write, 1 to 128 bytes of UTF-8.", type: string, minLength: 1}
+    IdempotencyKey: {description: "A unique identifier that makes this write safe to retry, 1 to 128 bytes of UTF-8.", type: string, minLength: 1}
     BatchResults:
       type: object
       additionalProperties: false
@@ -3022,12 +3096,12 @@ components:
             type: object
             required: [status]
             properties:
-              status: {description: The status that the operation would have had by itself., type: integer}
-              retryAfter: {description: "With an error: seconds to wait.", type: integer, minimum: 0}
-              location: {description: "With 307: where to send the operation, in a batch.", type: string}
+              status: {description: The HTTP status that the operation would return as a standalone request., type: integer}
+              retryAfter: {description: The number of seconds to wait before retrying a failed operation., type: integer, minimum: 0}
+              location: {description: The URL of the leader's batch endpoint. Present if `status` is 307., type: string}
             unevaluatedProperties: false
             oneOf:
-              - title: A put that took place
+              - title: Successful put
                 required: [key, version, createRevision, modRevision]
                 properties:
                   status: {enum: [200, 201]}
@@ -3035,9 +3109,9 @@ components:
                   version: {type: integer, minimum: 1}
                   createRevision: {$ref: '#/components/schemas/Revision'}
                   modRevision: {$ref: '#/components/schemas/Revision'}
-                  lease: {description: The lease with which the key ends., type: integer, minimum: 1}
+                  lease: {description: The ID of the lease that the key is attached to., type: integer, minimum: 1}
                 not: {required: [value]}
-              - title: A key that was read
+              - title: Successful get
                 required: [key, value, encoding, version, createRevision, modRevision]
                 properties:
                   status: {const: 200}
@@ -3048,22 +3122,22 @@ components:
                   createRevision: {$ref: '#/components/schemas/Revision'}
                   modRevision: {$ref: '#/components/schemas/Revision'}
                   lease: {type: integer, minimum: 1}
-              - title: A delete that took place
+              - title: Successful delete
                 required: [deleted, revision]
                 properties:
                   status: {const: 200}
                   deleted: {type: integer, minimum: 0}
                   revision: {$ref: '#/components/schemas/Revision'}
-              - title: A lease that was kept alive
+              - title: Successful lease renewal
                 required: [lease, ttlMillis]
                 properties:
                   status: {const: 200}
                   lease: {type: integer, minimum: 1}
                   ttlMillis: {type: integer, minimum: 1000}
-              - title: The caller has the current value
+              - title: Value not modified
                 properties:
                   status: {const: 304}
-              - title: An error
+              - title: Failed operation
                 required: [type, title, detail, code, retryable, outcome]
                 properties:
                   type: {type: string, pattern: '^urn:balsa:problem:[a-z_]+$'}
@@ -3087,18 +3161,24 @@ components:
         leader: {oneOf: [{type: 'null'}, {$ref: '#/components/schemas/NodeId'}]}
         leaderUrl: {type: [string, 'null']}
         term: {type: integer, minimum: 0}
-        membershipRevision: {description: Changes with each change of the members., type: integer, minimum: 0}
-        failureTolerance: {description: How many voters may fail if all are up., type: integer, minimum: 0}
+        membershipRevision: {description: A revision number that changes with every membership change., type: integer, minimum: 0}
+        failureTolerance: {description: The number of voter failures that the cluster can tolerate when all voters are up., type: integer, minimum: 0}
         currentFailureTolerance:
-          description: How many more voters may fail right now. Only members that are `up` count; 0 without a leader.
+          description: |
+            The number of additional voter failures that the cluster can currently tolerate. Only members that are `up` are
+            counted. The value is 0 if there is no leader.
           type: integer
           minimum: 0
         health:
           description: |
-            `degraded`: there is a leader, but a member is down, cut off or behind, the store is full, or a certificate
-            has expired. `unavailable`: there is no leader. `unknown`: something could not be checked.
+            The overall health of the cluster.
+
+            * `degraded` means that there is a leader, but a member is down, partitioned or lagging, the store is full, or a
+              certificate has expired.
+            * `unavailable` means that there is no leader.
+            * `unknown` means that a check could not be completed.
           enum: [healthy, degraded, unavailable, unknown]
-        healthSummary: {description: The verdict as human-readable text., type: string}
+        healthSummary: {description: A human-readable summary of the cluster's health., type: string}
         findings:
           description: Problems and warnings, as in `balsa doctor --json`.
           type: array
@@ -3108,11 +3188,11 @@ components:
             required: [name, where, what, mend]
             properties:
               name: {description: A stable identifier such as `member-down`., type: string}
-              where: {description: A server id or `the cluster`., type: string}
-              what: {description: The problem., type: string}
-              mend: {description: How to fix it., type: string}
+              where: {description: "The ID of the affected server, or `the cluster`.", type: string}
+              what: {description: A description of the problem., type: string}
+              mend: {description: The recommended fix., type: string}
         members:
-          description: Empty while the server waits to be told.
+          description: The cluster members. The list is empty until this server has joined a cluster.
           type: array
           items: {$ref: '#/components/schemas/Member'}
     Member:
@@ -3124,17 +3204,17 @@ components:
       properties:
         id: {$ref: '#/components/schemas/NodeId'}
         role: {enum: [voter, learner]}
-        autoPromote: {description: A learner that becomes a voter once it has caught up., type: boolean}
+        autoPromote: {description: True for a learner that will be promoted to voter once it has caught up., type: boolean}
         raftAddress: {type: [string, 'null']}
         httpUrl: {type: [string, 'null']}
-        dataDirectoryId: {description: The only disk on which its vote counts., type: [string, 'null']}
+        dataDirectoryId: {description: The ID of the member's data directory. The member's vote counts only while it uses this directory., type: [string, 'null']}
         isLeader: {type: boolean}
         health:
           description: A member is `up` if it responds and keeps up with the leader's log.
           enum: [up, behind, cut-off, down, unknown]
-        matchIndex: {description: Known to be on its disk; only the leader says this., type: integer, minimum: 0}
-        lag: {description: Entries that it is behind; only the leader says this., type: integer, minimum: 0}
-        sinceContactMillis: {description: Only the leader says this., type: integer, minimum: -1}
+        matchIndex: {description: The highest log index known to be stored on the member's disk. Reported only by the leader., type: integer, minimum: 0}
+        lag: {description: "The member's replication lag, in log entries. Reported only by the leader.", type: integer, minimum: 0}
+        sinceContactMillis: {description: The time since the leader last received a message from the member. Reported only by the leader., type: integer, minimum: -1}
     Elections:
       type: object
       additionalProperties: false
@@ -3149,12 +3229,12 @@ components:
       required: [term, at, trigger, leader, previousLeader, durationMillis, leaderlessMillis, explanation]
       properties:
         term: {type: integer, minimum: 0}
-        at: {description: When it began; by one server's wall clock., type: string, format: date-time}
+        at: {description: "The start time of the election, according to one server's wall clock.", type: string, format: date-time}
         trigger: {$ref: '#/components/schemas/ElectionTrigger'}
-        leader: {description: Who won., oneOf: [{type: 'null'}, {$ref: '#/components/schemas/NodeId'}]}
+        leader: {description: "The elected server, or null if no winner is known.", oneOf: [{type: 'null'}, {$ref: '#/components/schemas/NodeId'}]}
         previousLeader: {oneOf: [{type: 'null'}, {$ref: '#/components/schemas/NodeId'}]}
-        durationMillis: {description: From its begin until the leader was known., type: [integer, 'null'], minimum: 0}
-        leaderlessMillis: {description: From the old leader's last word until the new leader was known., type: [integer, 'null'], minimum: 0}
+        durationMillis: {description: The time from the start of the election until the new leader was known., type: [integer, 'null'], minimum: 0}
+        leaderlessMillis: {description: The time from the last message of the previous leader until the new leader was known., type: [integer, 'null'], minimum: 0}
         explanation: {type: string}
     ElectionTrigger:
       enum: [started, timeout, connection_closed, transfer, pause, disk, check_quorum, other_server]
@@ -3170,7 +3250,7 @@ components:
               items: {$ref: '#/components/schemas/ElectionPart'}
             unreachable: {$ref: '#/components/schemas/Unreachable'}
     ElectionPart:
-      description: What one server knows, by its own clock; null where it does not know.
+      description: One server's record of an election. Times are measured by that server's clock, and unknown values are null.
       type: object
       additionalProperties: false
       required: [node, at, trigger, outcome, leader, previousLeader, heartbeatAgeMillis, pauseMillis, commitMillis, durationMillis, leaderlessMillis, earlierAttempts, votes]
@@ -3178,15 +3258,15 @@ components:
         node: {$ref: '#/components/schemas/NodeId'}
         at: {type: string, format: date-time}
         trigger: {$ref: '#/components/schemas/ElectionTrigger'}
-        outcome: {description: "`followed`: another server won.", enum: [won, followed, none]}
+        outcome: {description: The result for this server. `followed` means that another server won., enum: [won, followed, none]}
         leader: {oneOf: [{type: 'null'}, {$ref: '#/components/schemas/NodeId'}]}
         previousLeader: {oneOf: [{type: 'null'}, {$ref: '#/components/schemas/NodeId'}]}
-        heartbeatAgeMillis: {description: How long ago it had heard from the previous leader., type: [integer, 'null'], minimum: 0}
-        pauseMillis: {description: The longest pause of its process shortly before., type: [integer, 'null'], minimum: 0}
-        commitMillis: {description: The longest commit of its log shortly before, type: [integer, 'null'], minimum: 0}
+        heartbeatAgeMillis: {description: "The time since this server's last contact with the previous leader, at the start of the election.", type: [integer, 'null'], minimum: 0}
+        pauseMillis: {description: The longest process pause on this server shortly before the election., type: [integer, 'null'], minimum: 0}
+        commitMillis: {description: The duration of the slowest log write on this server shortly before the election., type: [integer, 'null'], minimum: 0}
         durationMillis: {type: [integer, 'null'], minimum: 0}
         leaderlessMillis: {type: [integer, 'null'], minimum: 0}
-        earlierAttempts: {description: How often this term was asked for before, and nothing came of it., type: integer, minimum: 0}
+        earlierAttempts: {description: The number of earlier unsuccessful election attempts for this term., type: integer, minimum: 0}
         votes:
           type: array
           items: {$ref: '#/components/schemas/Vote'}
@@ -3197,11 +3277,11 @@ components:
       properties:
         candidate: {$ref: '#/components/schemas/NodeId'}
         voter: {$ref: '#/components/schemas/NodeId'}
-        preVote: {description: Only whether it would vote so., type: boolean}
+        preVote: {description: "True for a pre-vote, which only checks whether the voter would grant its vote.", type: boolean}
         granted: {type: boolean}
         reason: {type: string}
     Unreachable:
-      description: Servers that were asked and did not answer in time.
+      description: Servers that did not respond in time.
       type: array
       items:
         type: object
@@ -3216,8 +3296,8 @@ components:
       required: [id, raftAddress]
       properties:
         id: {$ref: '#/components/schemas/NodeId'}
-        raftAddress: {description: Where it listens for other servers., type: string}
-        promote: {description: Make it a voter once it has caught up., type: boolean, default: true}
+        raftAddress: {description: The address at which the new server accepts Raft connections from its peers., type: string}
+        promote: {description: Promotes the server to voter automatically once it has caught up., type: boolean, default: true}
     Transfer:
       type: object
       additionalProperties: false
@@ -3231,7 +3311,7 @@ components:
         leader: {$ref: '#/components/schemas/NodeId'}
         leaderUrl: {type: [string, 'null']}
         term: {type: integer, minimum: 1}
-        failureTolerance: {description: How many voters may fail if all are up., type: integer, minimum: 0}
+        failureTolerance: {description: The number of voter failures that the cluster can tolerate when all voters are up., type: integer, minimum: 0}
     Servers:
       type: object
       additionalProperties: false
@@ -3248,10 +3328,10 @@ components:
       required: [status, roomBytes, followers, operations]
       properties:
         status: {$ref: '#/components/schemas/Status'}
-        roomBytes: {description: What can still be written to its disk., type: integer, minimum: 0}
-        quotaFreeBytes: {description: The unused part of its quota. Absent for servers of older versions., type: integer, minimum: 0}
+        roomBytes: {description: The disk space available to the server., type: integer, minimum: 0}
+        quotaFreeBytes: {description: The unused part of the server's storage quota. Older server versions omit this field., type: integer, minimum: 0}
         followers:
-          description: The other servers, as the leader knows them; empty of any other server.
+          description: The replication status of each follower. Empty unless this server is the leader.
           type: array
           items:
             type: object
@@ -3259,11 +3339,12 @@ components:
             required: [id, lag, sinceContactMillis]
             properties:
               id: {$ref: '#/components/schemas/NodeId'}
-              lag: {description: Entries that it is behind., type: integer, minimum: 0}
+              lag: {description: "The follower's replication lag, in log entries.", type: integer, minimum: 0}
               sinceContactMillis: {type: integer, minimum: -1}
         operations:
           description: |
-            Counts since its process began: how many writes, on the leader, and reads took up to each bound, and at last how many took longer.
+            Latency histograms of writes and reads since the server started. `upToMicros` lists the upper bounds of the buckets,
+            and one extra bucket counts slower operations. Writes are counted only on the leader.
           type: object
           additionalProperties: false
           required: [upToMicros, writes, reads]
@@ -3281,29 +3362,31 @@ components:
         requestBytes: {type: integer, minimum: 0}
         batchOperations: {type: integer, minimum: 0}
         batchBytes: {type: integer, minimum: 0}
-        batchAnswerBytes: {description: Keys and values that the reads of one batch answer with., type: integer, minimum: 0}
-        txnEntries: {description: 'Of each list of a transaction.', type: integer, minimum: 0}
+        batchAnswerBytes: {description: The maximum total size of the keys and values returned by one batch., type: integer, minimum: 0}
+        txnEntries: {description: "The maximum number of entries in each of a transaction's `if`, `then` and `else` lists.", type: integer, minimum: 0}
         txnBytes: {type: integer, minimum: 0}
-        txnAnswerBytes: {description: Keys and values that one transaction reads., type: integer, minimum: 0}
+        txnAnswerBytes: {description: The maximum total size of the keys and values read by one transaction., type: integer, minimum: 0}
         appendPrefixBytes: {type: integer, minimum: 0}
         leases: {type: integer, minimum: 0}
-        leaseKeys: {description: Of one lease., type: integer, minimum: 0}
+        leaseKeys: {description: The maximum number of keys per lease., type: integer, minimum: 0}
         ttlMillisLeast: {type: integer, minimum: 0}
         ttlMillis: {type: integer, minimum: 0}
         lockNameBytes: {type: integer, minimum: 0}
         lockValueBytes: {type: integer, minimum: 0}
-        lockWaitMillis: {description: Of one request., type: integer, minimum: 0}
-        lockWaits: {description: Clients that wait for locks at once., type: integer, minimum: 0}
+        lockWaitMillis: {description: The maximum time that one request can wait for a lock., type: integer, minimum: 0}
+        lockWaits: {description: The maximum number of concurrent requests waiting for locks., type: integer, minimum: 0}
         requestLineBytes: {type: integer, minimum: 0}
         headers: {type: integer, minimum: 0}
         headerBytes: {type: integer, minimum: 0}
         idempotencyKeyBytes: {type: integer, minimum: 0}
-        idempotencyKeys: {description: 'So many are remembered, the newest ones.', type: integer, minimum: 0}
-        idempotencyBytes: {description: 'What they and the outcomes kept with them may take; with more, the oldest go.', type: integer, minimum: 0}
+        idempotencyKeys: {description: The maximum number of stored idempotency keys. The oldest keys are evicted first., type: integer, minimum: 0}
+        idempotencyBytes: {description: The maximum total size of the stored idempotency keys and their results. The oldest keys are evicted first., type: integer, minimum: 0}
         pipelinedRequests:
           type: integer
           minimum: 0
-          description: Of one connection, under way at once; answered in their order. Reads beside reads, writes of keys beside writes of keys; anything else waits for what came before it.
+          description: |
+            The maximum number of pipelined requests in flight per connection. Responses are sent in request order. Consecutive
+            reads run concurrently, as do consecutive key writes. Any other request waits for the preceding requests to finish.
         pageItems: {type: integer, minimum: 0}
         pageItemsDefault: {type: integer, minimum: 0}
         pageBytes: {type: integer, minimum: 0}
@@ -3312,17 +3395,17 @@ components:
         deletedKeys: {type: integer, minimum: 0}
         timeoutMillis: {type: integer, minimum: 0}
         timeoutMillisDefault: {type: integer, minimum: 0}
-        stateBytes: {description: 'What the state may take: with more, writes are refused with 507.', type: integer}
-        diskFreeBytes: {description: 'What must stay free on the disk of each server, pages that can be used again included.', type: integer}
+        stateBytes: {description: "The storage quota. When it is exceeded, writes that add data are rejected with 507.", type: integer}
+        diskFreeBytes: {description: The minimum free disk space required on each server. Reusable database pages count as free space., type: integer}
         connections: {type: integer, minimum: 0}
-        watches: {description: Of one server., type: integer, minimum: 0}
-        watchSelectors: {description: Keys and prefixes of one watch., type: integer, minimum: 0}
+        watches: {description: The maximum number of watches per server., type: integer, minimum: 0}
+        watchSelectors: {description: "The maximum number of keys, prefixes and locks per watch.", type: integer, minimum: 0}
         watchWaitMillis: {type: integer, minimum: 0}
-        watchSilenceMillis: {description: 'A watch that has nothing to tell for this long, or up to a fifth less or more, tells of its `progress`.', type: integer, minimum: 0}
+        watchSilenceMillis: {description: The idle time after which a watch receives a `progress` event. The actual interval varies by up to 20%., type: integer, minimum: 0}
         inFlightRequests: {type: integer, minimum: 0}
         inFlightBytes: {type: integer, minimum: 0}
-        responseBytes: {description: Memory for large responses and watch events that clients have not read yet., type: integer, minimum: 0}
-        reservedLocks: {description: Locks with a value that are still granted when the store is full., type: integer, minimum: 0}
+        responseBytes: {description: The memory limit for large responses and watch events that clients have not read yet., type: integer, minimum: 0}
+        reservedLocks: {description: The number of locks with a holder value that can still be granted when the store is full., type: integer, minimum: 0}
         headMillis: {type: integer, minimum: 0}
         bodyMillis: {type: integer, minimum: 0}
         idleMillis: {type: integer, minimum: 0}
@@ -3338,8 +3421,8 @@ components:
         memberUrls: {type: array, items: {type: string}, description: The advertised URLs of the members that this server has been connected to.}
         term: {type: integer, minimum: 0}
         revision: {type: integer, minimum: 0}
-        firstLogIndex: {type: integer, minimum: 1, description: The oldest entry that the log has. A follower that needs an older one gets a snapshot.}
-        snapshotIndex: {type: integer, minimum: 0, description: What the state on disk has applied. A snapshot made now would end here.}
+        firstLogIndex: {type: integer, minimum: 1, description: The index of the oldest entry in the Raft log. A follower that needs older entries receives a snapshot.}
+        snapshotIndex: {type: integer, minimum: 0, description: The index of the last log entry applied to the on-disk state. A new snapshot would include the entries up to this index.}
         lastLogIndex: {type: integer, minimum: 0}
         commitIndex: {type: integer, minimum: 0}
         lastApplied: {type: integer, minimum: 0}
@@ -3347,23 +3430,25 @@ components:
         readsPending: {type: integer, minimum: 0}
         unappliedBytes: {type: integer, minimum: 0}
         leaderChanges: {type: integer, minimum: 0}
-        comparedIndex: {type: integer, minimum: 0, description: 'Servers compare their states all the time. The last index at which this server''s was what a majority of the voters had; 0 when none was compared since it started.'}
-        readLeases: {type: boolean, description: 'Whether this server takes part in reads by lease (`--read-leases`).'}
-        holdsLease: {type: boolean, description: Whether a read by lease would find one here now.}
+        comparedIndex: {type: integer, minimum: 0, description: The last log index at which this server's state was verified to match a majority of the voters. The value is 0 if no comparison has completed since the server started.}
+        readLeases: {type: boolean, description: True if lease-based reads are enabled on this server (`--read-leases`).}
+        holdsLease: {type: boolean, description: True if this server currently holds a read lease.}
         logBytes: {type: integer, minimum: 0}
         stateBytes: {type: integer, minimum: 0}
-        writable: {description: 'Whether there is room for writes that make the state grow, as far as this server knows.', type: boolean}
-        setAsideStores: {description: Damaged stores that this server has set aside in its data directory; they are never deleted., type: integer, minimum: 0}
-        setAsideBytes: {description: What they take on disk., type: integer, minimum: 0}
+        writable: {description: False if writes that add data are rejected because the quota is exceeded or disk space is low. This reflects the local view of this server., type: boolean}
+        setAsideStores: {description: The number of corrupt stores quarantined in this server's data directory. They are never deleted automatically., type: integer, minimum: 0}
+        setAsideBytes: {description: The disk space used by quarantined stores., type: integer, minimum: 0}
         version: {type: string}
         clusterId: {type: string}
         uptimeSeconds: {type: integer, minimum: 0}
         dataDirectoryId: {type: string}
-        commandVersion: {description: The cluster's command version. Releases that do not support it are rejected., type: integer, minimum: 1}
+        commandVersion: {description: The version of the log command format that the cluster uses. Servers that do not support this version are rejected., type: integer, minimum: 1}
         authentication:
-          description: "`turned_off`: this server has `--auth`, but `balsa access off` overrides it."
+          description: |
+            The authentication status. `turned_off` means that the server runs with `--auth`, but authentication was disabled
+            with `balsa access off`.
           enum: ['on', 'off', turned_off]
-        certificateExpiresAt: {description: When the first of its TLS certificates expires., type: [string, 'null'], format: date-time}
+        certificateExpiresAt: {description: The earliest expiry time of this server's TLS certificates., type: [string, 'null'], format: date-time}
     Version:
       type: object
       additionalProperties: false
@@ -3373,7 +3458,7 @@ components:
         clusterId: {type: string}
         java: {type: string}
     Problem:
-      description: RFC 9457.
+      description: An error in the RFC 9457 problem details format. The error codes are described in `docs/reference/errors.md`.
       type: object
       additionalProperties: false
       required: [type, title, status, detail, code, retryable, outcome]
@@ -3429,13 +3514,13 @@ components:
             - stopped
             - transfer_timeout
             - internal
-        retryable: {description: Sending the same request again is safe and may succeed., type: boolean}
+        retryable: {description: True if the same request can safely be retried and may then succeed., type: boolean}
         outcome: {enum: [not_applied, unknown]}
         leader: {$ref: '#/components/schemas/NodeId'}
         limit: {type: integer, minimum: 0}
         actual: {type: integer, minimum: 0}
-        holder: {description: 'With `lock_held` and `fence_lost`: the fence of whoever holds the lock; 0: nobody.', type: integer, minimum: 0}
-        value: {description: 'With `lock_held`: what the holder says of itself.', type: string}
-        lease: {description: 'With `lock_held`: the place in the queue that is kept for this `Idempotency-Key`.', type: integer, minimum: 1}
-        oldest: {description: 'With `compacted`: the first revision that a watch can begin with.', type: integer, minimum: 1}
+        holder: {description: "The current holder's fencing token, or 0 if the lock is free. Returned with `lock_held` and `fence_lost`.", type: integer, minimum: 0}
+        value: {description: The value that the current holder supplied. Returned with `lock_held`., type: string}
+        lease: {description: The lease ID of the queue entry that is kept for this `Idempotency-Key`. Returned with `lock_held`., type: integer, minimum: 1}
+        oldest: {description: The oldest revision that a watch can start from. Returned with `compacted`., type: integer, minimum: 1}
         modRevision: {$ref: '#/components/schemas/Revision'}
