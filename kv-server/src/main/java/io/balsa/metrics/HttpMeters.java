@@ -16,13 +16,13 @@ final class HttpMeters {
                 "balsa.http.connections", "Open client connections", null, connections::getAsInt, Integer::doubleValue);
         meters.gauge(
                 "balsa.http.in.flight.requests",
-                "Requests accepted and not yet answered",
+                "HTTP requests in progress",
                 null,
                 requests::getAsInt,
                 Integer::doubleValue);
         meters.gauge(
                 "balsa.http.in.flight",
-                "Bytes of the bodies of requests in flight",
+                "Total body size of the HTTP requests in progress",
                 "bytes",
                 bytes::getAsLong,
                 Long::doubleValue);
@@ -31,7 +31,7 @@ final class HttpMeters {
     HttpTimer timer(String method, String route) {
         return new HttpTimer(status -> meters.timer(
                 "balsa.http.requests",
-                "From a request's header to its answer",
+                "HTTP request latency, from receiving the headers to sending the response",
                 Meters.REQUEST_BUCKETS,
                 "method",
                 method,

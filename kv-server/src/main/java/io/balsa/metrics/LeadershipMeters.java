@@ -12,7 +12,7 @@ public final class LeadershipMeters {
         this.meters = meters;
         pauses = meters.timer(
                 "balsa.process.pauses",
-                "Times at which the whole process stood still for 20 ms or more",
+                "Duration of process pauses of 20 ms or more, such as garbage collection pauses",
                 Meters.REQUEST_BUCKETS);
     }
 
@@ -32,17 +32,21 @@ public final class LeadershipMeters {
     public void election(String trigger, String outcome, long durationMillis, long leaderlessMillis) {
         meters.counter(
                         "balsa.elections",
-                        "Elections that this server took part in; those that it won are the cluster's",
+                        "Raft elections that this server took part in. For the number of successful elections in the cluster, sum outcome=won over all servers",
                         null,
                         "trigger",
                         trigger,
                         "outcome",
                         outcome)
                 .increment();
-        time("balsa.elections.duration", "From an election's begin until a leader was known", outcome, durationMillis);
+        time(
+                "balsa.elections.duration",
+                "Time from the start of an election until the new leader was known",
+                outcome,
+                durationMillis);
         time(
                 "balsa.elections.leaderless",
-                "From the last word of the old leader until a new one was known",
+                "Time from the last message of the previous leader until the new leader was known",
                 outcome,
                 leaderlessMillis);
     }

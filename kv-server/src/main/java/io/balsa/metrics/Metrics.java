@@ -69,7 +69,7 @@ public final class Metrics implements AutoCloseable {
     public void unsentResponses(LongSupplier bytes) {
         meters.gauge(
                 "balsa.http.unsent",
-                "Large responses and watch events that clients have not read yet",
+                "Memory used by large responses and watch events that clients have not read yet",
                 "bytes",
                 bytes::getAsLong,
                 Long::doubleValue);
@@ -85,13 +85,13 @@ public final class Metrics implements AutoCloseable {
         meters.gauge("balsa.watches", "Open watches", null, open::getAsInt, Integer::doubleValue);
         meters.gauge(
                 "balsa.watches.behind",
-                "Watches that have not been told all changes yet",
+                "Watches that are still catching up with the latest revision",
                 null,
                 behind::getAsInt,
                 Integer::doubleValue);
         meters.gauge(
                 "balsa.change.log.oldest.revision",
-                "The first revision that a watch can begin with",
+                "Oldest revision that a watch can start from",
                 null,
                 oldestRevision::getAsLong,
                 Long::doubleValue);
@@ -101,7 +101,7 @@ public final class Metrics implements AutoCloseable {
     public void openPorts(IntSupplier ports) {
         meters.gauge(
                 "balsa.open.ports",
-                "Ports that let in whoever reaches them from another machine",
+                "Ports that accept unauthenticated connections from other machines",
                 null,
                 ports::getAsInt,
                 Integer::doubleValue);

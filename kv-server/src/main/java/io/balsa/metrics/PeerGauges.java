@@ -20,11 +20,11 @@ final class PeerGauges {
     PeerGauges(MeterRegistry registry, Supplier<NodeStatus> status) {
         this.status = status;
         lag = MultiGauge.builder("balsa.raft.peer.lag")
-                .description("Entries that a peer's disk is behind, on the leader")
+                .description("Replication lag of a peer in log entries, reported only by the leader")
                 .baseUnit("entries")
                 .register(registry);
         contact = MultiGauge.builder("balsa.raft.peer.contact")
-                .description("Since a peer was last heard from, on the leader")
+                .description("Time since the last message from a peer, reported only by the leader")
                 .baseUnit("seconds")
                 .register(registry);
     }

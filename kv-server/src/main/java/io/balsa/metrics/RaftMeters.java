@@ -18,7 +18,7 @@ public final class RaftMeters {
 
     RaftMeters(Meters meters) {
         this.meters = meters;
-        turn = meters.timer("balsa.raft.turn", "One turn of the Raft thread", Meters.DISK_BUCKETS);
+        turn = meters.timer("balsa.raft.turn", "Duration of one iteration of the Raft loop", Meters.DISK_BUCKETS);
     }
 
     /** The Raft thread begins a turn, at this {@link System#nanoTime}. */
@@ -48,22 +48,26 @@ public final class RaftMeters {
     }
 
     private void leadership(Supplier<NodeStatus> status) {
-        gauge("balsa.raft.has.leader", "1 when this server knows a leader", status, s -> s.leader() == null ? 0 : 1);
-        gauge("balsa.raft.is.leader", "1 when this server leads", status, s -> s.isLeader() ? 1 : 0);
+        gauge(
+                "balsa.raft.has.leader",
+                "1 if this server knows the current leader, otherwise 0",
+                status,
+                s -> s.leader() == null ? 0 : 1);
+        gauge("balsa.raft.is.leader", "1 if this server is the leader, otherwise 0", status, s -> s.isLeader() ? 1 : 0);
         for (String role : new String[] {"follower", "pre-candidate", "candidate", "leader"}) {
             meters.gauge(
                     "balsa.raft.role",
-                    "1 for the role that this server has",
+                    "1 for the current Raft role of this server, 0 for the other roles",
                     null,
                     status,
                     s -> s.role().equals(role) ? 1 : 0,
                     "role",
                     role);
         }
-        gauge("balsa.raft.term", "The current term", status, NodeStatus::term);
+        gauge("balsa.raft.term", "Current Raft term", status, NodeStatus::term);
         meters.total(
                 "balsa.raft.leader.changes",
-                "How often another leader was seen",
+                "Leader changes observed by this server",
                 null,
                 status,
                 s -> s.leadership().changes());
@@ -72,33 +76,33 @@ public final class RaftMeters {
     private void log(Supplier<NodeStatus> status) {
         gauge(
                 "balsa.raft.first.log.index",
-                "The oldest entry of the log",
+                "Index of the oldest entry in the Raft log",
                 status,
                 s -> s.log().firstIndex());
         gauge(
                 "balsa.raft.log.entries",
-                "Entries that the log has",
+                "Number of entries in the Raft log",
                 status,
                 s -> s.log().lastIndex() + 1 - s.log().firstIndex());
         meters.gauge(
                 "balsa.raft.log",
-                "What the log's entries take, without free pages",
+                "Size of the entries in the Raft log, excluding free pages",
                 "bytes",
                 status,
                 s -> s.log().entryBytes());
         gauge(
                 "balsa.raft.snapshot.index",
-                "The last entry in a snapshot sent now",
+                "Index of the last log entry that a new snapshot would include",
                 status,
                 s -> s.state().snapshotIndex());
         gauge(
                 "balsa.raft.last.log.index",
-                "The last entry of the log",
+                "Index of the newest entry in the Raft log",
                 status,
                 s -> s.log().lastIndex());
         gauge(
                 "balsa.raft.commit.index",
-                "The last entry known to be committed",
+                "Index of the last log entry known to be committed",
                 status,
                 s -> s.log().commitIndex());
     }
@@ -106,49 +110,49 @@ public final class RaftMeters {
     private void state(Supplier<NodeStatus> status) {
         gauge(
                 "balsa.raft.applied.index",
-                "The last entry applied",
+                "Index of the last log entry applied to the state machine",
                 status,
                 s -> s.state().appliedIndex());
         gauge(
                 "balsa.kv.revision",
-                "The store's revision",
+                "Current revision of the store",
                 status,
                 s -> s.state().revision());
         gauge(
                 "balsa.leases",
-                "Leases, of single keys, too",
+                "Active leases, including those created for locks and for keys with a TTL",
                 status,
                 s -> s.state().leases());
         meters.total(
                 "balsa.leases.expired",
-                "Leases that ended because nobody kept them alive",
+                "Leases that expired because they were not renewed",
                 null,
                 status,
                 s -> s.state().leasesExpired());
         meters.total(
                 "balsa.fence.refusals",
-                "Writes that were refused because their lock was lost",
+                "Writes rejected because of a stale fencing token",
                 null,
                 status,
                 s -> s.state().fencesRefused());
         gauge(
                 "balsa.proposals.pending",
-                "Writes that wait for their commit",
+                "Writes waiting to be committed",
                 status,
                 s -> s.pending().writes());
         gauge(
                 "balsa.reads.pending",
-                "Reads that wait for a majority or for the state",
+                "Reads waiting for quorum confirmation or for log entries to be applied",
                 status,
                 s -> s.pending().reads());
         gauge(
                 "balsa.lock.waits",
-                "Clients that wait here for a lock",
+                "Requests waiting for a lock on this server",
                 status,
                 s -> s.pending().locks());
         meters.gauge(
                 "balsa.raft.unapplied",
-                "Bytes of log entries that this leader appended and has not applied",
+                "Size of the log entries that this leader has appended but not yet applied",
                 "bytes",
                 status,
                 s -> s.pending().unappliedBytes());
@@ -157,18 +161,18 @@ public final class RaftMeters {
     private void comparisons(Supplier<NodeStatus> status) {
         gauge(
                 "balsa.divergence.compared.index",
-                "Last log index at which this server's state matched the majority's",
+                "Last log index at which this server's state hash matched a majority of the voters",
                 status,
                 s -> s.comparisons().equalIndex());
         meters.total(
                 "balsa.divergence.comparisons",
-                "How often this server's state was compared with what a majority had",
+                "Comparisons of this server's state hash with the majority's hash",
                 null,
                 status,
                 s -> s.comparisons().made());
         meters.total(
                 "balsa.divergence.mismatches",
-                "How often this leader found another server's state to differ",
+                "State hash mismatches on other servers, detected while this server was the leader",
                 null,
                 status,
                 s -> s.comparisons().differences());

@@ -22,7 +22,9 @@ public final class RequestMeters {
     RequestMeters(Meters meters) {
         this.meters = meters;
         proposal = meters.timer(
-                "balsa.proposals.commit", "From a proposal to its commit, on the leader", Meters.REQUEST_BUCKETS);
+                "balsa.proposals.commit",
+                "Write latency on the leader, from proposal to commit",
+                Meters.REQUEST_BUCKETS);
     }
 
     /** A write was committed {@code nanos} after it was proposed. */
@@ -37,7 +39,7 @@ public final class RequestMeters {
                         reason,
                         r -> meters.counter(
                                 "balsa.proposals.failed",
-                                "Writes that were refused, or whose outcome is not known",
+                                "Writes that were rejected or whose outcome is unknown",
                                 null,
                                 "reason",
                                 r))
@@ -50,7 +52,7 @@ public final class RequestMeters {
                         consistency,
                         c -> meters.timer(
                                 "balsa.reads.wait",
-                                "What a read waits for a majority and for the state, until it is served",
+                                "Time that reads wait for quorum confirmation and for log entries to be applied",
                                 Meters.REQUEST_BUCKETS,
                                 "consistency",
                                 c))
@@ -95,7 +97,9 @@ public final class RequestMeters {
     public void readFailed(String reason) {
         readFailures
                 .computeIfAbsent(
-                        reason, r -> meters.counter("balsa.reads.failed", "Reads that were refused", null, "reason", r))
+                        reason,
+                        r -> meters.counter(
+                                "balsa.reads.failed", "Reads that were rejected or timed out", null, "reason", r))
                 .increment();
     }
 }

@@ -23,17 +23,11 @@ public final class SnapshotMeters {
 
     SnapshotMeters(Meters meters) {
         this.meters = meters;
-        sent = meters.timer(
-                "balsa.snapshots.sent",
-                "Whole snapshots read and sent to followers, from the first chunk to the last",
-                BUCKETS);
-        received = meters.timer(
-                "balsa.snapshots.received",
-                "Whole snapshots received and stored, from the first chunk to the last",
-                BUCKETS);
+        sent = meters.timer("balsa.snapshots.sent", "Time to send a complete snapshot to a follower", BUCKETS);
+        received = meters.timer("balsa.snapshots.received", "Time to receive and store a complete snapshot", BUCKETS);
         installed = meters.timer(
                 "balsa.snapshots.installed",
-                "What the Raft thread took to replace state and log by a snapshot",
+                "Time that the Raft thread spent installing a received snapshot",
                 Meters.DISK_BUCKETS);
         sentBytes = meters.counter("balsa.snapshots.chunks.sent", "Bytes of snapshots sent", "bytes");
         receivedBytes =
@@ -45,7 +39,7 @@ public final class SnapshotMeters {
         if (backupMillis.getAndSet(now.toEpochMilli()) == 0) {
             meters.gauge(
                     "balsa.backup.last.timestamp",
-                    "When this server last gave a client a whole backup",
+                    "Unix time of the last complete backup downloaded from this server",
                     "seconds",
                     backupMillis::get,
                     millis -> millis / 1_000.0);
@@ -79,7 +73,7 @@ public final class SnapshotMeters {
     public void failed(String direction) {
         meters.counter(
                         "balsa.snapshots.failed",
-                        "Snapshots that were not sent to their end, or could not be used",
+                        "Snapshot transfers that were aborted or delivered an unusable snapshot",
                         null,
                         "direction",
                         direction)

@@ -22,18 +22,17 @@ public final class StoreMeters {
 
     StoreMeters(Meters meters) {
         this.meters = meters;
-        logCommit = meters.timer("balsa.log.commit", "One synchronous LMDB commit of log entries", Meters.DISK_BUCKETS);
+        logCommit = meters.timer(
+                "balsa.log.commit", "Time to write a batch of log entries and flush it to disk", Meters.DISK_BUCKETS);
         checkpoint = meters.timer(
-                "balsa.state.commit",
-                "One synchronous LMDB commit of the applied state (a checkpoint)",
-                Meters.DISK_BUCKETS);
+                "balsa.state.commit", "Time to write a checkpoint of the state machine to disk", Meters.DISK_BUCKETS);
         entries = DistributionSummary.builder("balsa.log.commit.entries")
-                .description("Log entries in one commit")
+                .description("Number of log entries per disk write")
                 .serviceLevelObjectives(ENTRY_BUCKETS)
                 .register(meters.registry);
         logBytes = meters.counter("balsa.log.written", "Bytes of log entries committed to disk", "bytes");
-        slowCommits = meters.counter(
-                "balsa.log.commit.slow", "Commits of the log that took longer than the threshold that is logged", null);
+        slowCommits =
+                meters.counter("balsa.log.commit.slow", "Log writes that took longer than --slow-commit-ms", null);
     }
 
     /** The log committed {@code entryCount} entries of {@code bytes} bytes to disk, which took {@code nanos}. */
@@ -61,13 +60,13 @@ public final class StoreMeters {
     public void sizes(Supplier<StoreSizes> sizes, int setAside) {
         meters.total(
                 "balsa.store.set.aside",
-                "Damaged stores that this process has set aside, to be filled anew by its peers",
+                "Corrupt stores that this process quarantined before resyncing from its peers",
                 null,
                 sizes,
                 s -> setAside);
         meters.gauge(
                 "balsa.store.set.aside.stores",
-                "Damaged stores in the data directory, kept for whoever wants to look at them",
+                "Quarantined corrupt stores kept in the data directory for inspection",
                 null,
                 sizes,
                 StoreSizes::setAsideStores);
@@ -77,7 +76,14 @@ public final class StoreMeters {
     }
 
     private void size(String store, Supplier<StoreSizes> sizes, ToDoubleFunction<StoreSizes> value) {
-        meters.gauge("balsa.store.size", "What a store takes on disk", "bytes", sizes, value, "store", store);
+        meters.gauge(
+                "balsa.store.size",
+                "Disk space used by the Raft log (log), the key-value data (state) or quarantined stores (set-aside)",
+                "bytes",
+                sizes,
+                value,
+                "store",
+                store);
     }
 
     /**
@@ -91,21 +97,25 @@ public final class StoreMeters {
     public void space(LongSupplier roomBytes, LongSupplier quotaUsedBytes, long quotaBytes, BooleanSupplier isShort) {
         meters.gauge(
                 "balsa.store.quota.used",
-                "Size of the state as it counts against the quota",
+                "Size of the data that counts toward the storage quota",
                 "bytes",
                 quotaUsedBytes::getAsLong,
                 Long::doubleValue);
         meters.gauge(
                 "balsa.store.room",
-                "What can still be written to this server's disk, freed pages included",
+                "Disk space available to this server, including reusable database pages",
                 "bytes",
                 roomBytes::getAsLong,
                 Long::doubleValue);
         meters.gauge(
-                "balsa.store.quota", "The most that the state may take", "bytes", () -> quotaBytes, Long::doubleValue);
+                "balsa.store.quota",
+                "Storage quota, as set by --quota-mb",
+                "bytes",
+                () -> quotaBytes,
+                Long::doubleValue);
         meters.gauge(
                 "balsa.store.short",
-                "1 when writes that make the state grow are refused for want of room",
+                "1 if writes that add data are rejected because the quota is exceeded or disk space is low, otherwise 0",
                 null,
                 isShort::getAsBoolean,
                 s -> s ? 1 : 0);

@@ -15,7 +15,7 @@ final class TlsMeters {
             LongSupplier failed) {
         meters.gauge(
                 "balsa.tls.certificate.expiry",
-                "Until the certificate in use expires; negative afterwards",
+                "Time until the current TLS certificate expires; negative if it has expired",
                 "seconds",
                 secondsLeft::getAsLong,
                 Long::doubleValue,
@@ -29,7 +29,7 @@ final class TlsMeters {
     private static void connections(Meters meters, String port, String kind, LongSupplier count) {
         meters.total(
                 "balsa.tls.connections",
-                "Accepted connections by how they began: encrypted, in plain text, or with a handshake that failed",
+                "Connections accepted on a TLS port, by kind: encrypted, plain (no TLS) or failed (handshake error)",
                 null,
                 count::getAsLong,
                 Long::doubleValue,

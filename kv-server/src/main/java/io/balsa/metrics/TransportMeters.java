@@ -20,13 +20,17 @@ final class TransportMeters {
         all.total("sent", "Bytes sent to peers", "bytes", TransportTotals::bytesSent);
         all.total("received.messages", "Messages received from peers", null, TransportTotals::messagesReceived);
         all.total("received", "Bytes received from peers", "bytes", TransportTotals::bytesReceived);
-        all.total("dropped.messages", "Messages dropped: peer away or slow", null, TransportTotals::messagesDropped);
+        all.total(
+                "dropped.messages",
+                "Messages dropped because a peer was unreachable or too slow",
+                null,
+                TransportTotals::messagesDropped);
         all.total("connects", "Connections to peers established", null, TransportTotals::connects);
-        all.total("losses", "Established connections lost", null, TransportTotals::losses);
-        all.total("refusals", "Connections refused", null, TransportTotals::refusals);
+        all.total("losses", "Connections to peers lost", null, TransportTotals::losses);
+        all.total("refusals", "Peer connections rejected", null, TransportTotals::refusals);
         meters.gauge(
                 "balsa.transport.peers.connected",
-                "Peers that can be sent to",
+                "Peers that this server is connected to",
                 null,
                 totals,
                 TransportTotals::peersConnected);

@@ -20,7 +20,7 @@ final class TurnCpu {
     TurnCpu(Meters meters) {
         timer = meters.timer(
                 "balsa.raft.slow.turn.cpu",
-                "CPU time of the Raft thread's turns that took 5 ms or more",
+                "CPU time of Raft loop iterations that took 5 ms or more",
                 Meters.millis(5, 10, 20, 50, 100, 250, 1000));
     }
 
