@@ -20,7 +20,9 @@ public final class Settings implements IDefaultValueProvider {
     /** Names the file. */
     public static final String FILE_OPTION = "--config";
 
-    private static final String FILE_VARIABLE = "BALSA_CONFIG";
+    /** The environment variable that names the file. */
+    public static final String FILE_VARIABLE = "BALSA_CONFIG";
+
     private static final String VARIABLE_PREFIX = "BALSA_SERVER_";
     private static final Set<String> YES = Set.of("true", "yes", "on");
     private static final Set<String> NO = Set.of("false", "no", "off");
@@ -114,11 +116,13 @@ public final class Settings implements IDefaultValueProvider {
         return environment.get(FILE_VARIABLE);
     }
 
-    private static String name(OptionSpec option) {
+    /** Returns the option's key in the file. */
+    public static String name(OptionSpec option) {
         return option.longestName().substring(2);
     }
 
-    private static String variable(String name) {
+    /** Returns the environment variable for a key. */
+    public static String variable(String name) {
         return VARIABLE_PREFIX + name.toUpperCase(Locale.ROOT).replace('-', '_');
     }
 
