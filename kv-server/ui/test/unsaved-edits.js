@@ -12,7 +12,7 @@ export async function checkUnsavedEdits(server) {
   const editor = page.getByLabel('New value');
   const leave = () => page.getByRole('link', { name: 'Locks' }).click();
   const edit = async () => {
-    await page.getByLabel('Locks that begin with').waitFor();
+    await page.getByLabel('Lock name prefix').waitFor();
     await page.goto(address);
     await page.getByRole('button', { name: 'Edit' }).click();
     await editor.fill('changed');
@@ -38,6 +38,6 @@ export async function checkUnsavedEdits(server) {
   await page.getByRole('button', { name: 'Save' }).click();
   await page.locator('pre.value', { hasText: 'changed' }).waitFor();
   await leave();
-  await page.getByLabel('Locks that begin with').waitFor();
+  await page.getByLabel('Lock name prefix').waitFor();
   await close();
 }

@@ -12,7 +12,7 @@ export class Refused extends Error {
    * @param {Partial<ProblemBody> & { modRevision?: number }} body
    */
   constructor(status, body) {
-    super(body.detail ?? `the server answered ${status}`);
+    super(body.detail ?? `the server returned status ${status}`);
     this.status = status;
     this.code = body.code ?? 'unknown';
     /** Whether a write may have taken place all the same. */
@@ -53,7 +53,7 @@ export async function send(path, parameters, request) {
   try {
     response = await fetch(new URL(asked ? `${path}?${asked}` : path, BASE), { ...request, headers, redirect: 'error', cache: 'no-store' });
   } catch (failure) {
-    throw request.signal?.aborted && request.signal.reason?.name !== 'TimeoutError' ? failure : new Silent('the server does not answer');
+    throw request.signal?.aborted && request.signal.reason?.name !== 'TimeoutError' ? failure : new Silent('the server is not responding');
   }
   if (response.status === 401) {
     dispatchEvent(new Event('stranger')); // The token was deleted, or access has been limited since.

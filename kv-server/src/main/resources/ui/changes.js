@@ -47,7 +47,7 @@ export function changes(prefix, tell, fail) {
       if (stream.signal.aborted) {
         return true;
       }
-      const problem = failure instanceof Refused ? failure : new Silent('the server ended the stream');
+      const problem = failure instanceof Refused ? failure : new Silent('the server closed the stream');
       fail(problem);
       if (problem instanceof Refused && problem.status < 500 && problem.status !== 429) {
         return false;

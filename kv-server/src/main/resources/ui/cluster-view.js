@@ -40,9 +40,9 @@ function leaderAlone(root) {
       const { leader, term } = await get('v1/status');
       headline.update({
         tone: leader ? 'risk' : 'down',
-        title: leader ? `${leader} leads` : 'Nobody leads',
-        detail: 'Health could not be checked. This token shows no more of the cluster.',
-        advice: 'Its user would need a role with the right “view” on the cluster.',
+        title: leader ? `${leader} is the leader` : 'No leader',
+        detail: 'Health could not be checked. You do not have permission to view cluster details.',
+        advice: 'Ask an operator for a role with the “view” cluster permission.',
       }, `term ${term}`);
     } catch (failure) {
       headline.fail(failure);
@@ -90,7 +90,7 @@ function wholeCluster(root) {
       return `term ${cluster.term}`;
     }
     const since = new Date(Date.parse(current.at) + (current.durationMillis ?? 0));
-    return `since ${time(since)}, for ${duration(Date.now() - since.getTime())}, in term ${cluster.term}`;
+    return `since ${time(since)} (${duration(Date.now() - since.getTime())} ago), in term ${cluster.term}`;
   }
 
   return repeat(EVERY_MILLIS, async () => {
@@ -112,7 +112,7 @@ function section(title, content) {
 }
 
 function headlineOf() {
-  const title = el('h1', { 'aria-live': 'polite' }, 'Asking the servers…');
+  const title = el('h1', { 'aria-live': 'polite' }, 'Loading cluster status…');
   const since = el('p', { class: 'since' });
   const detail = el('p', { class: 'detail', 'aria-live': 'polite' });
   const advice = el('p', { class: 'advice' });
@@ -136,10 +136,10 @@ function headlineOf() {
       if (failure instanceof Silent) {
         node.dataset.tone = 'down';
         setTitle('No response');
-        text(title, 'This server does not answer');
+        text(title, 'This server is not responding');
         text(since, '');
-        text(detail, 'What is below is what it said last. The page goes on asking.');
-        text(advice, 'The links in the table lead to the pages of the other servers.');
+        text(detail, 'Showing the last known state. Retrying automatically.');
+        text(advice, 'Use the links in the table to open the dashboard of another server.');
       } else if (failure instanceof Refused && failure.status !== 401) {
         node.dataset.tone = 'risk';
         text(detail, `Health could not be checked: ${failure.message}.`);
@@ -155,11 +155,11 @@ function operationFigures() {
     const rate = el('b', {}, '–');
     const half = el('dd');
     const most = el('dd');
-    const line = curve(`${name} a second since this page was opened, in the last five minutes at most`);
+    const line = curve(`${name} per second since this page was opened (up to five minutes)`);
     const node = el(
       'div', { class: 'figure' },
       el('div', {}, rate, ` ${name.toLowerCase()}/s`),
-      el('dl', {}, el('div', {}, el('dt', { title: 'Half of them took no longer' }, 'p50'), half), el('div', {}, el('dt', { title: '99 of 100 took no longer' }, 'p99'), most)),
+      el('dl', {}, el('div', {}, el('dt', { title: 'Median latency' }, 'p50'), half), el('div', {}, el('dt', { title: '99th percentile latency' }, 'p99'), most)),
       line.node,
     );
     return { node, update: () => {

@@ -14,7 +14,7 @@ export function electionList() {
   const more = el('button', { type: 'button', class: 'quiet', hidden: true, onclick: () => {
     step = Math.min(step + 1, STEPS.length - 1);
     void load(/** @type {Cluster} */ (now));
-  } }, 'Show earlier ones');
+  } }, 'Show earlier elections');
   let step = 0;
   /** @type {Cluster | undefined} */
   let now;
@@ -30,7 +30,7 @@ export function electionList() {
     latest = answer.elections[0];
     more.hidden = answer.elections.length < limit || step === STEPS.length - 1;
     const silent = answer.unreachable.map((server) => server.node);
-    text(missing, silent.length > 0 ? `Told without ${list(silent)}, which may know more.` : '');
+    text(missing, silent.length > 0 ? `This history may be incomplete because ${list(silent)} did not respond.` : '');
     rows(items, withTimes(answer.elections, cluster), (item) => String(item.election.term), electionItem);
   }
 
@@ -62,7 +62,7 @@ function electionItem(first) {
   const gap = el('span', { class: 'gap' });
   const story = el('p');
   const votes = el('div', { class: 'votes' });
-  const details = el('details', { ontoggle: () => details.open && void showVotes(votes, term) }, el('summary', {}, 'Who voted how', el('span', { class: 'unseen' }, ` in term ${term}`)), votes);
+  const details = el('details', { ontoggle: () => details.open && void showVotes(votes, term) }, el('summary', {}, 'Votes', el('span', { class: 'unseen' }, ` in term ${term}`)), votes);
   return {
     node: el('li', {}, el('div', { class: 'moment' }, when, who, led, gap), story, details),
     /** @param {Item} item */
@@ -70,8 +70,8 @@ function electionItem(first) {
       when.dateTime = election.at;
       when.title = election.at;
       text(when, time(new Date(election.at)));
-      text(who, election.leader ?? 'nobody');
-      text(led, ledMillis === null ? 'won' : isNow ? 'leads now' : `led for ${duration(ledMillis)}`);
+      text(who, election.leader ?? 'No winner');
+      text(led, ledMillis === null ? '' : isNow ? 'current leader' : `leader for ${duration(ledMillis)}`);
       text(gap, election.leaderlessMillis === null ? '' : `${millis(election.leaderlessMillis)} without a leader`);
       text(story, election.leaderlessMillis === null ? election.explanation : election.explanation.replace(/; \d+ ms without a leader\.$/, '.'));
     },
@@ -90,13 +90,13 @@ async function showVotes(into, term) {
     // Of two servers that tell of a vote, the one that gave it knows best.
     const told = new Map(votes.sort((a, b) => Number(a.isOwn) - Number(b.isOwn)).map(({ vote }) => [`${vote.candidate} ${vote.voter} ${vote.preVote}`, vote]));
     fill(into, told.size === 0
-      ? el('p', {}, 'No votes were needed, or nobody remembers them.')
+      ? el('p', {}, 'No votes were recorded for this election.')
       : el('ul', {}, ...[...told.values()].sort(byTurn).map((vote) => el('li', {}, sentence(vote)))));
   } catch (failure) {
     if (!(failure instanceof Refused || failure instanceof Silent)) {
       throw failure;
     }
-    fill(into, el('p', { role: 'alert' }, `This cannot be told now: ${failure.message}.`));
+    fill(into, el('p', { role: 'alert' }, `Could not load the votes: ${failure.message}.`));
   }
 }
 
@@ -114,7 +114,7 @@ function byTurn(a, b) {
 function sentence({ voter, candidate, preVote, granted, reason }) {
   const whom = voter === candidate ? 'itself' : candidate;
   if (granted) {
-    return preVote ? `${voter} said that it would vote for ${whom}` : `${voter} voted for ${whom}`;
+    return preVote ? `Pre-vote: ${voter} would vote for ${whom}` : `${voter} voted for ${whom}`;
   }
-  return `Asked by ${candidate}${preVote ? ' beforehand' : ''}, ${voter} ${reason}`;
+  return `${preVote ? 'Pre-vote' : 'Vote'} request from ${candidate}: ${voter} ${reason}`;
 }

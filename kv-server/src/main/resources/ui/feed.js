@@ -18,7 +18,7 @@ const SHOWN_MAX = 30;
 export function feed(prefix, changed) {
   const state = el('span', { class: 'note', role: 'status' }, 'connecting…');
   const items = el('ol', { class: 'feed' });
-  const node = el('section', { 'aria-labelledby': 'feed-title' }, el('h2', { id: 'feed-title' }, 'Changes as they happen ', state), items);
+  const node = el('section', { 'aria-labelledby': 'feed-title' }, el('h2', { id: 'feed-title' }, 'Live changes ', state), items);
   let seen = 0;
 
   const watch = changes(prefix, (events) => {
@@ -27,7 +27,7 @@ export function feed(prefix, changed) {
       changed(null);
     }
     if (events.some((event) => event.type === 'no-leader')) {
-      text(state, 'this server is cut off; they go on once it is not');
+      text(state, 'paused until this server can reach a leader');
     } else if (told.length > 0 || events.some((event) => event.type === 'progress')) {
       seen += told.length;
       text(state, seen > 0 ? `${number(seen)} since you opened this view` : 'no changes yet');
@@ -39,7 +39,7 @@ export function feed(prefix, changed) {
     }
   }, (problem) => {
     if (problem) {
-      text(state, problem instanceof Refused && problem.status === 403 ? 'this token may not watch these keys' : 'cut off; trying again');
+      text(state, problem instanceof Refused && problem.status === 403 ? 'you do not have permission to watch these keys' : 'connection lost; reconnecting…');
     }
   });
   return { node, stop: watch.stop };
@@ -50,7 +50,7 @@ export function feed(prefix, changed) {
  * @param {string} prefix
  */
 function entry(change, prefix) {
-  const what = change.type === 'put' ? (change.version === 1 ? 'created' : 'written') : change.expired ? 'expired' : 'deleted';
+  const what = change.type === 'put' ? (change.version === 1 ? 'created' : 'updated') : change.expired ? 'expired' : 'deleted';
   return el(
     'li', { class: change.type },
     el('time', {}, time(new Date())),

@@ -17,7 +17,7 @@
 export function healthOf({ leader, health, healthSummary = 'This server does not report the health of the cluster.', findings = [] }) {
   return {
     tone: health === 'unavailable' ? 'down' : health === 'healthy' && findings.length === 0 ? 'well' : 'risk',
-    title: leader !== null ? `${leader} leads` : health === 'unavailable' ? 'Nobody leads' : 'This server knows no leader',
+    title: leader !== null ? `${leader} is the leader` : health === 'unavailable' ? 'No leader' : 'Leader unknown',
     detail: healthSummary,
     advice: findings.map(({ where, what, mend }) => `${where}: ${what}. ${mend}`).join('\n'),
   };

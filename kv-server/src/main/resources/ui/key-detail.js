@@ -38,7 +38,7 @@ export function keyDetail(key, access, close) {
         throw failure;
       }
       if (item === undefined) {
-        fill(content, el('p', { role: 'alert' }, `The key cannot be read: ${failure.message}.`));
+        fill(content, el('p', { role: 'alert' }, `Could not load the key: ${failure.message}.`));
       }
     }
   }
@@ -46,13 +46,13 @@ export function keyDetail(key, access, close) {
   /** @param {boolean} isStale */
   function show(isStale) {
     if (!item) {
-      fill(content, el('p', {}, 'There is no such key.'), may(access, 'write', key) && el('button', { type: 'button', class: 'main', onclick: edit }, 'Create it'));
+      fill(content, el('p', {}, 'This key does not exist.'), may(access, 'write', key) && el('button', { type: 'button', class: 'main', onclick: edit }, 'Create key'));
       return;
     }
     const value = el('div');
     showValue(value, item);
-    const actions = may(access, 'write', key) ? actionBar(item, edit, removeIt) : el('p', { class: 'note' }, 'This token may read the key, not change it.');
-    fill(content, isStale && el('p', { class: 'notice' }, 'Nobody leads: this is what this server has, which may be old.'), value, facts(item), actions);
+    const actions = may(access, 'write', key) ? actionBar(item, edit, removeIt) : el('p', { class: 'note' }, 'You have read-only access to this key.');
+    fill(content, isStale && el('p', { class: 'notice' }, 'No leader is available, so this value may be out of date.'), value, facts(item), actions);
   }
 
   /** @param {KeyValue} shown */
@@ -61,8 +61,8 @@ export function keyDetail(key, access, close) {
     item = undefined;
     await refresh();
     if (result.is !== 'done') {
-      const why = result.is === 'overtaken' ? 'somebody else changed it first. Look at it again' : result.why;
-      content.prepend(el('p', { class: 'notice', role: 'alert' }, el('strong', {}, result.is === 'unknown' ? 'It is not known whether it was deleted: ' : 'Not deleted: '), `${why}.`));
+      const why = result.is === 'overtaken' ? 'another client changed the key. Review it and try again' : result.why;
+      content.prepend(el('p', { class: 'notice', role: 'alert' }, el('strong', {}, result.is === 'unknown' ? 'The key may or may not have been deleted: ' : 'Not deleted: '), `${why}.`));
     }
   }
 
@@ -90,8 +90,8 @@ function actionBar(item, edit, removeIt) {
   const reason = whyNotEdited(item);
   const bar = el('div', { class: 'actions' });
   const ask = () => {
-    const sure = el('button', { type: 'button', class: 'danger', onclick: () => void removeIt(item) }, 'Delete it');
-    fill(bar, sure, el('button', { type: 'button', onclick: offer }, 'Keep it'));
+    const sure = el('button', { type: 'button', class: 'danger', onclick: () => void removeIt(item) }, 'Confirm delete');
+    fill(bar, sure, el('button', { type: 'button', onclick: offer }, 'Cancel'));
     sure.focus();
   };
   const offer = () => fill(
@@ -120,9 +120,9 @@ async function readAnyhow(key) {
 function facts(item) {
   const known = [
     ['Size', bytes(sizeOf(item))],
-    ['Written', `${item.version === 1 ? 'once' : `${number(item.version)} times`}, last at revision ${number(item.modRevision)}`],
+    ['Modified', `at revision ${number(item.modRevision)} (version ${number(item.version)})`],
     ['Created', `at revision ${number(item.createRevision)}`],
-    ['Ends', item.lease ? `with lease ${item.lease}, unless that is kept alive` : 'never by itself'],
+    ['Expires', item.lease ? `when lease ${item.lease} expires` : 'never'],
   ];
   return el('dl', { class: 'facts' }, ...known.map(([name = '', value = '']) => el('div', {}, el('dt', {}, name), el('dd', {}, value))));
 }

@@ -32,7 +32,7 @@ export function keyEditor(key, item, done) {
     notice,
     el('label', { for: 'editor' }, item ? 'New value' : 'Value'),
     area,
-    el('div', { class: 'actions' }, save, el('button', { type: 'button', onclick: done }, 'Cancel'), el('span', { class: 'note' }, el('kbd', {}, 'Ctrl'), ' ', el('kbd', {}, 'Enter'), ' saves')),
+    el('div', { class: 'actions' }, save, el('button', { type: 'button', onclick: done }, 'Cancel'), el('span', { class: 'note' }, el('kbd', {}, 'Ctrl'), ' ', el('kbd', {}, 'Enter'), ' to save')),
   );
 
   async function submit() {
@@ -44,7 +44,7 @@ export function keyEditor(key, item, done) {
     } else if (result.is === 'overtaken') {
       overtaken(result.now);
     } else {
-      tell(el('p', {}, el('strong', {}, result.is === 'refused' ? 'Not saved. ' : 'It is not known whether this was saved. '), `${result.why}.`));
+      tell(el('p', {}, el('strong', {}, result.is === 'refused' ? 'Not saved: ' : 'The value may or may not have been saved: '), `${result.why}.`));
     }
   }
 
@@ -60,7 +60,7 @@ export function keyEditor(key, item, done) {
       return;
     }
     seen = now;
-    save.textContent = now ? 'Replace theirs with mine' : 'Create it again';
+    save.textContent = now ? 'Overwrite with my value' : 'Recreate key';
     tell(...theirs(now));
   }
 
@@ -74,7 +74,7 @@ export function keyEditor(key, item, done) {
      */
     changed(now) {
       if ((now?.modRevision ?? 0) !== (seen?.modRevision ?? 0) && !save.disabled) {
-        tell(el('p', {}, el('strong', {}, 'This key was changed while you edit. '), 'When you save, you are shown what it is now; nothing is replaced unseen.'));
+        tell(el('p', {}, el('strong', {}, 'This key changed while you were editing it. '), 'When you save, you can review the new value before overwriting it.'));
       }
     },
   };
@@ -99,6 +99,6 @@ function theirs(now) {
   if (now) {
     showValue(value, now);
   }
-  const words = now ? `The key is at revision ${number(now.modRevision)} now, with this value. Yours is below.` : 'The key was deleted. Your value is below.';
-  return [el('p', {}, el('strong', {}, 'Not saved: somebody else was faster. '), words), value];
+  const words = now ? `The current value (revision ${number(now.modRevision)}) is shown below, followed by your edit.` : 'The key was deleted. Your value is below.';
+  return [el('p', {}, el('strong', {}, 'Not saved: another client changed this key. '), words), value];
 }

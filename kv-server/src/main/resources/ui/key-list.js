@@ -50,8 +50,8 @@ export function keyList(prefix) {
     const isEmpty = page.folders.length + page.items.length === 0;
     note.className = isStale ? 'notice' : 'note';
     fill(note, isStale
-      ? 'Nobody leads: these are the keys that this server has, which may be old.'
-      : isEmpty && (prefix ? `No key begins with “${line(prefix)}”.` : 'There are no keys yet. Write the first one here, or with balsa put.'));
+      ? 'No leader is available, so this list may be out of date.'
+      : isEmpty && (prefix ? `No keys start with “${line(prefix)}”.` : 'There are no keys yet. Create one here or with “balsa put”.'));
   }
 
   return { node: el('div', {}, note, items, more), load };

@@ -3,14 +3,14 @@
 import { el } from './dom.js';
 
 const HELP = [
-  ['1 2 3', 'Cluster, keys, locks'],
-  ['/', 'Say how keys or locks begin'],
-  ['↓ ↑ or j k', 'Next or previous entry; Enter opens it'],
+  ['1 2 3', 'Go to Cluster, Keys or Locks'],
+  ['/', 'Filter keys or locks by prefix'],
+  ['↓ ↑ or j k', 'Select the next or previous entry; press Enter to open it'],
   ['n', 'Open or create a key'],
-  ['e', 'Edit the key that is open'],
+  ['e', 'Edit the selected key'],
   ['Ctrl Enter', 'Save'],
-  ['Esc', 'Cancel, or close the key'],
-  ['?', 'Show this'],
+  ['Esc', 'Cancel editing, or close the key details'],
+  ['?', 'Show keyboard shortcuts'],
 ];
 
 /** @param {() => void} close what Escape closes */
@@ -69,7 +69,7 @@ function move(step) {
 export function showHelp() {
   const dialog = el(
     'dialog', { 'aria-labelledby': 'help-title', onclose: () => dialog.remove() },
-    el('h2', { id: 'help-title' }, 'Keyboard'),
+    el('h2', { id: 'help-title' }, 'Keyboard shortcuts'),
     el('dl', { class: 'shortcuts' }, ...HELP.map(([keys = '', what = '']) => el('div', {}, el('dt', {}, ...keys.split(' ').flatMap((key) => [key === 'or' ? 'or' : el('kbd', {}, key), ' '])), el('dd', {}, what)))),
     el('button', { type: 'button', class: 'main', onclick: () => dialog.close() }, 'Close'),
   );

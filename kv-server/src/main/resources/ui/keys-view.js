@@ -35,7 +35,7 @@ export function keysView(root, access) {
       if (!(failure instanceof Refused || failure instanceof Silent)) {
         throw failure;
       }
-      fill(problem, `The keys cannot be read now: ${failure.message}. The page goes on trying.`);
+      fill(problem, `Could not load the keys: ${failure.message}. Retrying automatically.`);
       problem.hidden = false;
     }
   });
@@ -118,10 +118,10 @@ function searchForm(prefix) {
       event.preventDefault();
       go(false);
     } },
-    el('label', { for: 'prefix' }, 'Keys that begin with'),
+    el('label', { for: 'prefix' }, 'Key prefix'),
     input,
-    el('button', { class: 'main' }, 'Show'),
-    el('button', { type: 'button', 'data-key': 'n', title: 'Show the key of just this name, or create it', onclick: () => (input.value ? go(true) : input.focus()) }, 'Open or create'),
+    el('button', { class: 'main' }, 'Filter'),
+    el('button', { type: 'button', 'data-key': 'n', title: 'Open the key with this exact name, or create it', onclick: () => (input.value ? go(true) : input.focus()) }, 'Open or create'),
   );
 }
 
@@ -144,7 +144,7 @@ function granted(access, prefix) {
   const shown = below.length > 0 ? below : prefixes;
   return el(
     'div', {},
-    el('p', { class: 'note' }, prefixes.length === 0 ? 'This token may read no keys.' : 'This token may read the keys that begin with:'),
+    el('p', { class: 'note' }, prefixes.length === 0 ? 'You do not have permission to read any keys.' : 'You can read keys with these prefixes:'),
     el('ul', { class: 'keys' }, ...shown.map((one) => el('li', { class: 'folder' }, el('a', { href: linkTo('keys', { prefix: one }) }, el('span', { class: 'name' }, line(one)))))),
   );
 }

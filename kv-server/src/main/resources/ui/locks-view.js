@@ -17,7 +17,7 @@ const PREFIXES_MAX = 16;
 export function locksView(root, access) {
   const prefix = here().parameters.get('prefix') ?? '';
   const items = el('ul', { class: 'locks' });
-  const note = el('p', { class: 'note' }, 'Asking…');
+  const note = el('p', { class: 'note' }, 'Loading…');
   fill(root, el('h1', { class: 'unseen' }, 'Locks'), searchForm(prefix), note, items);
   const asked = may(access, 'read', prefix) || may(access, 'lock', prefix) ? [prefix] : prefixesWith(access, ['read', 'lock']).filter((one) => one.startsWith(prefix)).slice(0, PREFIXES_MAX);
 
@@ -31,7 +31,7 @@ export function locksView(root, access) {
       if (!(failure instanceof Refused || failure instanceof Silent)) {
         throw failure;
       }
-      fill(note, `The locks cannot be read now: ${failure.message}. The page goes on trying.`);
+      fill(note, `Could not load the locks: ${failure.message}. Retrying automatically.`);
     }
   });
   return { stop: loop.stop };
@@ -58,16 +58,16 @@ async function locksBelow(prefix) {
  */
 function words(locks, areMore, prefix, asked) {
   if (asked.length === 0) {
-    return 'This token may see no locks.';
+    return 'You do not have permission to view these locks.';
   }
   if (!asked.includes(prefix)) {
     const held = locks.length === 0 ? 'No lock is' : `${areMore ? 'More than ' : ''}${counted(locks.length, 'lock is', 'locks are')}`;
-    return `${held} held under ${list(asked.map((one) => `“${line(one)}”`), 'or')}. Other locks are not shown for this token.`;
+    return `${held} held under ${list(asked.map((one) => `“${line(one)}”`), 'or')}. Only locks that you have permission to view are shown.`;
   }
   if (locks.length > 0) {
-    return areMore ? `The first ${locks.length}; say how the one you look for begins.` : `${counted(locks.length, 'lock is', 'locks are')} held.`;
+    return areMore ? `Showing the first ${locks.length} locks. Filter by prefix to find others.` : `${counted(locks.length, 'lock is', 'locks are')} held.`;
   }
-  return prefix ? `Nobody holds a lock that begins with “${line(prefix)}”.` : 'Nobody holds a lock now. Services take one with balsa lock or balsa elect, or through the API.';
+  return prefix ? `No locks with the prefix “${line(prefix)}” are held.` : 'No locks are held. Acquire one with “balsa lock”, “balsa elect” or the API.';
 }
 
 /** @returns {import('./dom.js').Row<HeldLock>} */
@@ -82,9 +82,9 @@ function lockRow() {
     update(lock) {
       text(name, line(lock.name));
       text(holder, lock.value ? line(lock.value) : 'Held (no holder value)');
-      text(left, `Expires in ${duration(lock.remainingMillis)} unless renewed; fencing token ${lock.fence}${lock.queue.length > 0 ? '. Next:' : ''}`);
+      text(left, `Expires in ${duration(lock.remainingMillis)} unless renewed; fencing token ${lock.fence}${lock.queue.length > 0 ? '. Waiting:' : ''}`);
       rows(queue, lock.queue, (place) => String(place.lease), placeRow);
-      text(more, lock.queueIsLonger ? 'and more behind them' : '');
+      text(more, lock.queueIsLonger ? 'Additional waiters are not shown.' : '');
     },
   };
 }
@@ -92,7 +92,7 @@ function lockRow() {
 /** @returns {import('./dom.js').Row<Place>} */
 function placeRow() {
   const node = el('li');
-  return { node, update: (place) => text(node, place.value ? line(place.value) : `somebody, with lease ${place.lease}`) };
+  return { node, update: (place) => text(node, place.value ? line(place.value) : `Unnamed client (lease ${place.lease})`) };
 }
 
 /** @param {string} prefix */
@@ -103,8 +103,8 @@ function searchForm(prefix) {
       event.preventDefault();
       location.hash = linkTo('locks', { prefix: input.value || null });
     } },
-    el('label', { for: 'prefix' }, 'Locks that begin with'),
+    el('label', { for: 'prefix' }, 'Lock name prefix'),
     input,
-    el('button', { class: 'main' }, 'Show'),
+    el('button', { class: 'main' }, 'Filter'),
   );
 }

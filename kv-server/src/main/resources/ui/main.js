@@ -36,7 +36,7 @@ async function show() {
   shown?.stop();
   shown = null;
   if (!access) {
-    fill(main, el('h1', {}, 'This server does not answer'), el('p', {}, 'The page goes on asking.'));
+    fill(main, el('h1', {}, 'This server is not responding'), el('p', {}, 'Retrying automatically.'));
     setTimeout(() => turn === shows && void show(), AGAIN_MILLIS);
     return;
   }
@@ -82,7 +82,7 @@ function showWho(access) {
       void show();
     }
   } }, 'Sign out');
-  fill(who, access.enabled ? access.user : el('span', { class: 'note', title: 'Whoever reaches this server may read and change everything.' }, 'access is open'), token() !== null && access.user !== null && out);
+  fill(who, access.enabled ? access.user : el('span', { class: 'note', title: 'Any client that can connect to this server can read and modify all data.' }, 'Authentication disabled'), token() !== null && access.user !== null && out);
 }
 
 /** @param {HashChangeEvent} event */

@@ -5,7 +5,7 @@ import { bytes, duration, number } from './format.js';
 
 /** @typedef {{ member: Member, report: ServerReport | null, reason: string | null, lag: number | null, isOwn: boolean }} Line */
 
-const HEADS = ['Server', 'Role', 'Behind', 'Data', 'Room left', 'Up for', 'Version'];
+const HEADS = ['Server', 'Role', 'Replication lag', 'Data size', 'Free space', 'Uptime', 'Version'];
 
 export function serverTable() {
   const body = el('tbody');
@@ -43,7 +43,7 @@ function serverRow() {
       node.className = report?.status.role === 'leader' ? 'leads' : report && member.health === 'up' ? '' : 'away';
       nameServer(name, line);
       const told = report ? figures(report, line.lag) : ['', '', '', '', ''];
-      [report ? roleOf(member, report) : `no answer: ${reason}`, ...told].forEach((value, i) => text(/** @type {Element} */ (cells[i]), value));
+      [report ? roleOf(member, report) : `unreachable: ${reason}`, ...told].forEach((value, i) => text(/** @type {Element} */ (cells[i]), value));
     },
   };
 }
@@ -57,8 +57,8 @@ function nameServer(cell, { member, isOwn }) {
   const shown = `${member.id}|${url}`;
   if (cell.getAttribute('data-shown') !== shown) {
     cell.setAttribute('data-shown', shown);
-    const link = url?.match(/^https?:/) ? el('a', { href: url, rel: 'noopener noreferrer', title: `The dashboard of ${member.id}` }, member.id) : member.id;
-    fill(cell, link, isOwn && el('span', { class: 'note' }, ' this one'));
+    const link = url?.match(/^https?:/) ? el('a', { href: url, rel: 'noopener noreferrer', title: `Open the dashboard of ${member.id}` }, member.id) : member.id;
+    fill(cell, link, isOwn && el('span', { class: 'note' }, ' (this server)'));
   }
 }
 
@@ -68,15 +68,15 @@ function nameServer(cell, { member, isOwn }) {
  */
 function roleOf(member, { status }) {
   if (member.health === 'cut-off') {
-    return 'cut off from the leader';
+    return 'disconnected from the leader';
   }
   if (member.health === 'behind') {
     return 'catching up';
   }
   if (member.role === 'learner') {
-    return 'learner, without a vote yet';
+    return 'learner (non-voting)';
   }
-  return status.role === 'leader' ? 'leads' : status.role === 'follower' ? 'follows' : 'calls an election';
+  return status.role;
 }
 
 /**
@@ -85,7 +85,7 @@ function roleOf(member, { status }) {
  */
 function figures({ status, roomBytes, quotaFreeBytes }, lag) {
   return [
-    status.role === 'leader' ? '' : lag === null ? 'not known' : lag === 0 ? 'up to date' : `${number(lag)} entries`,
+    status.role === 'leader' ? '' : lag === null ? 'unknown' : lag === 0 ? 'up to date' : `${number(lag)} entries`,
     bytes(status.logBytes + status.stateBytes),
     bytes(Math.min(roomBytes, quotaFreeBytes ?? roomBytes)),
     duration(status.uptimeSeconds * 1000),

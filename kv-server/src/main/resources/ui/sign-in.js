@@ -17,12 +17,12 @@ export function signIn(root, done) {
         keepToken(input.value.trim());
         done();
       } },
-      el('h1', {}, 'Who are you?'),
-      token() ? el('p', { class: 'notice', role: 'alert' }, 'Nobody is known by this token. It may have been deleted.') : el('p', {}, 'Access to this cluster is limited.'),
+      el('h1', {}, 'Sign in'),
+      token() ? el('p', { class: 'notice', role: 'alert' }, 'This token is not valid. It may have expired or been revoked.') : el('p', {}, 'This cluster requires authentication.'),
       el('label', { for: 'token' }, 'Token'),
       input,
       el('button', { class: 'main' }, 'Sign in'),
-      el('p', { class: 'note', id: 'token-note' }, 'It is kept for this tab only. An operator makes one with ', el('code', {}, 'balsa token new USER'), '.'),
+      el('p', { class: 'note', id: 'token-note' }, 'The token is stored only for this browser tab. An operator can create a token with ', el('code', {}, 'balsa token new USER'), '.'),
     ),
   );
   input.focus();

@@ -9,7 +9,7 @@ const BYTES_A_LINE = 16;
 
 /** @param {KeyValue} item */
 export function preview(item) {
-  return item.encoding === 'utf8' ? line(item.value, 120) : `${bytes(sizeOf(item))}, not text`;
+  return item.encoding === 'utf8' ? line(item.value, 120) : `${bytes(sizeOf(item))} of binary data`;
 }
 
 /** @param {KeyValue} item */
@@ -24,10 +24,10 @@ export function sizeOf(item) {
  */
 export function whyNotEdited(item) {
   if (item.encoding !== 'utf8') {
-    return 'These bytes are no text. Write them with balsa put or curl.';
+    return 'Binary values cannot be edited here. Use “balsa put” or curl.';
   }
   const isMixed = item.value.includes('\r') && /\r(?!\n)|(?<!\r)\n/.test(item.value);
-  return isMixed ? 'Its lines end in different ways, which an editor in a browser would change. Write it with balsa put or curl.' : null;
+  return isMixed ? 'This value has mixed line endings, which the browser would change. Edit it with “balsa put” or curl.' : null;
 }
 
 /**
@@ -72,5 +72,5 @@ function dump(item) {
     const letters = part.map((byte) => (byte >= 32 && byte < 127 ? String.fromCharCode(byte) : '.')).join('');
     lines.push(`${at.toString(16).padStart(4, '0')}  ${digits.padEnd(BYTES_A_LINE * 3)} ${letters}`);
   }
-  return lines.join('\n') + (all.length > SHOWN_BYTES_MAX ? `\n… ${bytes(all.length)} in all` : '');
+  return lines.join('\n') + (all.length > SHOWN_BYTES_MAX ? `\n… ${bytes(all.length)} in total` : '');
 }

@@ -126,7 +126,7 @@ public record ElectionStory(
             String what = previous == null
                     ? leader + " was elected in term "
                     : previous.equals(leader)
-                            ? leader + " was elected again in term "
+                            ? leader + " was re-elected in term "
                             : leader + " took over from " + previous + " in term ";
             List<String> clauses = new ArrayList<>();
             clauses.add(cause());
@@ -142,23 +142,23 @@ public record ElectionStory(
             clauses.add(cause());
             List<String> real = votes(false);
             clauses.addAll(real.isEmpty() ? votes(true) : real);
-            return "Nobody is known to have won term " + best.term() + ": " + String.join("; ", clauses) + ".";
+            return "No winner was recorded for term " + best.term() + ": " + String.join("; ", clauses) + ".";
         }
 
         private String cause() {
-            String old = previous == null ? "its leader" : previous.toString();
+            String old = previous == null ? "the previous leader" : previous.toString();
             return switch (trigger) {
-                case TRANSFER -> old + " handed its leadership over";
+                case TRANSFER -> old + " transferred leadership";
                 case PAUSE -> old + "'s process was paused for " + stall(Election::pauseMillis) + " ms";
-                case DISK -> old + "'s disk took " + stall(Election::commitMillis) + " ms for a commit";
-                case CHECK_QUORUM -> old + " heard from no majority for an election timeout";
+                case DISK -> old + "'s disk took " + stall(Election::commitMillis) + " ms to complete a write";
+                case CHECK_QUORUM -> old + " lost contact with a majority of the voters";
                 case CONNECTION_CLOSED -> old + "'s process closed its connection";
-                case STARTED -> best.node() + " had been started and knew no leader";
-                case OTHER_SERVER -> best.node() + " was asked or told by another server";
+                case STARTED -> best.node() + " started up and found no leader";
+                case OTHER_SERVER -> best.node() + " learned of the election from another server";
                 case TIMEOUT ->
-                    best.node() + " had heard nothing from " + old
+                    best.node() + " received no heartbeat from " + old
                             + (best.heartbeatAgeMillis() < 0 ? "" : " for " + best.heartbeatAgeMillis() + " ms")
-                            + (isRestarted() ? ", which has been started again since" : "");
+                            + (isRestarted() ? " (" + old + " has since restarted)" : "");
             };
         }
 
@@ -193,13 +193,12 @@ public record ElectionStory(
                         refused.add(refusal(vote));
                     }
                 }
-                String whom = won ? "it" : candidate.toString();
                 if (!granted.isEmpty()) {
-                    clauses.add(and(granted) + (preVotes ? " would vote for " : " voted for ") + whom);
+                    clauses.add(and(granted) + (preVotes ? " would vote for " : " voted for ") + candidate);
                 } else if (won && parts.size() > 0 && votes.size() <= 1) {
-                    clauses.add("its own vote was enough");
+                    clauses.add(candidate + " needed only its own vote");
                 } else if (!won && !preVotes && votes.containsKey(candidate)) {
-                    clauses.add("only " + candidate + " voted for " + candidate);
+                    clauses.add(candidate + " received only its own vote");
                 }
                 clauses.addAll(refused);
             });
@@ -208,14 +207,14 @@ public record ElectionStory(
 
         /** Each server by its name: there may be two candidates, a leader and whoever else in one sentence. */
         private String refusal(Vote vote) {
-            String refused = vote.voter() + " refused " + vote.candidate();
+            String refused = vote.voter() + " rejected " + vote.candidate();
             return switch (vote.verdict()) {
-                case ASKED, GRANTED -> vote.voter() + " has not answered " + vote.candidate();
+                case ASKED, GRANTED -> vote.voter() + " did not respond to " + vote.candidate();
                 case REFUSED -> refused;
-                case LEADER_ALIVE -> refused + ", since it " + heardFrom(vote.voter());
-                case VOTED_ALREADY -> refused + ", since it had voted for another server";
-                case LOG_BEHIND -> refused + ", since its own log is further";
-                case OLD_TERM -> refused + ", since it had seen that term or a later one";
+                case LEADER_ALIVE -> refused + " because " + vote.voter() + " " + heardFrom(vote.voter());
+                case VOTED_ALREADY -> refused + " because " + vote.voter() + " had already voted for another candidate";
+                case LOG_BEHIND -> refused + " because " + vote.candidate() + "'s log was out of date";
+                case OLD_TERM -> refused + " because " + vote.candidate() + "'s term was out of date";
             };
         }
 
@@ -223,8 +222,8 @@ public record ElectionStory(
             Election own = partOf(parts, voter);
             NodeId followed = own == null ? null : own.previousLeader();
             return followed == null
-                    ? "heard from a live leader"
-                    : followed.equals(voter) ? "led itself" : "heard from its leader, " + followed;
+                    ? "was still in contact with a leader"
+                    : followed.equals(voter) ? "was still the leader" : "was still following " + followed;
         }
 
         /** By candidate and voter; what the voter itself says counts most, since it knows the reason. */

@@ -10,13 +10,13 @@ package io.balsa.raft;
 public record Vote(long term, NodeId candidate, NodeId voter, boolean preVote, Verdict verdict) {
     /** What became of it. Only the voter knows the reason of its refusal. */
     public enum Verdict {
-        ASKED("has not answered"),
-        GRANTED("voted for it"),
-        REFUSED("refused"),
-        LEADER_ALIVE("refused, since it heard from a live leader"),
-        VOTED_ALREADY("refused, since it had voted for another server"),
-        LOG_BEHIND("refused, since its own log is further"),
-        OLD_TERM("refused, since it has seen that term or a later one");
+        ASKED("did not respond"),
+        GRANTED("granted the vote"),
+        REFUSED("rejected the request"),
+        LEADER_ALIVE("rejected the request because the current leader was still active"),
+        VOTED_ALREADY("had already voted for another candidate"),
+        LOG_BEHIND("rejected the request because the candidate's log was out of date"),
+        OLD_TERM("rejected the request because the candidate's term was out of date");
 
         private final String sentence;
 

@@ -76,7 +76,7 @@ class ElectionContractTest {
         assertThat(answer.path("elections")).hasSize(2);
         assertThat(answer.at("/elections/0/term").asInt()).isEqualTo(8);
         assertThat(answer.at("/elections/0/explanation").asText())
-                .isEqualTo("n2 took over from n1 in term 8: n1's process was paused for 412 ms; n3 voted for it;"
+                .isEqualTo("n2 took over from n1 in term 8: n1's process was paused for 412 ms; n3 voted for n2;"
                         + " 187 ms without a leader.");
         assertThat(answer.at("/unreachable/0/node").asText()).isEqualTo("n3");
         assertThat(answer.at("/unreachable/0/reason").asText()).isEqualTo("it is not connected");

@@ -126,14 +126,14 @@ class ElectionJournalTest {
         n1.pauses.add(nowMillis * 1_000_000, 412_000_000);
         n1.follows(N2, 8);
         assertThat(story(8, n1, n2, n3))
-                .isEqualTo("n2 took over from n1 in term 8: n1's process was paused for 412 ms; n3 voted for it;"
+                .isEqualTo("n2 took over from n1 in term 8: n1's process was paused for 412 ms; n3 voted for n2;"
                         + " 187 ms without a leader.");
         assertThat(n1.last().trigger()).isEqualTo(Election.Trigger.PAUSE);
         assertThat(n2.last().heartbeatAgeMillis()).isEqualTo(187);
         assertThat(n2.last().outcome()).isEqualTo("won");
         assertThat(story(8, n2, n3))
                 .as("without n1's own word")
-                .startsWith("n2 took over from n1 in term 8: n2 had heard nothing from n1 for 187 ms; n3 voted");
+                .startsWith("n2 took over from n1 in term 8: n2 received no heartbeat from n1 for 187 ms; n3 voted");
     }
 
     @Test
@@ -141,15 +141,15 @@ class ElectionJournalTest {
         calm();
         nowMillis += 200;
         n2TakesOver(Transition.Trigger.CONNECTION_CLOSED);
-        assertThat(story(8, n2, n3)).contains("n1's process closed its connection; n3 voted for it");
+        assertThat(story(8, n2, n3)).contains("n1's process closed its connection; n3 voted for n2");
         n1.commits.add(nowMillis * 1_000_000, 900_000_000);
         n1.follows(N2, 8);
-        assertThat(story(8, n1, n2, n3)).contains("n1's disk took 900 ms for a commit");
+        assertThat(story(8, n1, n2, n3)).contains("n1's disk took 900 ms to complete a write");
 
         pass(1_000);
         n3.becomes(9, "candidate", null, Transition.Trigger.LEADER_TRANSFER);
         n3.becomes(9, "leader", N3, Transition.Trigger.ELECTION_WON);
-        assertThat(story(9, n3)).contains("n3 took over from n2 in term 9: n2 handed its leadership over");
+        assertThat(story(9, n3)).contains("n3 took over from n2 in term 9: n2 transferred leadership");
 
         pass(1_000);
         n3.becomes(9, "follower", null, Transition.Trigger.NO_MAJORITY_CONTACT);
@@ -172,8 +172,8 @@ class ElectionJournalTest {
         assertThat(attempt.attempts()).isEqualTo(2);
         assertThat(n3.saved).hasSize(2);
         assertThat(story(8, n1, n3))
-                .isEqualTo("Nobody is known to have won term 8: n1's process closed its connection;"
-                        + " n1 refused n3, since it led itself; n2 has not answered n3.");
+                .isEqualTo("No winner was recorded for term 8: n1's process closed its connection;"
+                        + " n1 rejected n3 because n1 was still the leader; n2 did not respond to n3.");
         n2TakesOver(Transition.Trigger.ELECTION_TIMEOUT);
         assertThat(n3.last().leader()).isEqualTo(N2);
         assertThat(n3.journal.elections()).hasSize(2);
@@ -185,8 +185,8 @@ class ElectionJournalTest {
         calm();
         n3.asks(8, Transition.Trigger.ELECTION_TIMEOUT, N2);
         n2.journal.vote(new Vote(8, N3, N2, true, Verdict.LEADER_ALIVE));
-        assertThat(story(8, n2, n3)).endsWith("n2 refused n3, since it heard from its leader, n1.");
-        assertThat(story(8, n3)).endsWith("n2 has not answered n3.");
+        assertThat(story(8, n2, n3)).endsWith("n2 rejected n3 because n2 was still following n1.");
+        assertThat(story(8, n3)).endsWith("n2 did not respond to n3.");
     }
 
     @Test
@@ -200,7 +200,8 @@ class ElectionJournalTest {
         n2.asks(9, Transition.Trigger.ELECTION_TIMEOUT, N1, N3);
         n2.wins(9, N3);
         assertThat(story(8, n2, n3))
-                .contains("only n2 voted for n2; n3 refused n2, since it had voted for another server");
+                .contains(
+                        "n2 received only its own vote; n3 rejected n2 because n3 had already voted for another candidate");
         assertThat(n2.last().trigger()).as("the root of it").isEqualTo(Election.Trigger.CONNECTION_CLOSED);
         assertThat(n2.last().previousLeader()).isEqualTo(N1);
     }

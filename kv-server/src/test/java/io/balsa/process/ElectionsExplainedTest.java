@@ -49,7 +49,7 @@ final class ElectionsExplainedTest {
                                         .status()
                                 == 200;
                     });
-            explained(heir.http(), heir.id() + " took over from n. in term .* handed its leadership over.*");
+            explained(heir.http(), heir.id() + " took over from n. in term .* transferred leadership.*");
 
             assertThat(heir.terminate()).isZero();
             heir.start();
@@ -57,7 +57,7 @@ final class ElectionsExplainedTest {
             assertThat(kv.read(heir.http(), "/v1/cluster/elections?local&limit=1000")
                             .body())
                     .as("the journal outlives its process")
-                    .contains("handed its leadership over");
+                    .contains("transferred leadership");
         }
     }
 
