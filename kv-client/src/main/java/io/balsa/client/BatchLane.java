@@ -36,7 +36,7 @@ final class BatchLane {
     private final Endpoint endpoint;
     private final BatchForm.Queue queue;
     private final Batching.Opener transport;
-    private final Calls.Guard guard;
+    private final Scheduler guard;
     private final BooleanSupplier stopped;
 
     // Guarded by this.
@@ -50,7 +50,7 @@ final class BatchLane {
             Endpoint endpoint,
             BatchForm.Queue queue,
             Batching.Opener transport,
-            Calls.Guard guard,
+            Scheduler guard,
             BooleanSupplier stopped) {
         this.endpoint = endpoint;
         this.queue = queue;

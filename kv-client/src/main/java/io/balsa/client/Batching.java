@@ -6,7 +6,7 @@ import java.util.concurrent.ConcurrentHashMap;
 /** Sends together what can go together. */
 final class Batching implements Sender {
     private final Opener transport;
-    private final Calls.Guard guard;
+    private final Scheduler guard;
     private final Map<LaneKey, BatchLane> lanes = new ConcurrentHashMap<>();
 
     private volatile boolean stopped;
@@ -18,7 +18,7 @@ final class Batching implements Sender {
         HttpTransport.Exchange open(Endpoint endpoint, HttpTransport.Request request);
     }
 
-    Batching(Opener transport, Calls.Guard guard) {
+    Batching(Opener transport, Scheduler guard) {
         this.transport = transport;
         this.guard = guard;
     }

@@ -60,12 +60,6 @@ final class Calls implements AutoCloseable {
         }
     }
 
-    /** Runs something late unless it is told in time that this is not needed. */
-    interface Guard {
-        /** Arms it; what it returns disarms it. */
-        Runnable arm(Duration time, Runnable late);
-    }
-
     /** @param watchSilenceMax see {@link Watches} */
     Calls(
             Endpoints endpoints,
@@ -100,7 +94,7 @@ final class Calls implements AutoCloseable {
         this.leases = new Leases(this, this::guard, watches.threads, observers, SuspendAwareClock.SYSTEM);
     }
 
-    private static Sender sender(Batching.Opener opener, boolean batching, Guard guard) {
+    private static Sender sender(Batching.Opener opener, boolean batching, Scheduler guard) {
         return batching
                 ? new Batching(opener, guard)
                 : (endpoint, operation) ->

@@ -48,7 +48,7 @@ final class Dialler {
     private final EventLoop loop;
     private final HostNames names;
     private final Tls tls;
-    private final Observers observers;
+    private final ConnectionListener observers;
     private final int connectMillisMax;
     private final String hostHeader;
     /** Null when the endpoint has a name. */
@@ -58,7 +58,13 @@ final class Dialler {
     private long workedAtNanos;
 
     /** @param connectTimeout for the connection and the handshake of TLS together */
-    Dialler(Endpoint endpoint, EventLoop loop, HostNames names, Tls tls, Duration connectTimeout, Observers observers) {
+    Dialler(
+            Endpoint endpoint,
+            EventLoop loop,
+            HostNames names,
+            Tls tls,
+            Duration connectTimeout,
+            ConnectionListener observers) {
         this.endpoint = endpoint;
         this.loop = loop;
         this.names = names;

@@ -34,7 +34,7 @@ record Ending(Operation<?> operation, List<Attempt> attempts, String tried, bool
         if (code.equals("fence_lost")) {
             return new FenceLostException(message(NOT_APPLIED, why), attempts, null);
         }
-        if (code.equals(UnauthenticatedException.CODE)) {
+        if (code.equals(Problem.UNAUTHENTICATED)) {
             why = "this client has shown " + shown + ": " + why;
         }
         if (maybeApplied) {
@@ -43,8 +43,8 @@ record Ending(Operation<?> operation, List<Attempt> attempts, String tried, bool
         return switch (code) {
             case "space_quota" ->
                 new SpaceQuotaException(message(NOT_APPLIED, why), attempts, problem.limit(), problem.actual(), null);
-            case UnauthenticatedException.CODE -> new UnauthenticatedException(message(notDone(), why), attempts, null);
-            case ForbiddenException.CODE -> new ForbiddenException(message(notDone(), why), attempts, null);
+            case Problem.UNAUTHENTICATED -> new UnauthenticatedException(message(notDone(), why), attempts, null);
+            case Problem.FORBIDDEN -> new ForbiddenException(message(notDone(), why), attempts, null);
             default -> failure(code, why, null);
         };
     }

@@ -5,8 +5,6 @@ import org.jspecify.annotations.Nullable;
 
 /** The servers know who this client is, and none of its roles allows this ({@code 403}). See {@link Access#putRole}. */
 public final class ForbiddenException extends NotAppliedException {
-    static final String CODE = "forbidden";
-
     private static final long serialVersionUID = 1L;
 
     /** For tests of programs that catch it. */
@@ -15,7 +13,7 @@ public final class ForbiddenException extends NotAppliedException {
     }
 
     ForbiddenException(String message, List<Attempt> attempts, @Nullable Throwable cause) {
-        super(CODE, message, attempts, cause);
+        super(Problem.FORBIDDEN, message, attempts, cause);
     }
 
     @Override

@@ -475,7 +475,7 @@ final class Invocation<T> {
         if (refused.retryable()) {
             // Retry-After says a second at least: right for a busy server, ten times too long for an election.
             pause(busy ? refused.delay() : Duration.ZERO);
-        } else if (code.equals(UnauthenticatedException.CODE)) {
+        } else if (code.equals(Problem.UNAUTHENTICATED)) {
             unauthenticated(endpoint, refused);
         } else {
             end(code.isEmpty() ? "http_" + reply.status() : code, refused);
@@ -498,7 +498,7 @@ final class Invocation<T> {
             if (again) {
                 attempt(endpoint);
             } else {
-                end(UnauthenticatedException.CODE, refused);
+                end(Problem.UNAUTHENTICATED, refused);
             }
         });
     }

@@ -32,7 +32,7 @@ final class LeaderSearch {
 
     private final Endpoints endpoints;
     private final HttpTransport transport;
-    private final Calls.Guard timer;
+    private final Scheduler timer;
 
     // Guarded by this.
     private @Nullable Round round;
@@ -45,7 +45,7 @@ final class LeaderSearch {
      */
     record Found(@Nullable Endpoint server, boolean leads, long term) {}
 
-    LeaderSearch(Endpoints endpoints, HttpTransport transport, Calls.Guard timer) {
+    LeaderSearch(Endpoints endpoints, HttpTransport transport, Scheduler timer) {
         this.endpoints = endpoints;
         this.transport = transport;
         this.timer = timer;

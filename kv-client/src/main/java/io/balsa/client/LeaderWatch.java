@@ -23,13 +23,13 @@ final class LeaderWatch {
     private final Endpoints endpoints;
     private final LeaderSearch search;
     private final Set<Invocation<?>> underWay;
-    private final Calls.Guard timer;
+    private final Scheduler timer;
     private final AtomicBoolean armed = new AtomicBoolean();
     /** The silent servers for which another leader is being looked for. */
     private final Set<Endpoint> asking = ConcurrentHashMap.newKeySet();
 
     /** @param underWay the calls, as they come and go */
-    LeaderWatch(Endpoints endpoints, LeaderSearch search, Set<Invocation<?>> underWay, Calls.Guard timer) {
+    LeaderWatch(Endpoints endpoints, LeaderSearch search, Set<Invocation<?>> underWay, Scheduler timer) {
         this.endpoints = endpoints;
         this.search = search;
         this.underWay = underWay;

@@ -16,7 +16,7 @@ final class Leases implements AutoCloseable {
     private static final Duration SUSPEND_CHECK = Duration.ofSeconds(1);
 
     private final Calls calls;
-    private final Calls.Guard timer;
+    private final Scheduler timer;
     private final Executor threads;
     private final Observers observers;
     private final SuspendAwareClock clock;
@@ -26,7 +26,7 @@ final class Leases implements AutoCloseable {
     private final AtomicBoolean checksForSuspend = new AtomicBoolean();
 
     /** @param threads run what callers attach, which may block */
-    Leases(Calls calls, Calls.Guard timer, Executor threads, Observers observers, SuspendAwareClock clock) {
+    Leases(Calls calls, Scheduler timer, Executor threads, Observers observers, SuspendAwareClock clock) {
         this.calls = calls;
         this.timer = timer;
         this.threads = threads;

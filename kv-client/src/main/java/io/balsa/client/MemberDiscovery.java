@@ -29,13 +29,13 @@ final class MemberDiscovery {
     private final Endpoints endpoints;
     private final HttpTransport authenticated;
     private final HttpTransport anonymous;
-    private final Calls.Guard timer;
+    private final Scheduler timer;
     private final AtomicBoolean started = new AtomicBoolean();
     private final AtomicBoolean refreshing = new AtomicBoolean();
     private final Map<Endpoint, Probe> probes = new ConcurrentHashMap<>();
     private volatile long notBeforeNanos = System.nanoTime();
 
-    MemberDiscovery(Endpoints endpoints, HttpTransport authenticated, HttpTransport anonymous, Calls.Guard timer) {
+    MemberDiscovery(Endpoints endpoints, HttpTransport authenticated, HttpTransport anonymous, Scheduler timer) {
         this.endpoints = endpoints;
         this.authenticated = authenticated;
         this.anonymous = anonymous;

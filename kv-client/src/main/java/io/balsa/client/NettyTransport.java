@@ -32,7 +32,7 @@ final class NettyTransport implements HttpTransport {
     private final Duration connectTimeout;
     private final int connectionsPerEndpointMax;
     private final HostNames names;
-    private final Observers observers;
+    private final ConnectionListener observers;
     private final @Nullable ExecutorService ownThreads;
     private final Executor callbacks;
     private final Map<Endpoint, Connections> byEndpoint = new ConcurrentHashMap<>();
@@ -52,7 +52,7 @@ final class NettyTransport implements HttpTransport {
             int connectionsPerEndpointMax,
             HostNames.Resolver resolver,
             @Nullable Executor callbacks,
-            Observers observers) {
+            ConnectionListener observers) {
         this.tls = tls;
         this.observers = observers;
         this.connectTimeout = connectTimeout;

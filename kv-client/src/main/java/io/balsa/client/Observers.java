@@ -11,7 +11,7 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** All who observe a client. Whatever they throw stays here. Immutable but for its log, thread-safe. */
-final class Observers {
+final class Observers implements ConnectionListener {
     static final Observers NONE = new Observers(List.of());
 
     private static final Logger LOG = Logger.getLogger(BalsaClient.class.getName());
@@ -28,7 +28,8 @@ final class Observers {
         this.all = List.copyOf(all);
     }
 
-    boolean isEmpty() {
+    @Override
+    public boolean isEmpty() {
         return all.isEmpty();
     }
 
@@ -44,11 +45,13 @@ final class Observers {
         return new ObservedCall(this, ofCall);
     }
 
-    void connected(Endpoint server) {
+    @Override
+    public void connected(Endpoint server) {
         tell(all, observer -> observer.connected(server.url()));
     }
 
-    void disconnected(Endpoint server) {
+    @Override
+    public void disconnected(Endpoint server) {
         tell(all, observer -> observer.disconnected(server.url()));
     }
 

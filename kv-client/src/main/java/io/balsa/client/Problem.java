@@ -24,6 +24,8 @@ record Problem(
         long limit,
         long actual,
         long modRevision) {
+    static final String UNAUTHENTICATED = "unauthenticated";
+    static final String FORBIDDEN = "forbidden";
 
     /** A body that is no problem document says nothing: its outcome is unknown. */
     static Problem read(byte[] body) {
@@ -62,7 +64,7 @@ record Problem(
 
     /** The servers do not let this client do it, and would say the same again. */
     static boolean isDenial(String code) {
-        return code.equals(UnauthenticatedException.CODE) || code.equals(ForbiddenException.CODE);
+        return code.equals(UNAUTHENTICATED) || code.equals(FORBIDDEN);
     }
 
     private static Problem nothing() {

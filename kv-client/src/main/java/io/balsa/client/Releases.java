@@ -9,11 +9,11 @@ import org.jspecify.annotations.Nullable;
 /** Revokes closed leases in the background. Thread-safe. */
 final class Releases {
     private final Calls calls;
-    private final Calls.Guard timer;
+    private final Scheduler timer;
     private final Lifecycle lifecycle;
     private final Map<String, CompletableFuture<?>> byLock = new ConcurrentHashMap<>();
 
-    Releases(Calls calls, Calls.Guard timer, Lifecycle lifecycle) {
+    Releases(Calls calls, Scheduler timer, Lifecycle lifecycle) {
         this.calls = calls;
         this.timer = timer;
         this.lifecycle = lifecycle;

@@ -2,6 +2,7 @@ package io.balsa.client;
 
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -85,7 +86,9 @@ final class RequestTarget {
     }
 
     RequestTarget with(Consistency consistency) {
-        return consistency == Consistency.LINEARIZABLE ? this : with("consistency", (Object) consistency.parameter());
+        return consistency == Consistency.LINEARIZABLE
+                ? this
+                : with("consistency", (Object) consistency.name().toLowerCase(Locale.ROOT));
     }
 
     RequestTarget with(@Nullable Lifetime lifetime) {

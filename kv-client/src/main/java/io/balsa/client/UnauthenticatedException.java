@@ -8,8 +8,6 @@ import org.jspecify.annotations.Nullable;
  * ClientBuilder#tokenFile}.
  */
 public final class UnauthenticatedException extends NotAppliedException {
-    static final String CODE = "unauthenticated";
-
     private static final long serialVersionUID = 1L;
 
     /** For tests of programs that catch it. */
@@ -18,7 +16,7 @@ public final class UnauthenticatedException extends NotAppliedException {
     }
 
     UnauthenticatedException(String message, List<Attempt> attempts, @Nullable Throwable cause) {
-        super(CODE, message, attempts, cause);
+        super(Problem.UNAUTHENTICATED, message, attempts, cause);
     }
 
     @Override

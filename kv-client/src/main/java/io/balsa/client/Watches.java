@@ -27,7 +27,7 @@ final class Watches implements AutoCloseable {
     /** None while no server says anything. */
     final ExecutorService threads = Executors.newCachedThreadPool(new DaemonThreads("balsa-client-watch"));
 
-    private final Calls.Guard timer;
+    private final Scheduler timer;
     private final Set<Watching> open = ConcurrentHashMap.newKeySet();
     private volatile boolean closed;
 
@@ -36,7 +36,7 @@ final class Watches implements AutoCloseable {
             Endpoints endpoints,
             HttpTransport transport,
             Credentials credentials,
-            Calls.Guard timer,
+            Scheduler timer,
             Duration silenceMax) {
         this.endpoints = endpoints;
         this.transport = transport;
@@ -116,7 +116,7 @@ final class Watches implements AutoCloseable {
         }
     }
 
-    /** As {@link Calls.Guard#arm}. */
+    /** As {@link Scheduler#arm}. */
     Runnable guard(Duration time, Runnable late) {
         return timer.arm(time, late);
     }

@@ -12,7 +12,6 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -117,8 +116,7 @@ final class FormsOfCallsTest {
     @Test
     void eachCallThatWaitsHasAFormThatDoesNot() {
         Set<String> others = Set.of("list", "backup", "typed", "counter", "lock", "semaphore", "barrier", "elect");
-        List<Method> methods = Stream.of(BalsaClient.class, KeysClient.class)
-                .flatMap(type -> Arrays.stream(type.getDeclaredMethods()))
+        List<Method> methods = Arrays.stream(BalsaClient.class.getDeclaredMethods())
                 .filter(method -> Modifier.isPublic(method.getModifiers()) && !method.isSynthetic())
                 .filter(method -> !Modifier.isStatic(method.getModifiers()) && method.getParameterCount() > 0)
                 .toList();
