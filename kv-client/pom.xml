@@ -14,6 +14,7 @@
   <properties>
     <maven.javadoc.skip>false</maven.javadoc.skip>
     <maven.deploy.skip>false</maven.deploy.skip>
+    <excludePackageNames>io.balsa.client.internal:io.balsa.client.internal.*</excludePackageNames>
     <shaded>io.balsa.client.shaded</shaded>
     <module.directory>${project.build.directory}/module</module.directory>
   </properties>
@@ -248,6 +249,9 @@
           </newVersion>
           <parameter>
             <accessModifier>public</accessModifier>
+            <excludes>
+              <exclude>io.balsa.client.internal</exclude>
+            </excludes>
             <onlyModified>true</onlyModified>
             <ignoreMissingClasses>true</ignoreMissingClasses>
             <breakBuildOnBinaryIncompatibleModifications>true</breakBuildOnBinaryIncompatibleModifications>

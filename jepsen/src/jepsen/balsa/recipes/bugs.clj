@@ -24,7 +24,7 @@
 (def patches
   "Of the bugs that are not in io.balsa.bugs.BugZoo: by name, each as [file snippet replacement]."
   {"a failed renewal extends the lease"
-   [["client/KeptLease.java" "failed(failure);" "renewed(sentAtNanos);"]]
+   [["client/RenewingLease.java" "failed(failure);" "renewed(sentAtNanos);"]]
 
    "a deposed leader's work is not interrupted"
    [["client/LeaderElection.java" "var unused = won.lost().thenRun(() -> interrupt(won));" ""]]

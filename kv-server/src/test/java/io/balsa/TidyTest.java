@@ -167,7 +167,7 @@ class TidyTest {
                 .onlyDependOnClassesThat()
                 .resideInAnyPackage(
                         "io.balsa.tls",
-                        "io.balsa.client.pem",
+                        "io.balsa.client.internal.pem",
                         "io.balsa.logging",
                         "io.netty..",
                         "java..",

@@ -1,6 +1,8 @@
 package io.balsa.client;
 
 import io.balsa.benchmarks.jmh.Samples;
+import io.balsa.client.internal.net.HttpTransport;
+import io.balsa.client.internal.protocol.Responses;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;
@@ -29,11 +31,11 @@ public class AnswersBenchmark {
 
     @Benchmark
     public PutResult parsePut() throws IOException {
-        return Answers.put(put);
+        return Responses.put(put);
     }
 
     @Benchmark
     public Optional<KeyValue> parseGet() throws IOException {
-        return Answers.get(get);
+        return Responses.get(get);
     }
 }

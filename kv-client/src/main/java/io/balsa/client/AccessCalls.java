@@ -1,5 +1,14 @@
 package io.balsa.client;
 
+import io.balsa.client.internal.net.HttpTransport;
+import io.balsa.client.internal.protocol.AccessResponses;
+import io.balsa.client.internal.protocol.Lifetime;
+import io.balsa.client.internal.protocol.Operation;
+import io.balsa.client.internal.protocol.RequestTarget;
+import io.balsa.client.internal.protocol.Responses;
+import io.balsa.client.internal.support.JsonBytes;
+import io.balsa.client.internal.support.OneLine;
+import io.balsa.client.internal.support.Utf8;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
@@ -9,7 +18,7 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** The requests about roles, users and tokens. */
+/** Builds the calls for roles, users and tokens. */
 final class AccessCalls {
     private static final String ACCESS = "/v1/access";
     private static final Map<String, String> JSON = Map.of("Content-Type", "application/json");
@@ -30,26 +39,32 @@ final class AccessCalls {
                 ACCESS,
                 JsonBytes.ascii("{\"enabled\":true}"),
                 options,
-                AccessAnswers::enabled);
+                AccessResponses::enabled);
     }
 
     static Calls.Call<AccessStatus> disable(CallOptions options) {
         byte[] body = JsonBytes.ascii("{\"enabled\":false}");
-        return change("disable access control", null, "PUT", ACCESS, body, options, AccessAnswers::status);
+        return change("disable access control", null, "PUT", ACCESS, body, options, AccessResponses::status);
     }
 
     static Calls.Call<AccessStatus> status(CallOptions options) {
-        return read("access", RequestTarget.path(ACCESS), options, AccessAnswers::status);
+        return read("access", RequestTarget.path(ACCESS), options, AccessResponses::status);
     }
 
     static Calls.Call<List<Role>> roles(CallOptions options) {
         return read(
-                "roles", list("/v1/roles", options), options, reply -> AccessAnswers.items(reply, AccessAnswers::role));
+                "roles",
+                list("/v1/roles", options),
+                options,
+                reply -> AccessResponses.items(reply, AccessResponses::role));
     }
 
     static Calls.Call<List<User>> users(CallOptions options) {
         return read(
-                "users", list("/v1/users", options), options, reply -> AccessAnswers.items(reply, AccessAnswers::user));
+                "users",
+                list("/v1/users", options),
+                options,
+                reply -> AccessResponses.items(reply, AccessResponses::user));
     }
 
     static Calls.Call<Role> putRole(Role role, CallOptions options) {
@@ -76,7 +91,7 @@ final class AccessCalls {
                 path,
                 body,
                 options,
-                reply -> AccessAnswers.one(reply, AccessAnswers::role));
+                reply -> AccessResponses.one(reply, AccessResponses::role));
     }
 
     static Calls.Call<User> putUser(String name, List<String> roles, CallOptions options) {
@@ -84,7 +99,13 @@ final class AccessCalls {
         Objects.requireNonNull(roles, "roles is null").forEach(role -> check("role", role));
         byte[] body = JsonBytes.ascii("{\"roles\":" + strings(roles) + "}");
         return change(
-                "put user", name, "PUT", path, body, options, reply -> AccessAnswers.one(reply, AccessAnswers::user));
+                "put user",
+                name,
+                "PUT",
+                path,
+                body,
+                options,
+                reply -> AccessResponses.one(reply, AccessResponses::user));
     }
 
     static Calls.Call<NewToken> newToken(String user, String label, @Nullable Duration ttl, CallOptions options) {
@@ -100,18 +121,18 @@ final class AccessCalls {
                 path,
                 isPlain ? NO_BYTES : json.toBytes(),
                 options,
-                reply -> AccessAnswers.token(reply, user));
+                reply -> AccessResponses.token(reply, user));
     }
 
     static Calls.Call<List<TokenInfo>> tokens(String user, CallOptions options) {
         RequestTarget target = list(path("user", "/v1/users/", user) + "/tokens", options);
-        return read("tokens", target, options, reply -> AccessAnswers.items(reply, AccessAnswers::tokenInfo));
+        return read("tokens", target, options, reply -> AccessResponses.items(reply, AccessResponses::tokenInfo));
     }
 
     /** @param what {@code role}, {@code user} or {@code token} */
     static Calls.Call<Boolean> delete(String what, String parent, String name, CallOptions options) {
         String path = path(what, parent, name);
-        return change("delete " + what, name, "DELETE", path, NO_BYTES, options, reply -> Answers.deleted(reply) > 0);
+        return change("delete " + what, name, "DELETE", path, NO_BYTES, options, reply -> Responses.deleted(reply) > 0);
     }
 
     private static RequestTarget list(String path, CallOptions options) {

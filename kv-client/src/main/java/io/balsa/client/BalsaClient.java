@@ -1,5 +1,10 @@
 package io.balsa.client;
 
+import io.balsa.client.internal.net.Endpoint;
+import io.balsa.client.internal.protocol.Operation;
+import io.balsa.client.internal.protocol.Precondition;
+import io.balsa.client.internal.protocol.RequestTarget;
+import io.balsa.client.internal.support.Utf8;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.time.Duration;
@@ -92,11 +97,11 @@ public final class BalsaClient implements AutoCloseable {
 
     /** Sets the key to the value, whether or not it existed. */
     public PutResult put(String key, String value, CallOption... options) {
-        return calls.await(putCall("put", Key.of(key), utf8(value), Condition.NONE, options));
+        return calls.await(putCall("put", Key.of(key), utf8(value), Precondition.NONE, options));
     }
 
     public PutResult put(Key key, byte[] value, CallOption... options) {
-        return calls.await(putCall("put", key, copy(value), Condition.NONE, options));
+        return calls.await(putCall("put", key, copy(value), Precondition.NONE, options));
     }
 
     public PutResult put(String key, byte[] value, CallOption... options) {
@@ -104,15 +109,15 @@ public final class BalsaClient implements AutoCloseable {
     }
 
     public PutResult put(Key key, String value, CallOption... options) {
-        return calls.await(putCall("put", key, utf8(value), Condition.NONE, options));
+        return calls.await(putCall("put", key, utf8(value), Precondition.NONE, options));
     }
 
     public CompletableFuture<PutResult> putAsync(String key, String value, CallOption... options) {
-        return calls.start(putCall("put", Key.of(key), utf8(value), Condition.NONE, options));
+        return calls.start(putCall("put", Key.of(key), utf8(value), Precondition.NONE, options));
     }
 
     public CompletableFuture<PutResult> putAsync(Key key, byte[] value, CallOption... options) {
-        return calls.start(putCall("put", key, copy(value), Condition.NONE, options));
+        return calls.start(putCall("put", key, copy(value), Precondition.NONE, options));
     }
 
     public CompletableFuture<PutResult> putAsync(String key, byte[] value, CallOption... options) {
@@ -120,16 +125,16 @@ public final class BalsaClient implements AutoCloseable {
     }
 
     public CompletableFuture<PutResult> putAsync(Key key, String value, CallOption... options) {
-        return calls.start(putCall("put", key, utf8(value), Condition.NONE, options));
+        return calls.start(putCall("put", key, utf8(value), Precondition.NONE, options));
     }
 
     /** Sets the key only if it does not exist; else {@link PreconditionFailedException}. */
     public PutResult create(String key, String value, CallOption... options) {
-        return calls.await(putCall("create", Key.of(key), utf8(value), Condition.ABSENT, options));
+        return calls.await(putCall("create", Key.of(key), utf8(value), Precondition.ABSENT, options));
     }
 
     public PutResult create(Key key, byte[] value, CallOption... options) {
-        return calls.await(putCall("create", key, copy(value), Condition.ABSENT, options));
+        return calls.await(putCall("create", key, copy(value), Precondition.ABSENT, options));
     }
 
     public PutResult create(String key, byte[] value, CallOption... options) {
@@ -137,15 +142,15 @@ public final class BalsaClient implements AutoCloseable {
     }
 
     public PutResult create(Key key, String value, CallOption... options) {
-        return calls.await(putCall("create", key, utf8(value), Condition.ABSENT, options));
+        return calls.await(putCall("create", key, utf8(value), Precondition.ABSENT, options));
     }
 
     public CompletableFuture<PutResult> createAsync(String key, String value, CallOption... options) {
-        return calls.start(putCall("create", Key.of(key), utf8(value), Condition.ABSENT, options));
+        return calls.start(putCall("create", Key.of(key), utf8(value), Precondition.ABSENT, options));
     }
 
     public CompletableFuture<PutResult> createAsync(Key key, byte[] value, CallOption... options) {
-        return calls.start(putCall("create", key, copy(value), Condition.ABSENT, options));
+        return calls.start(putCall("create", key, copy(value), Precondition.ABSENT, options));
     }
 
     public CompletableFuture<PutResult> createAsync(String key, byte[] value, CallOption... options) {
@@ -153,16 +158,16 @@ public final class BalsaClient implements AutoCloseable {
     }
 
     public CompletableFuture<PutResult> createAsync(Key key, String value, CallOption... options) {
-        return calls.start(putCall("create", key, utf8(value), Condition.ABSENT, options));
+        return calls.start(putCall("create", key, utf8(value), Precondition.ABSENT, options));
     }
 
     /** Sets the key only if it exists; else {@link PreconditionFailedException}. */
     public PutResult update(String key, String value, CallOption... options) {
-        return calls.await(putCall("update", Key.of(key), utf8(value), Condition.PRESENT, options));
+        return calls.await(putCall("update", Key.of(key), utf8(value), Precondition.PRESENT, options));
     }
 
     public PutResult update(Key key, byte[] value, CallOption... options) {
-        return calls.await(putCall("update", key, copy(value), Condition.PRESENT, options));
+        return calls.await(putCall("update", key, copy(value), Precondition.PRESENT, options));
     }
 
     public PutResult update(String key, byte[] value, CallOption... options) {
@@ -170,15 +175,15 @@ public final class BalsaClient implements AutoCloseable {
     }
 
     public PutResult update(Key key, String value, CallOption... options) {
-        return calls.await(putCall("update", key, utf8(value), Condition.PRESENT, options));
+        return calls.await(putCall("update", key, utf8(value), Precondition.PRESENT, options));
     }
 
     public CompletableFuture<PutResult> updateAsync(String key, String value, CallOption... options) {
-        return calls.start(putCall("update", Key.of(key), utf8(value), Condition.PRESENT, options));
+        return calls.start(putCall("update", Key.of(key), utf8(value), Precondition.PRESENT, options));
     }
 
     public CompletableFuture<PutResult> updateAsync(Key key, byte[] value, CallOption... options) {
-        return calls.start(putCall("update", key, copy(value), Condition.PRESENT, options));
+        return calls.start(putCall("update", key, copy(value), Precondition.PRESENT, options));
     }
 
     public CompletableFuture<PutResult> updateAsync(String key, byte[] value, CallOption... options) {
@@ -186,16 +191,16 @@ public final class BalsaClient implements AutoCloseable {
     }
 
     public CompletableFuture<PutResult> updateAsync(Key key, String value, CallOption... options) {
-        return calls.start(putCall("update", key, utf8(value), Condition.PRESENT, options));
+        return calls.start(putCall("update", key, utf8(value), Precondition.PRESENT, options));
     }
 
     /** Sets the key only if its {@code modRevision} is this one; else {@link PreconditionFailedException}. */
     public PutResult compareAndSet(String key, String value, long modRevision, CallOption... options) {
-        return calls.await(putCall("compareAndSet", Key.of(key), utf8(value), Condition.at(modRevision), options));
+        return calls.await(putCall("compareAndSet", Key.of(key), utf8(value), Precondition.at(modRevision), options));
     }
 
     public PutResult compareAndSet(Key key, byte[] value, long modRevision, CallOption... options) {
-        return calls.await(putCall("compareAndSet", key, copy(value), Condition.at(modRevision), options));
+        return calls.await(putCall("compareAndSet", key, copy(value), Precondition.at(modRevision), options));
     }
 
     public PutResult compareAndSet(String key, byte[] value, long modRevision, CallOption... options) {
@@ -203,17 +208,17 @@ public final class BalsaClient implements AutoCloseable {
     }
 
     public PutResult compareAndSet(Key key, String value, long modRevision, CallOption... options) {
-        return calls.await(putCall("compareAndSet", key, utf8(value), Condition.at(modRevision), options));
+        return calls.await(putCall("compareAndSet", key, utf8(value), Precondition.at(modRevision), options));
     }
 
     public CompletableFuture<PutResult> compareAndSetAsync(
             String key, String value, long modRevision, CallOption... options) {
-        return calls.start(putCall("compareAndSet", Key.of(key), utf8(value), Condition.at(modRevision), options));
+        return calls.start(putCall("compareAndSet", Key.of(key), utf8(value), Precondition.at(modRevision), options));
     }
 
     public CompletableFuture<PutResult> compareAndSetAsync(
             Key key, byte[] value, long modRevision, CallOption... options) {
-        return calls.start(putCall("compareAndSet", key, copy(value), Condition.at(modRevision), options));
+        return calls.start(putCall("compareAndSet", key, copy(value), Precondition.at(modRevision), options));
     }
 
     public CompletableFuture<PutResult> compareAndSetAsync(
@@ -223,7 +228,7 @@ public final class BalsaClient implements AutoCloseable {
 
     public CompletableFuture<PutResult> compareAndSetAsync(
             Key key, String value, long modRevision, CallOption... options) {
-        return calls.start(putCall("compareAndSet", key, utf8(value), Condition.at(modRevision), options));
+        return calls.start(putCall("compareAndSet", key, utf8(value), Precondition.at(modRevision), options));
     }
 
     /** Deletes the key; false when it did not exist. */
@@ -232,7 +237,7 @@ public final class BalsaClient implements AutoCloseable {
     }
 
     public boolean delete(Key key, CallOption... options) {
-        return calls.await(deleteCall("delete", key, Condition.NONE, options));
+        return calls.await(deleteCall("delete", key, Precondition.NONE, options));
     }
 
     public CompletableFuture<Boolean> deleteAsync(String key, CallOption... options) {
@@ -240,7 +245,7 @@ public final class BalsaClient implements AutoCloseable {
     }
 
     public CompletableFuture<Boolean> deleteAsync(Key key, CallOption... options) {
-        return calls.start(deleteCall("delete", key, Condition.NONE, options));
+        return calls.start(deleteCall("delete", key, Precondition.NONE, options));
     }
 
     /** Deletes the key only if its {@code modRevision} is this one; else {@link PreconditionFailedException}. */
@@ -249,7 +254,7 @@ public final class BalsaClient implements AutoCloseable {
     }
 
     public void deleteIf(Key key, long modRevision, CallOption... options) {
-        calls.await(deleteCall("deleteIf", key, Condition.at(modRevision), options));
+        calls.await(deleteCall("deleteIf", key, Precondition.at(modRevision), options));
     }
 
     public CompletableFuture<Boolean> deleteIfAsync(String key, long modRevision, CallOption... options) {
@@ -257,7 +262,7 @@ public final class BalsaClient implements AutoCloseable {
     }
 
     public CompletableFuture<Boolean> deleteIfAsync(Key key, long modRevision, CallOption... options) {
-        return calls.start(deleteCall("deleteIf", key, Condition.at(modRevision), options));
+        return calls.start(deleteCall("deleteIf", key, Precondition.at(modRevision), options));
     }
 
     /**
@@ -524,20 +529,20 @@ public final class BalsaClient implements AutoCloseable {
 
     /** The last {@code limit} elections, at most 1,000, as the servers that can be reached remember them. */
     public Elections elections(int limit, CallOption... options) {
-        return calls.await(ElectionAnswers.last(limit, calls.options(options)));
+        return calls.await(ElectionCalls.last(limit, calls.options(options)));
     }
 
     public CompletableFuture<Elections> electionsAsync(int limit, CallOption... options) {
-        return calls.start(ElectionAnswers.last(limit, calls.options(options)));
+        return calls.start(ElectionCalls.last(limit, calls.options(options)));
     }
 
     /** One term's election, with its votes; a term that nobody remembers fails with {@code not_found}. */
     public Elections election(long term, CallOption... options) {
-        return calls.await(ElectionAnswers.of(term, calls.options(options)));
+        return calls.await(ElectionCalls.of(term, calls.options(options)));
     }
 
     public CompletableFuture<Elections> electionAsync(long term, CallOption... options) {
-        return calls.start(ElectionAnswers.of(term, calls.options(options)));
+        return calls.start(ElectionCalls.of(term, calls.options(options)));
     }
 
     /**
@@ -634,11 +639,12 @@ public final class BalsaClient implements AutoCloseable {
         calls.close();
     }
 
-    private Calls.Call<PutResult> putCall(String verb, Key key, byte[] body, Condition condition, CallOption... given) {
+    private Calls.Call<PutResult> putCall(
+            String verb, Key key, byte[] body, Precondition condition, CallOption... given) {
         return KeyCalls.put(verb, key, body, condition, calls.options(given));
     }
 
-    private Calls.Call<Boolean> deleteCall(String verb, Key key, Condition condition, CallOption... given) {
+    private Calls.Call<Boolean> deleteCall(String verb, Key key, Precondition condition, CallOption... given) {
         return KeyCalls.delete(verb, key, condition, calls.options(given));
     }
 

@@ -1,5 +1,7 @@
 package io.balsa.client;
 
+import io.balsa.client.internal.protocol.Problem;
+import io.balsa.client.internal.support.TimeLimit;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -93,7 +95,7 @@ final class BarrierParty {
         // With its own key among the conditions, a delayed transaction cannot succeed after a withdrawal.
         List<TxnCondition> all = new ArrayList<>(List.of(Txn.absent(open), Txn.present(own)));
         present.forEach(party -> all.add(Txn.present(party.key())));
-        KeptLease lease = waiter.lease(OPEN_TTL);
+        RenewingLease lease = waiter.lease(OPEN_TTL);
         lease.stopRenewing();
         openingLease = lease.id();
         Txn txn = Txn.when(all.toArray(TxnCondition[]::new)).then(Txn.put(open, parties.value(), openingLease));

@@ -1,5 +1,6 @@
 package io.balsa.client;
 
+import io.balsa.client.internal.support.SuspendAwareClock;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.Collections;

@@ -1,5 +1,7 @@
 package io.balsa.client;
 
+import io.balsa.client.internal.protocol.Fence;
+import io.balsa.client.internal.protocol.Lifetime;
 import java.time.Duration;
 import java.util.Objects;
 

@@ -1,5 +1,9 @@
 package io.balsa.client;
 
+import io.balsa.client.internal.protocol.Fence;
+import io.balsa.client.internal.protocol.IdempotencyKey;
+import io.balsa.client.internal.protocol.Lifetime;
+import io.balsa.client.internal.protocol.Precondition;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -12,17 +16,17 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The client's defaults with one call's options laid over them.
+ * The effective options of one call: the client's defaults and the caller's overrides.
  *
  * @param once null: the write is not applied once at most
  * @param lifetime of the key that is written; null: until it is deleted
  * @param fence the lock under which the write is to take place; null: none
- * @param newestRevision as {@link OnceKey} takes it
+ * @param newestRevision as {@link IdempotencyKey} takes it
  */
 record CallOptions(
         Duration deadline,
         Consistency consistency,
-        @Nullable OnceKey once,
+        @Nullable IdempotencyKey once,
         @Nullable Lifetime lifetime,
         @Nullable Fence fence,
         LongSupplier newestRevision) {
@@ -33,15 +37,15 @@ record CallOptions(
     CallOptions with(CallOption... options) {
         Duration chosenDeadline = deadline;
         Consistency chosenConsistency = consistency;
-        OnceKey chosenKey = once;
+        IdempotencyKey chosenKey = once;
         Lifetime chosenLifetime = lifetime;
         Fence chosenFence = fence;
         for (CallOption option : Objects.requireNonNull(options, "options is null")) {
             switch (Objects.requireNonNull(option, "options has a null in it").kind) {
                 case DEADLINE -> chosenDeadline = (Duration) option.value;
                 case CONSISTENCY -> chosenConsistency = (Consistency) option.value;
-                case IDEMPOTENCY_KEY -> chosenKey = new OnceKey((String) option.value, newestRevision);
-                case EXACTLY_ONCE -> chosenKey = new OnceKey(randomKey(), newestRevision);
+                case IDEMPOTENCY_KEY -> chosenKey = new IdempotencyKey((String) option.value, newestRevision);
+                case EXACTLY_ONCE -> chosenKey = new IdempotencyKey(randomKey(), newestRevision);
                 case TTL, LEASE -> chosenLifetime = (Lifetime) option.value;
                 case FENCE -> chosenFence = (Fence) option.value;
             }
@@ -51,7 +55,7 @@ record CallOptions(
     }
 
     /** The headers of a write that goes by itself. */
-    Map<String, String> headers(Condition condition) {
+    Map<String, String> headers(Precondition condition) {
         Map<String, String> headers = condition.headers(once);
         if (fence == null) {
             return headers;

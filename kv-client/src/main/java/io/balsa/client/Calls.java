@@ -1,5 +1,23 @@
 package io.balsa.client;
 
+import io.balsa.client.internal.call.BatchingSender;
+import io.balsa.client.internal.call.CallFuture;
+import io.balsa.client.internal.call.ObservedCall;
+import io.balsa.client.internal.call.Observers;
+import io.balsa.client.internal.call.Sender;
+import io.balsa.client.internal.net.Endpoint;
+import io.balsa.client.internal.net.HttpTransport;
+import io.balsa.client.internal.net.LongPoll;
+import io.balsa.client.internal.net.TokenSource;
+import io.balsa.client.internal.net.TokenTransport;
+import io.balsa.client.internal.protocol.BatchEntry;
+import io.balsa.client.internal.protocol.Operation;
+import io.balsa.client.internal.routing.Endpoints;
+import io.balsa.client.internal.routing.LeaderSearch;
+import io.balsa.client.internal.routing.MemberDiscovery;
+import io.balsa.client.internal.support.DaemonThreads;
+import io.balsa.client.internal.support.Scheduler;
+import io.balsa.client.internal.support.SuspendAwareClock;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.time.Duration;
@@ -18,7 +36,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** The calls under way, and what they share. Thread-safe. */
+/** Starts and tracks a client's calls, and owns the resources that they share. Thread-safe. */
 final class Calls implements AutoCloseable {
     /**
      * How long a waiting call trusts the timer thread beyond its deadline. The timer runs what callers attach to futures,
@@ -30,7 +48,7 @@ final class Calls implements AutoCloseable {
 
     private final Endpoints endpoints;
     private final HttpTransport transport;
-    private final Credentials credentials;
+    private final TokenSource credentials;
     private final Sender sender;
     private final Sender renewals;
     private final CallOptions defaults;
@@ -40,7 +58,7 @@ final class Calls implements AutoCloseable {
     private final Semaphore free;
     private final Set<Invocation<?>> underWay = ConcurrentHashMap.newKeySet();
     private final LeaderSearch leaderSearch;
-    private final LeaderWatch leaderWatch;
+    private final LeaderMonitor leaderMonitor;
     private final Watches watches;
     private final Leases leases;
     private volatile boolean closed;
@@ -64,14 +82,14 @@ final class Calls implements AutoCloseable {
     Calls(
             Endpoints endpoints,
             HttpTransport below,
-            Credentials credentials,
+            TokenSource credentials,
             CallOptions defaults,
             int inFlightMax,
             boolean batching,
             Duration watchSilenceMax,
             Observers observers) {
         this.endpoints = endpoints;
-        this.transport = credentials == Credentials.NONE ? below : new TokenTransport(below, credentials);
+        this.transport = credentials == TokenSource.NONE ? below : new TokenTransport(below, credentials);
         this.credentials = credentials;
         this.defaults = defaults;
         this.observers = observers;
@@ -89,14 +107,14 @@ final class Calls implements AutoCloseable {
             discovery.start();
         });
         this.leaderSearch = new LeaderSearch(endpoints, transport, this::guard);
-        this.leaderWatch = new LeaderWatch(endpoints, leaderSearch, underWay, this::guard);
+        this.leaderMonitor = new LeaderMonitor(endpoints, leaderSearch, underWay, this::guard);
         this.watches = new Watches(endpoints, transport, credentials, this::guard, watchSilenceMax);
         this.leases = new Leases(this, this::guard, watches.threads, observers, SuspendAwareClock.SYSTEM);
     }
 
-    private static Sender sender(Batching.Opener opener, boolean batching, Scheduler guard) {
+    private static Sender sender(BatchingSender.Opener opener, boolean batching, Scheduler guard) {
         return batching
-                ? new Batching(opener, guard)
+                ? new BatchingSender(opener, guard)
                 : (endpoint, operation) ->
                         opener.open(endpoint, operation.request().get());
     }
@@ -122,8 +140,8 @@ final class Calls implements AutoCloseable {
      * must not be held up.
      */
     <T> CompletableFuture<T> startOwn(Call<T> call) {
-        BatchForm form = call.operation().batchForm();
-        if (form != null && form.queue() == BatchForm.Queue.RENEWALS) {
+        BatchEntry form = call.operation().batchEntry();
+        if (form != null && form.queue() == BatchEntry.Queue.RENEWALS) {
             return startOwn(call, renewals);
         }
         return startOwn(
@@ -133,10 +151,10 @@ final class Calls implements AutoCloseable {
     }
 
     /** The same for an answer that may take as long as the deadline: on a connection of its own. */
-    <T> CompletableFuture<T> startApart(Call<T> call) {
+    <T> CompletableFuture<T> startLongPoll(Call<T> call) {
         return startOwn(
                 call,
-                (endpoint, operation) -> new ApartExchange(
+                (endpoint, operation) -> new LongPoll(
                         () -> transport.stream(endpoint, operation.request().get()),
                         call.options().deadline()));
     }
@@ -221,7 +239,7 @@ final class Calls implements AutoCloseable {
         underWay.add(invocation);
         CallFuture<T> result = invocation.start();
         result.beforeCompletion(ended);
-        leaderWatch.callStarted();
+        leaderMonitor.callStarted();
         var unused = result.whenComplete((value, error) -> {
             underWay.remove(invocation);
             result.release(); // It may have been cancelled.

@@ -1,5 +1,14 @@
 package io.balsa.client;
 
+import io.balsa.client.internal.call.Observers;
+import io.balsa.client.internal.net.Endpoint;
+import io.balsa.client.internal.net.HttpTransport;
+import io.balsa.client.internal.net.NettyTransport;
+import io.balsa.client.internal.net.PlaintextPolicy;
+import io.balsa.client.internal.net.Tls;
+import io.balsa.client.internal.net.TlsFiles;
+import io.balsa.client.internal.net.TokenSource;
+import io.balsa.client.internal.routing.Endpoints;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.nio.file.Path;
@@ -182,11 +191,11 @@ public final class ClientBuilder {
             throw new IllegalArgumentException("a client needs at least one endpoint: http://host:port");
         }
         List<Endpoint> parsed = endpoints.stream().map(Endpoint::parse).toList();
-        Credentials credentials = credentials();
+        TokenSource credentials = credentials();
         Observers observing = observers.isEmpty() ? Observers.NONE : new Observers(observers);
         HttpTransport transport = new NettyTransport(
                 "balsa-client",
-                tls(new PlainText(parsed, credentials != Credentials.NONE)),
+                tls(new PlaintextPolicy(parsed, credentials != TokenSource.NONE)),
                 connectTimeout,
                 connectionsPerEndpointMax,
                 InetAddress::getAllByName,
@@ -198,17 +207,17 @@ public final class ClientBuilder {
                 new Calls(known, transport, credentials, defaults, inFlightMax, batching, watchSilenceMax, observing));
     }
 
-    private Credentials credentials() {
+    private TokenSource credentials() {
         try {
             return tokenFile != null
-                    ? Credentials.of(tokenFile)
-                    : token != null ? Credentials.of(token) : Credentials.NONE;
+                    ? TokenSource.of(tokenFile)
+                    : token != null ? TokenSource.of(token) : TokenSource.NONE;
         } catch (UncheckedIOException unusable) {
             throw new IllegalArgumentException(unusable.getMessage(), unusable);
         }
     }
 
-    private Tls tls(PlainText plainText) {
+    private Tls tls(PlaintextPolicy plainText) {
         Tls tls = new Tls(tlsFiles, plainText);
         // Else a redirect may need it, and until then it costs nothing.
         if (!tlsFiles.equals(TlsFiles.NONE) || plainText.given().stream().anyMatch(Endpoint::isTls)) {

@@ -1,5 +1,7 @@
 package io.balsa.client;
 
+import io.balsa.client.internal.call.Futures;
+import io.balsa.client.internal.support.OneLine;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;

@@ -3,7 +3,7 @@ package io.balsa.client;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Decodes what a watch tells. What cannot be decoded is told apart: thrown, it would come again and again. */
+/** Adapts a {@link TypedListener} to a watch by decoding the values. What cannot be decoded is told apart: thrown, it would come again and again. */
 final class DecodingListener<T> implements WatchListener {
     /** What is done with a refusal that nobody wants to hear of. */
     static final WatchListener REFUSED = changes -> {};

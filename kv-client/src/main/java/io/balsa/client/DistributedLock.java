@@ -1,5 +1,10 @@
 package io.balsa.client;
 
+import io.balsa.client.internal.call.Futures;
+import io.balsa.client.internal.protocol.Lifetime;
+import io.balsa.client.internal.support.OneLine;
+import io.balsa.client.internal.support.TimeLimit;
+import io.balsa.client.internal.support.Utf8;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;
@@ -74,12 +79,12 @@ public final class DistributedLock {
         if (Objects.requireNonNull(wait, "wait is null").isNegative()) {
             throw new IllegalArgumentException("nobody waits " + wait);
         }
-        return new Acquisition(this, calls.leases(), wait, LeaseLoss.Kind.LOCK, () -> {}).start();
+        return new LockAcquisition(this, calls.leases(), wait, LeaseLoss.Kind.LOCK, () -> {}).start();
     }
 
     /** For an election. Runs {@code queued} whenever the servers have accepted the candidate. */
     CompletableFuture<Held> lead(Runnable queued) {
-        return new Acquisition(this, calls.leases(), TimeLimit.FOREVER, LeaseLoss.Kind.LEADERSHIP, queued).start();
+        return new LockAcquisition(this, calls.leases(), TimeLimit.FOREVER, LeaseLoss.Kind.LEADERSHIP, queued).start();
     }
 
     /** The lock, if nobody holds it. */

@@ -1,5 +1,14 @@
 package io.balsa.client;
 
+import io.balsa.client.internal.net.Endpoint;
+import io.balsa.client.internal.net.HttpTransport;
+import io.balsa.client.internal.net.TokenSource;
+import io.balsa.client.internal.protocol.Operation;
+import io.balsa.client.internal.protocol.Outcome;
+import io.balsa.client.internal.routing.Attempts;
+import io.balsa.client.internal.routing.Endpoints;
+import io.balsa.client.internal.support.Backoff;
+import io.balsa.client.internal.support.OneLine;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -10,7 +19,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** One large answer on its way to a caller, from whichever server gives it. What has begun is not begun again elsewhere. */
+/** Streams a large response, such as a backup, from the first server that provides it. What has begun is not begun again elsewhere. */
 final class Download {
     /** The server may have to wait for its disk before the first byte. */
     private static final Duration SILENCE_MAX = Duration.ofSeconds(60);
@@ -20,13 +29,13 @@ final class Download {
     private final Operation<?> operation;
     private final Endpoints endpoints;
     private final HttpTransport transport;
-    private final Credentials credentials;
+    private final TokenSource credentials;
     private final Attempts attempts = new Attempts();
     private final Set<Endpoint> tried = new HashSet<>();
     private final Backoff backoff = new Backoff();
     private final long beginNanos = System.nanoTime();
 
-    Download(Operation<?> operation, Endpoints endpoints, HttpTransport transport, Credentials credentials) {
+    Download(Operation<?> operation, Endpoints endpoints, HttpTransport transport, TokenSource credentials) {
         this.operation = operation;
         this.endpoints = endpoints;
         this.transport = transport;
@@ -92,18 +101,18 @@ final class Download {
         return endpoints.choose(false, tried);
     }
 
-    private Ending ending() {
-        return new Ending(operation, attempts.list(), attempts.toString(), false);
+    private CallFailure ending() {
+        return new CallFailure(operation, attempts.list(), attempts.toString(), false);
     }
 
     /** Why another server may be asked; throws what none would answer in another way. */
     private String refused(Endpoint by, HttpTransport.Part part, byte[] body) {
         HttpTransport.Reply reply = new HttpTransport.Reply(part.status(), part.location(), "", body);
-        @Nullable Verdict verdict = Verdict.of(reply);
-        if (verdict instanceof Verdict.Refused refused) {
+        @Nullable Outcome outcome = Outcome.of(reply);
+        if (outcome instanceof Outcome.Refused refused) {
             attempts.add(by, refused.text());
             throw ending().refusal(refused.problem().code(), refused, credentials);
         }
-        return Verdict.text(reply);
+        return Outcome.text(reply);
     }
 }

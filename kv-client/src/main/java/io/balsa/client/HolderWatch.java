@@ -6,7 +6,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** Asks who holds a lock as often as its watch says that there may be another holder. Its calls come one after the other. */
+/** Reads the holder of a lock whenever a watch reports a possible change. Its calls come one after the other. */
 final class HolderWatch implements WatchListener {
     /** A stale read could return the holder from before the change. */
     private static final CallOption LINEARIZABLE = CallOption.consistency(Consistency.LINEARIZABLE);

@@ -1,5 +1,21 @@
 package io.balsa.client;
 
+import io.balsa.client.internal.call.CallFuture;
+import io.balsa.client.internal.call.Sender;
+import io.balsa.client.internal.net.Endpoint;
+import io.balsa.client.internal.net.HttpTransport;
+import io.balsa.client.internal.net.TokenSource;
+import io.balsa.client.internal.net.TransportException;
+import io.balsa.client.internal.protocol.IdempotencyKey;
+import io.balsa.client.internal.protocol.Operation;
+import io.balsa.client.internal.protocol.Outcome;
+import io.balsa.client.internal.protocol.Problem;
+import io.balsa.client.internal.protocol.Responses;
+import io.balsa.client.internal.routing.Attempts;
+import io.balsa.client.internal.routing.Endpoints;
+import io.balsa.client.internal.routing.LeaderSearch;
+import io.balsa.client.internal.support.Backoff;
+import io.balsa.client.internal.support.OneLine;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.HashSet;
@@ -12,8 +28,7 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One call, from its first attempt to its end: chooses servers, follows redirects, repeats what may be repeated, and
- * ends at the deadline at the latest.
+ * Executes one call: selects servers, follows redirects, retries when that is safe, and enforces the deadline.
  *
  * <p>Events (an answer, the end of an attempt's time, the deadline, the caller's cancel) come on any thread. At most one
  * attempt is under way; an event about an earlier one is ignored, except the success of an {@link #overdue} one.
@@ -28,12 +43,12 @@ final class Invocation<T> {
 
     private final Operation<T> operation;
     private final boolean repeatable;
-    private final @Nullable OnceKey once;
+    private final @Nullable IdempotencyKey once;
     private final boolean wantsLeader;
     private final Endpoints endpoints;
     private final LeaderSearch leaderSearch;
     private final Sender sender;
-    private final Credentials credentials;
+    private final TokenSource credentials;
     private final ScheduledExecutorService timer;
     private final Duration deadline;
     private final long endNanos;
@@ -44,7 +59,7 @@ final class Invocation<T> {
     private final Set<Endpoint> triedThisRound = new HashSet<>();
     private final Backoff backoff;
     /** Endpoints that answered as no Balsa server does. */
-    private Set<Endpoint> strangers = Set.of();
+    private Set<Endpoint> wrongServers = Set.of();
 
     private int redirectsInARow;
     private boolean searches;
@@ -65,7 +80,7 @@ final class Invocation<T> {
             Endpoints endpoints,
             LeaderSearch leaderSearch,
             Sender sender,
-            Credentials credentials,
+            TokenSource credentials,
             ScheduledExecutorService timer) {
         this.operation = operation;
         this.once = options.once();
@@ -248,7 +263,7 @@ final class Invocation<T> {
     private synchronized void pause(Duration serverWish) {
         redirectsInARow = 0;
         triedThisRound.clear();
-        triedThisRound.addAll(strangers);
+        triedThisRound.addAll(wrongServers);
         if (!result.isDone()) {
             backoffTimer = schedule(this::attemptNext, backoff.nextNanos(serverWish));
         }
@@ -333,7 +348,7 @@ final class Invocation<T> {
     }
 
     private void answeredLate(Endpoint endpoint, HttpTransport.Reply reply) {
-        if (Verdict.of(reply) instanceof Verdict.Done) {
+        if (Outcome.of(reply) instanceof Outcome.Done) {
             try {
                 T value = operation.decoder().decode(reply);
                 endpoints.responded(endpoint, reply, wantsLeader);
@@ -360,21 +375,21 @@ final class Invocation<T> {
             return;
         }
         endpoints.responded(endpoint, reply, wantsLeader);
-        Verdict verdict = Verdict.of(reply);
-        if (verdict instanceof Verdict.Done done) {
+        Outcome outcome = Outcome.of(reply);
+        if (outcome instanceof Outcome.Done done) {
             if (!operation.reads() && reply.leaderUrl().isEmpty()) {
                 endpoints.leaderIs(endpoint);
             }
             succeed(endpoint, done.reply());
-        } else if (verdict instanceof Verdict.Elsewhere elsewhere) {
+        } else if (outcome instanceof Outcome.Redirect elsewhere) {
             redirected(endpoint, elsewhere.leader());
-        } else if (verdict instanceof Verdict.Stranger stranger) {
-            passOver(endpoint, stranger.code(), OneLine.of(stranger.text()), null);
-        } else if (verdict instanceof Verdict.Refused refused) {
+        } else if (outcome instanceof Outcome.WrongServer wrongServer) {
+            passOver(endpoint, wrongServer.code(), OneLine.of(wrongServer.text()), null);
+        } else if (outcome instanceof Outcome.Refused refused) {
             refused(endpoint, reply, refused);
-        } else if (verdict instanceof Verdict.Unknown unknown && unknown.code().equals("idempotency_key_forgotten")) {
+        } else if (outcome instanceof Outcome.Unknown unknown && unknown.code().equals("idempotency_key_forgotten")) {
             forgotten(endpoint, unknown);
-        } else if (verdict instanceof Verdict.Unknown unknown) {
+        } else if (outcome instanceof Outcome.Unknown unknown) {
             noteFailure(endpoint, unknown.text(), true);
             if (repeatable) {
                 pause(Duration.ZERO);
@@ -388,13 +403,13 @@ final class Invocation<T> {
      * Not applied now, and the servers cannot tell whether an earlier attempt was. Without one the write is new, and the newest revision
      * that this client has seen is old: it begins anew with a newer one.
      */
-    private void forgotten(Endpoint endpoint, Verdict.Unknown verdict) {
+    private void forgotten(Endpoint endpoint, Outcome.Unknown outcome) {
         synchronized (this) {
-            attempts.add(endpoint, verdict.text());
+            attempts.add(endpoint, outcome.text());
         }
-        OnceKey key = once;
+        IdempotencyKey key = once;
         if (key == null || maybeApplied()) {
-            fail(verdict.code(), verdict.text(), null);
+            fail(outcome.code(), outcome.text(), null);
             return;
         }
         var unused = leaderSearch.find().thenAccept(found -> {
@@ -444,10 +459,10 @@ final class Invocation<T> {
         synchronized (this) {
             attempts.add(endpoint, why);
             triedThisRound.add(endpoint);
-            strangers = new HashSet<>(strangers);
-            strangers.add(endpoint);
+            wrongServers = new HashSet<>(wrongServers);
+            wrongServers.add(endpoint);
             endpoints.failed(endpoint);
-            others = endpoints.choose(wantsLeader, strangers) != null;
+            others = endpoints.choose(wantsLeader, wrongServers) != null;
         }
         if (others) {
             attemptNext();
@@ -456,7 +471,7 @@ final class Invocation<T> {
         }
     }
 
-    private void refused(Endpoint endpoint, HttpTransport.Reply reply, Verdict.Refused refused) {
+    private void refused(Endpoint endpoint, HttpTransport.Reply reply, Outcome.Refused refused) {
         String code = refused.problem().code();
         if (operation.isAnswer(refused.problem())) {
             succeed(endpoint, reply);
@@ -482,12 +497,12 @@ final class Invocation<T> {
         }
     }
 
-    private void end(String code, Verdict.Refused refused) {
+    private void end(String code, Outcome.Refused refused) {
         result.completeExceptionally(ending().refusal(code, refused, credentials));
     }
 
     /** Final, unless the token was replaced since it was sent: that is worth one more attempt. */
-    private void unauthenticated(Endpoint endpoint, Verdict.Refused refused) {
+    private void unauthenticated(Endpoint endpoint, Outcome.Refused refused) {
         CompletableFuture<Boolean> isWorthwhile;
         synchronized (this) {
             isWorthwhile =
@@ -515,8 +530,9 @@ final class Invocation<T> {
     }
 
     private void unreadable(Endpoint endpoint, HttpTransport.Reply reply, Exception malformed) {
-        String why =
-                Answers.isJson(reply) ? reply.status() + ", but " + malformed.getMessage() : Verdict.ofStranger(reply);
+        String why = Responses.isJson(reply)
+                ? reply.status() + ", but " + malformed.getMessage()
+                : Outcome.ofWrongServer(reply);
         if (operation.reads()) {
             passOver(endpoint, "bad_answer", why, malformed);
         } else {
@@ -529,7 +545,7 @@ final class Invocation<T> {
         result.completeExceptionally(ending().failure(code, why, cause));
     }
 
-    private synchronized Ending ending() {
-        return new Ending(operation, attempts.list(), attempts.toString(), maybeApplied);
+    private synchronized CallFailure ending() {
+        return new CallFailure(operation, attempts.list(), attempts.toString(), maybeApplied);
     }
 }

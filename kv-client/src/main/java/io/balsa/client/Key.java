@@ -1,5 +1,6 @@
 package io.balsa.client;
 
+import io.balsa.client.internal.support.Utf8;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;

@@ -1,18 +1,27 @@
 package io.balsa.client;
 
+import io.balsa.client.internal.net.HttpTransport;
+import io.balsa.client.internal.protocol.BatchEntry;
+import io.balsa.client.internal.protocol.Lifetime;
+import io.balsa.client.internal.protocol.Operation;
+import io.balsa.client.internal.protocol.Outcome;
+import io.balsa.client.internal.protocol.Precondition;
+import io.balsa.client.internal.protocol.RequestTarget;
+import io.balsa.client.internal.protocol.Responses;
+import io.balsa.client.internal.support.Utf8;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** The requests about single keys and ranges of them. */
+/** Builds the calls for single keys and key ranges. */
 final class KeyCalls {
     private static final byte[] NO_BYTES = new byte[0];
 
     private KeyCalls() {}
 
     static Calls.Call<Optional<KeyValue>> get(Key key, CallOptions options) {
-        return get("get", Objects.requireNonNull(key, "key is null"), Condition.NONE, Answers::get, options);
+        return get("get", Objects.requireNonNull(key, "key is null"), Precondition.NONE, Responses::get, options);
     }
 
     /** Answers {@code known} itself unless it has changed. */
@@ -21,18 +30,18 @@ final class KeyCalls {
         return get(
                 "refresh",
                 known.key(),
-                Condition.changedSince(known.modRevision()),
-                reply -> reply.status() == Verdict.NOT_MODIFIED ? Optional.of(known) : Answers.get(reply),
+                Precondition.changedSince(known.modRevision()),
+                reply -> reply.status() == Outcome.NOT_MODIFIED ? Optional.of(known) : Responses.get(reply),
                 options);
     }
 
     private static Calls.Call<Optional<KeyValue>> get(
             String verb,
             Key key,
-            Condition condition,
+            Precondition condition,
             Operation.Decoder<Optional<KeyValue>> decoder,
             CallOptions options) {
-        BatchForm.Queue queue = BatchForm.Queue.ofReads(options.consistency());
+        BatchEntry.Queue queue = BatchEntry.Queue.ofReads(options.consistency());
         return new Calls.Call<>(
                 new Operation<>(
                         verb,
@@ -46,12 +55,12 @@ final class KeyCalls {
                             return new HttpTransport.Request(
                                     "GET", target.toString(), condition.headers(null), HttpTransport.Request.NO_BODY);
                         },
-                        batchForm(queue, "get", key, null, condition, options),
+                        batchEntry(queue, "get", key, null, condition, options),
                         decoder),
                 options);
     }
 
-    static Calls.Call<PutResult> put(String verb, Key key, byte[] body, Condition condition, CallOptions options) {
+    static Calls.Call<PutResult> put(String verb, Key key, byte[] body, Precondition condition, CallOptions options) {
         Objects.requireNonNull(key, "key is null");
         Lifetime lifetime = options.lifetime();
         return write(
@@ -59,18 +68,18 @@ final class KeyCalls {
                 key,
                 () -> request("PUT", RequestTarget.key(key).with(lifetime), body, condition, options),
                 // Batches know no leases.
-                lifetime == null ? batchForm(BatchForm.Queue.WRITES, "put", key, body, condition, options) : null,
-                Answers::put,
+                lifetime == null ? batchEntry(BatchEntry.Queue.WRITES, "put", key, body, condition, options) : null,
+                Responses::put,
                 options);
     }
 
-    static Calls.Call<Boolean> delete(String verb, Key key, Condition condition, CallOptions options) {
+    static Calls.Call<Boolean> delete(String verb, Key key, Precondition condition, CallOptions options) {
         return write(
                 verb,
                 Objects.requireNonNull(key, "key is null"),
                 () -> request("DELETE", RequestTarget.key(key), NO_BYTES, condition, options),
-                batchForm(BatchForm.Queue.WRITES, "delete", key, null, condition, options),
-                reply -> Answers.deleted(reply) > 0,
+                batchEntry(BatchEntry.Queue.WRITES, "delete", key, null, condition, options),
+                reply -> Responses.deleted(reply) > 0,
                 options);
     }
 
@@ -83,10 +92,10 @@ final class KeyCalls {
                         "DELETE",
                         RequestTarget.path("/v1/kv").with("prefix", prefix),
                         NO_BYTES,
-                        Condition.NONE,
+                        Precondition.NONE,
                         options),
                 null,
-                Answers::deleted,
+                Responses::deleted,
                 options);
     }
 
@@ -98,13 +107,13 @@ final class KeyCalls {
                 .flag("reverse", query.reverse())
                 .with(options.consistency())
                 .withTimeout(options.deadline());
-        return new Calls.Call<>(Operation.read("list", target, Answers::page), options);
+        return new Calls.Call<>(Operation.read("list", target, Responses::page), options);
     }
 
     static Calls.Call<KeyCount> count(ListQuery query, CallOptions options) {
         RequestTarget target =
                 range(query).flag("count", true).with(options.consistency()).withTimeout(options.deadline());
-        return new Calls.Call<>(Operation.read("count", target, Answers::count), options);
+        return new Calls.Call<>(Operation.read("count", target, Responses::count), options);
     }
 
     private static RequestTarget range(ListQuery query) {
@@ -119,31 +128,31 @@ final class KeyCalls {
             String verb,
             Key key,
             Supplier<HttpTransport.Request> request,
-            @Nullable BatchForm batchForm,
+            @Nullable BatchEntry batchEntry,
             Operation.Decoder<T> decoder,
             CallOptions options) {
-        BatchForm form = options.fence() == null ? batchForm : null; // Batches know no fences.
+        BatchEntry form = options.fence() == null ? batchEntry : null; // Batches know no fences.
         return new Calls.Call<>(new Operation<>(verb, key, false, false, request, form, decoder), options)
                 .under(options.needed());
     }
 
     private static HttpTransport.Request request(
-            String method, RequestTarget target, byte[] body, Condition condition, CallOptions options) {
+            String method, RequestTarget target, byte[] body, Precondition condition, CallOptions options) {
         String full = target.withTimeout(options.deadline()).toString();
         return new HttpTransport.Request(method, full, options.headers(condition), () -> body);
     }
 
     /** Null for a key that the servers refuse, so that it makes no batch with others. */
-    private static @Nullable BatchForm batchForm(
-            BatchForm.Queue queue,
+    private static @Nullable BatchEntry batchEntry(
+            BatchEntry.Queue queue,
             String op,
             Key key,
             byte @Nullable [] value,
-            Condition condition,
+            Precondition condition,
             CallOptions options) {
         byte[] bytes = key.bytes();
         return Utf8.isValid(bytes)
-                ? new BatchForm(queue, op, bytes, value, condition, options.once(), options.deadline())
+                ? new BatchEntry(queue, op, bytes, value, condition, options.once(), options.deadline())
                 : null;
     }
 }

@@ -1,5 +1,8 @@
 package io.balsa.client;
 
+import io.balsa.client.internal.call.Futures;
+import io.balsa.client.internal.support.DaemonThreads;
+import io.balsa.client.internal.support.OneLine;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;

@@ -2,6 +2,15 @@ package io.balsa.client;
 
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
+import io.balsa.client.internal.net.HttpTransport;
+import io.balsa.client.internal.protocol.AccessResponses;
+import io.balsa.client.internal.protocol.BatchEntry;
+import io.balsa.client.internal.protocol.Lifetime;
+import io.balsa.client.internal.protocol.NumberFields;
+import io.balsa.client.internal.protocol.Operation;
+import io.balsa.client.internal.protocol.Precondition;
+import io.balsa.client.internal.protocol.RequestTarget;
+import io.balsa.client.internal.protocol.Responses;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -9,7 +18,7 @@ import java.util.HashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** The requests about leases themselves. */
+/** Builds the calls for leases. */
 final class LeaseCalls {
     private static final byte[] NO_BYTES = new byte[0];
     private static final int PAGE_ITEMS = 1_000;
@@ -19,8 +28,8 @@ final class LeaseCalls {
     /** What the servers say of a lease that has its whole ttl before it. */
     record Granted(long id, Duration ttl) {
         static Granted read(HttpTransport.Reply reply) throws IOException {
-            Numbers numbers = new Numbers();
-            Answers.object(reply, numbers);
+            NumberFields numbers = new NumberFields();
+            Responses.object(reply, numbers);
             return new Granted(numbers.need("lease"), Duration.ofMillis(numbers.need("ttlMillis")));
         }
     }
@@ -39,7 +48,7 @@ final class LeaseCalls {
                         false,
                         false,
                         () -> {
-                            Map<String, String> headers = new HashMap<>(Condition.NONE.headers(options.once()));
+                            Map<String, String> headers = new HashMap<>(Precondition.NONE.headers(options.once()));
                             headers.put("Content-Type", "application/json");
                             return new HttpTransport.Request("POST", target, headers, () -> body);
                         },
@@ -59,7 +68,7 @@ final class LeaseCalls {
                         true,
                         false,
                         () -> new HttpTransport.Request("POST", target, Map.of(), () -> NO_BYTES),
-                        BatchForm.renewal(lease, options.deadline()),
+                        BatchEntry.renewal(lease, options.deadline()),
                         Granted::read),
                 options);
     }
@@ -75,9 +84,9 @@ final class LeaseCalls {
                         false,
                         false,
                         () -> new HttpTransport.Request(
-                                "DELETE", target, Condition.NONE.headers(options.once()), () -> NO_BYTES),
+                                "DELETE", target, Precondition.NONE.headers(options.once()), () -> NO_BYTES),
                         null,
-                        Answers::deleted),
+                        Responses::deleted),
                 options);
     }
 
@@ -89,12 +98,12 @@ final class LeaseCalls {
     }
 
     private static LeaseInfo info(HttpTransport.Reply reply) throws IOException {
-        Numbers numbers = new Numbers();
-        Answers.object(reply, numbers);
+        NumberFields numbers = new NumberFields();
+        Responses.object(reply, numbers);
         return infoOf(numbers);
     }
 
-    private static LeaseInfo infoOf(Numbers numbers) throws IOException {
+    private static LeaseInfo infoOf(NumberFields numbers) throws IOException {
         return new LeaseInfo(
                 numbers.need("lease"),
                 Duration.ofMillis(numbers.need("ttlMillis")),
@@ -113,20 +122,20 @@ final class LeaseCalls {
 
     private static LeasePage page(HttpTransport.Reply reply) throws IOException {
         Fields page = new Fields();
-        Answers.object(reply, page);
-        return new LeasePage(AccessAnswers.items(reply, LeaseCalls::item), page.texts.get("cursor"));
+        Responses.object(reply, page);
+        return new LeasePage(AccessResponses.items(reply, LeaseCalls::item), page.texts.get("cursor"));
     }
 
     private static LeasePage.Item item(JsonParser json) throws IOException {
         Fields item = new Fields();
-        Answers.object(json, item);
+        Responses.object(json, item);
         return new LeasePage.Item(infoOf(item.numbers), item.texts.get("owner"), item.texts.get("lock"), item.waiting);
     }
 
     /** The strings and numbers of an object. */
-    private static final class Fields implements Answers.MemberReader {
+    private static final class Fields implements Responses.FieldReader {
         private final Map<String, String> texts = new HashMap<>();
-        private final Numbers numbers = new Numbers();
+        private final NumberFields numbers = new NumberFields();
         private boolean waiting;
 
         @Override

@@ -3,7 +3,7 @@ package io.balsa.client;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 
-/** A lease under another name: a lock, or a permit. */
+/** Delegates the {@link Lease} methods of a lock or permit to its lease. */
 interface LeaseView extends Lease {
     Lease lease();
 

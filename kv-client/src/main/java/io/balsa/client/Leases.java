@@ -1,5 +1,9 @@
 package io.balsa.client;
 
+import io.balsa.client.internal.call.Observers;
+import io.balsa.client.internal.support.OneLine;
+import io.balsa.client.internal.support.Scheduler;
+import io.balsa.client.internal.support.SuspendAwareClock;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.Set;
@@ -11,7 +15,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
 
-/** The leases that a client keeps alive, and what they share. Thread-safe. */
+/** Grants and tracks the leases that a client renews. Thread-safe. */
 final class Leases implements AutoCloseable {
     private static final Duration SUSPEND_CHECK = Duration.ofSeconds(1);
 
@@ -21,8 +25,8 @@ final class Leases implements AutoCloseable {
     private final Observers observers;
     private final SuspendAwareClock clock;
     private final Lifecycle lifecycle;
-    private final Releases releases;
-    private final Set<KeptLease> kept = ConcurrentHashMap.newKeySet();
+    private final LeaseRevoker releases;
+    private final Set<RenewingLease> kept = ConcurrentHashMap.newKeySet();
     private final AtomicBoolean checksForSuspend = new AtomicBoolean();
 
     /** @param threads run what callers attach, which may block */
@@ -33,14 +37,14 @@ final class Leases implements AutoCloseable {
         this.observers = observers;
         this.clock = clock;
         this.lifecycle = new Lifecycle(calls.options().deadline());
-        this.releases = new Releases(calls, timer, lifecycle);
+        this.releases = new LeaseRevoker(calls, timer, lifecycle);
     }
 
     Lifecycle lifecycle() {
         return lifecycle;
     }
 
-    Releases releases() {
+    LeaseRevoker releases() {
         return releases;
     }
 
@@ -57,7 +61,7 @@ final class Leases implements AutoCloseable {
         return obtain(LeaseCalls.grant(ttl, options), this::keepObserved, Lease::close);
     }
 
-    CompletableFuture<KeptLease> grantKept(Duration ttl) {
+    CompletableFuture<RenewingLease> grantKept(Duration ttl) {
         return obtain(LeaseCalls.grant(ttl, calls.options()), this::keepObserved, Lease::close);
     }
 
@@ -68,10 +72,10 @@ final class Leases implements AutoCloseable {
 
     CompletableFuture<Lease> adoptAsync(long lease, CallOptions options) {
         // It is another's to end.
-        return obtain(LeaseCalls.keepAlive(lease, options), this::keepObserved, KeptLease::stopRenewing);
+        return obtain(LeaseCalls.keepAlive(lease, options), this::keepObserved, RenewingLease::stopRenewing);
     }
 
-    private KeptLease keepObserved(LeaseCalls.Granted granted, long askedAtNanos) {
+    private RenewingLease keepObserved(LeaseCalls.Granted granted, long askedAtNanos) {
         return observed(LeaseLoss.Kind.LEASE, "", keep(granted, askedAtNanos));
     }
 
@@ -139,14 +143,14 @@ final class Leases implements AutoCloseable {
         return calls.startOwn(call);
     }
 
-    /** As {@link Calls#startApart}. */
-    <T> CompletableFuture<T> startApart(Calls.Call<T> call) {
-        return calls.startApart(call);
+    /** As {@link Calls#startLongPoll}. */
+    <T> CompletableFuture<T> startLongPoll(Calls.Call<T> call) {
+        return calls.startLongPoll(call);
     }
 
     /** @param askedAtNanos when it was asked for first */
-    KeptLease keep(LeaseCalls.Granted granted, long askedAtNanos) {
-        KeptLease lease = new KeptLease(granted, askedAtNanos, this);
+    RenewingLease keep(LeaseCalls.Granted granted, long askedAtNanos) {
+        RenewingLease lease = new RenewingLease(granted, askedAtNanos, this);
         kept.add(lease);
         lease.keep();
         if (lifecycle.isClosed()) {
@@ -162,7 +166,7 @@ final class Leases implements AutoCloseable {
     private void checkForSuspend(long knownNanos) {
         long suspendedNanos = clock.suspendedNanos();
         if (suspendedNanos != knownNanos) {
-            kept.forEach(KeptLease::reschedule);
+            kept.forEach(RenewingLease::reschedule);
         }
         later(SUSPEND_CHECK, () -> checkForSuspend(suspendedNanos));
     }
@@ -172,7 +176,7 @@ final class Leases implements AutoCloseable {
      *
      * @param name empty: its number
      */
-    KeptLease observed(LeaseLoss.Kind kind, String name, KeptLease lease) {
+    RenewingLease observed(LeaseLoss.Kind kind, String name, RenewingLease lease) {
         if (!observers.isEmpty()) {
             lease.beforeLost(why -> {
                 if (!lifecycle.isClosed()) {
@@ -183,11 +187,11 @@ final class Leases implements AutoCloseable {
         return lease;
     }
 
-    private static void lose(KeptLease lease) {
+    private static void lose(RenewingLease lease) {
         lease.lose("the client was closed");
     }
 
-    void ended(KeptLease lease) {
+    void ended(RenewingLease lease) {
         kept.remove(lease);
     }
 

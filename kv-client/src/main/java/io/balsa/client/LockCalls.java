@@ -1,6 +1,15 @@
 package io.balsa.client;
 
 import com.fasterxml.jackson.core.JsonParser;
+import io.balsa.client.internal.net.HttpTransport;
+import io.balsa.client.internal.protocol.Lifetime;
+import io.balsa.client.internal.protocol.NumberFields;
+import io.balsa.client.internal.protocol.Operation;
+import io.balsa.client.internal.protocol.Precondition;
+import io.balsa.client.internal.protocol.RequestTarget;
+import io.balsa.client.internal.protocol.Responses;
+import io.balsa.client.internal.support.JsonBytes;
+import io.balsa.client.internal.support.Utf8;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -10,7 +19,7 @@ import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** The requests about locks. */
+/** Builds the calls for locks. */
 final class LockCalls {
     /** What a call has beyond the wait that the server does for it; and twice, as half of a deadline is one attempt's. */
     private static final Duration SLACK = Duration.ofSeconds(5);
@@ -24,8 +33,8 @@ final class LockCalls {
      */
     record Placed(LeaseCalls.Granted lease, boolean holds) {
         static Placed read(HttpTransport.Reply reply) throws IOException {
-            Numbers numbers = new Numbers();
-            Answers.object(reply, numbers);
+            NumberFields numbers = new NumberFields();
+            Responses.object(reply, numbers);
             boolean holds = reply.status() == 201;
             Duration ttl = Duration.ofMillis(numbers.need("ttlMillis"));
             return new Placed(new LeaseCalls.Granted(numbers.need(holds ? "fence" : "lease"), ttl), holds);
@@ -54,7 +63,7 @@ final class LockCalls {
                         false,
                         false,
                         () -> {
-                            Map<String, String> headers = new HashMap<>(Condition.NONE.headers(options.once()));
+                            Map<String, String> headers = new HashMap<>(Precondition.NONE.headers(options.once()));
                             headers.put("Content-Type", "application/json");
                             return new HttpTransport.Request("POST", target, headers, () -> body);
                         },
@@ -90,9 +99,9 @@ final class LockCalls {
         return new Calls.Call<>(
                 Operation.read("locks", target, reply -> {
                     List<Holder> found = new ArrayList<>();
-                    Answers.object(reply, (name, json) -> {
+                    Responses.object(reply, (name, json) -> {
                         if (name.equals("items")) {
-                            found.addAll(Answers.array(json, LockCalls::holder));
+                            found.addAll(Responses.array(json, LockCalls::holder));
                         } else {
                             json.skipChildren();
                         }
@@ -103,16 +112,16 @@ final class LockCalls {
     }
 
     private static Holder holder(HttpTransport.Reply reply) throws IOException {
-        try (JsonParser json = Answers.parser(reply.body())) {
+        try (JsonParser json = Responses.parser(reply.body())) {
             json.nextToken();
             return holder(json);
         }
     }
 
     private static Holder holder(JsonParser json) throws IOException {
-        Numbers numbers = new Numbers();
+        NumberFields numbers = new NumberFields();
         @Nullable String[] texts = new String[2];
-        Answers.object(json, (name, value) -> {
+        Responses.object(json, (name, value) -> {
             switch (name) {
                 case "name" -> texts[0] = value.getText();
                 case "value" -> texts[1] = value.getText();

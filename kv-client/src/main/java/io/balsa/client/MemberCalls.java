@@ -1,11 +1,16 @@
 package io.balsa.client;
 
+import io.balsa.client.internal.net.HttpTransport;
+import io.balsa.client.internal.protocol.Operation;
+import io.balsa.client.internal.protocol.RequestTarget;
+import io.balsa.client.internal.protocol.StatusResponses;
+import io.balsa.client.internal.support.OneLine;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** The requests about who belongs to a cluster, and who leads it. */
+/** Builds the calls for cluster membership, status and leadership transfer. */
 final class MemberCalls {
     private static final byte[] NO_BYTES = new byte[0];
 
@@ -13,12 +18,12 @@ final class MemberCalls {
 
     static Calls.Call<ClusterStatus> cluster(CallOptions options) {
         return new Calls.Call<>(
-                Operation.read("cluster", RequestTarget.path("/v1/cluster"), StatusAnswers::cluster), options);
+                Operation.read("cluster", RequestTarget.path("/v1/cluster"), StatusResponses::cluster), options);
     }
 
     static Calls.Call<ServerStatus> status(CallOptions options) {
         return new Calls.Call<>(
-                Operation.read("status", RequestTarget.path("/v1/status"), StatusAnswers::server), options);
+                Operation.read("status", RequestTarget.path("/v1/status"), StatusResponses::server), options);
     }
 
     static Calls.Call<ClusterStatus> add(NewMember member, CallOptions options) {
@@ -45,7 +50,7 @@ final class MemberCalls {
                 Operation.transfer(
                         target == null ? null : Key.of(target),
                         () -> new HttpTransport.Request("POST", full, Map.of(), () -> body),
-                        StatusAnswers::newLeader),
+                        StatusResponses::newLeader),
                 options);
     }
 
@@ -67,7 +72,7 @@ final class MemberCalls {
                         false,
                         () -> new HttpTransport.Request(method, full, headers, () -> body),
                         null,
-                        StatusAnswers::cluster),
+                        StatusResponses::cluster),
                 options);
     }
 

@@ -1,5 +1,7 @@
 package io.balsa.client;
 
+import io.balsa.client.internal.support.OneLine;
+import io.balsa.client.internal.support.Utf8;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

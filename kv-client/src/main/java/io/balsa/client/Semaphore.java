@@ -1,5 +1,8 @@
 package io.balsa.client;
 
+import io.balsa.client.internal.call.Futures;
+import io.balsa.client.internal.support.OneLine;
+import io.balsa.client.internal.support.TimeLimit;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
@@ -114,7 +117,7 @@ public final class Semaphore {
     }
 
     private @Nullable Permit take(Waiter waiter, Held first) {
-        KeptLease lease = waiter.lease(turn.ttl()).forLock(turn.name());
+        RenewingLease lease = waiter.lease(turn.ttl()).forLock(turn.name());
         Permit permit = null;
         try {
             Key key = permits.add(waiter, calls.options(CallOption.lease(lease), CallOption.fence(first)));

@@ -1,5 +1,12 @@
 package io.balsa.client;
 
+import io.balsa.client.internal.net.HttpTransport;
+import io.balsa.client.internal.protocol.Lifetime;
+import io.balsa.client.internal.protocol.Operation;
+import io.balsa.client.internal.protocol.Precondition;
+import io.balsa.client.internal.protocol.RequestTarget;
+import io.balsa.client.internal.protocol.Responses;
+import io.balsa.client.internal.support.JsonBytes;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -8,7 +15,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Transactions and appends. A repeated one would do something else than the first, so each goes under an {@code Idempotency-Key}
+ * Builds the calls for transactions and appends. A repeated one would do something else than the first, so each goes under an {@code Idempotency-Key}
  * of its own unless the caller gives one.
  */
 final class TxnCalls {
@@ -24,7 +31,7 @@ final class TxnCalls {
         }
         String target =
                 RequestTarget.path("/v1/txn").withTimeout(given.deadline()).toString();
-        return once("commit", null, target, "application/json", body(txn), reply -> TxnAnswer.read(reply, txn), given)
+        return once("commit", null, target, "application/json", body(txn), reply -> TxnResponse.read(reply, txn), given)
                 .under(leases(txn, given));
     }
 
@@ -34,7 +41,7 @@ final class TxnCalls {
                 .with(lifetime)
                 .withTimeout(given.deadline())
                 .toString();
-        return once("append", prefix, target, null, value, Answers::appended, given)
+        return once("append", prefix, target, null, value, Responses::appended, given)
                 .under(given.needed());
     }
 
@@ -60,7 +67,7 @@ final class TxnCalls {
                         false,
                         false,
                         () -> {
-                            Map<String, String> headers = new HashMap<>(options.headers(Condition.NONE));
+                            Map<String, String> headers = new HashMap<>(options.headers(Precondition.NONE));
                             if (contentType != null) {
                                 headers.put("Content-Type", contentType);
                             }

@@ -1,5 +1,6 @@
 package io.balsa.client;
 
+import io.balsa.client.internal.support.JsonBytes;
 import org.jspecify.annotations.Nullable;
 
 /** What must hold of one key for a {@link Txn} to do its {@code then}. Immutable; made by {@code Txn}'s static methods. */

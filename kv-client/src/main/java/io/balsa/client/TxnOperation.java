@@ -1,5 +1,8 @@
 package io.balsa.client;
 
+import io.balsa.client.internal.protocol.Lifetime;
+import io.balsa.client.internal.support.JsonBytes;
+import io.balsa.client.internal.support.Utf8;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;

@@ -1,5 +1,6 @@
 package io.balsa.client;
 
+import io.balsa.client.internal.support.OneLine;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

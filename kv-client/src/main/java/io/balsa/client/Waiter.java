@@ -1,5 +1,8 @@
 package io.balsa.client;
 
+import io.balsa.client.internal.call.Futures;
+import io.balsa.client.internal.support.Backoff;
+import io.balsa.client.internal.support.TimeLimit;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
@@ -49,8 +52,8 @@ final class Waiter implements AutoCloseable {
     }
 
     /** Grants a lease, which the caller must close. */
-    KeptLease lease(Duration ttl) {
-        KeptLease lease = retry(() -> calls.leases().grantKept(ttl));
+    RenewingLease lease(Duration ttl) {
+        RenewingLease lease = retry(() -> calls.leases().grantKept(ttl));
         wakeOn(lease.lost());
         return lease;
     }

@@ -1,5 +1,7 @@
 package io.balsa.client;
 
+import io.balsa.client.internal.net.HttpTransport;
+import io.balsa.client.internal.protocol.RequestTarget;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

@@ -1,5 +1,10 @@
 package io.balsa.client;
 
+import io.balsa.client.internal.net.HttpTransport;
+import io.balsa.client.internal.net.TokenSource;
+import io.balsa.client.internal.routing.Endpoints;
+import io.balsa.client.internal.support.DaemonThreads;
+import io.balsa.client.internal.support.Scheduler;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.Set;
@@ -13,7 +18,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 /**
- * The watches of a client, and what they share. Their threads are neither the event loop's nor those that run what is attached to
+ * Opens and tracks a client's watches. Their threads are neither the event loop's nor those that run what is attached to
  * futures: a listener that blocks, or that waits for a call, holds up nobody. Thread-safe.
  */
 final class Watches implements AutoCloseable {
@@ -22,20 +27,20 @@ final class Watches implements AutoCloseable {
 
     final Endpoints endpoints;
     final HttpTransport transport;
-    final Credentials credentials;
+    final TokenSource credentials;
     final Duration silenceMax;
     /** None while no server says anything. */
     final ExecutorService threads = Executors.newCachedThreadPool(new DaemonThreads("balsa-client-watch"));
 
     private final Scheduler timer;
-    private final Set<Watching> open = ConcurrentHashMap.newKeySet();
+    private final Set<WatchSession> open = ConcurrentHashMap.newKeySet();
     private volatile boolean closed;
 
     /** @param silenceMax after so long without a word a watch goes to another server */
     Watches(
             Endpoints endpoints,
             HttpTransport transport,
-            Credentials credentials,
+            TokenSource credentials,
             Scheduler timer,
             Duration silenceMax) {
         this.endpoints = endpoints;
@@ -94,7 +99,7 @@ final class Watches implements AutoCloseable {
         if (what.first() >= 0) {
             started.complete(true);
         }
-        Watching watching = new Watching(what, listener, this, ended, started);
+        WatchSession watching = new WatchSession(what, listener, this, ended, started);
         open.add(watching);
         if (closed) {
             watching.close();
@@ -104,7 +109,7 @@ final class Watches implements AutoCloseable {
         return watching;
     }
 
-    void isClosed(Watching watching) {
+    void isClosed(WatchSession watching) {
         open.remove(watching);
     }
 
@@ -128,7 +133,7 @@ final class Watches implements AutoCloseable {
     @Override
     public void close() {
         closed = true;
-        open.forEach(Watching::close);
+        open.forEach(WatchSession::close);
         // Without an interrupt: it may be a listener that closes the client.
         threads.shutdown();
     }

@@ -39,13 +39,13 @@
  * <p>A lock is a place in a queue, and that place is a lease: it is kept alive while the client waits, and whoever gives up ends it.
  *
  * <p>Reading order: {@link BalsaClient} is the door, and inherits what is about keys from {@code KeysClient}. {@code Invocation} is one call on its way through attempts,
- * redirects and back-off, and decides in one place what may be repeated; {@code Verdict} turns one answer into what it
- * proves. {@code Endpoints} remembers who leads, {@code LeaderSearch} finds the leader, {@code LeaderWatch} notices when it falls silent.
- * {@code RequestTarget} writes keys into URLs, {@code Answers} reads the JSON. {@code BatchLane} decides what goes
+ * redirects and back-off, and decides in one place what may be repeated; {@code Outcome} turns one answer into what it
+ * proves. {@code Endpoints} remembers who leads, {@code LeaderSearch} finds the leader, {@code LeaderMonitor} notices when it falls silent.
+ * {@code RequestTarget} writes keys into URLs, {@code Responses} reads the JSON. {@code BatchLane} decides what goes
  * together, {@code BatchedExchange} is one call's part in that. {@code HttpTransport} is the seam below:
- * {@code NettyTransport} implements it, with {@code Connections} to each server that a {@code Dialler} makes, by a {@code Handshake} with what {@code Tls} knows if they are to be safe;
- * {@code TokenTransport} puts the token of {@code Credentials} on top. Of watches, {@code
- * WatchPlace} knows what was told, {@code Watching} finds servers, and {@code NettyStream} reads no faster than the listener takes.
+ * {@code NettyTransport} implements it, with {@code ConnectionPool} to each server that a {@code Connector} makes, by a {@code TlsHandshake} with what {@code Tls} knows if they are to be safe;
+ * {@code TokenTransport} puts the token of {@code TokenSource} on top. Of watches, {@code
+ * WatchCursor} knows what was told, {@code WatchSession} finds servers, and {@code NettyStream} reads no faster than the listener takes.
  */
 @NullMarked
 package io.balsa.client;

@@ -1,5 +1,10 @@
 package io.balsa.client;
 
+import io.balsa.client.internal.net.HttpTransport;
+import io.balsa.client.internal.protocol.AccessResponses;
+import io.balsa.client.internal.protocol.Operation;
+import io.balsa.client.internal.protocol.Responses;
+import io.balsa.client.internal.protocol.StatusResponses;
 import io.balsa.fuzz.FuzzTest;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -16,28 +21,28 @@ final class AnswersFuzzTest implements FuzzTest {
             .otherwise(Txn.get("a"));
 
     private static final List<Operation.Decoder<?>> READERS = List.of(
-            Answers::get,
-            Answers::put,
-            Answers::appended,
-            Answers::deleted,
-            Answers::count,
-            Answers::page,
-            StatusAnswers::server,
-            StatusAnswers::cluster,
-            StatusAnswers::newLeader,
-            ElectionAnswers::list,
-            ElectionAnswers::one,
+            Responses::get,
+            Responses::put,
+            Responses::appended,
+            Responses::deleted,
+            Responses::count,
+            Responses::page,
+            StatusResponses::server,
+            StatusResponses::cluster,
+            StatusResponses::newLeader,
+            ElectionCalls::list,
+            ElectionCalls::one,
             LeaseCalls.Granted::read,
             LeaseCalls.info(1, OPTIONS).operation().decoder(),
             LockCalls.Placed::read,
             LockCalls.holder("a", OPTIONS).operation().decoder(),
             LockCalls.holders("a", OPTIONS).operation().decoder(),
-            AccessAnswers::status,
-            AccessAnswers::enabled,
-            reply -> AccessAnswers.token(reply, "app"),
-            reply -> AccessAnswers.items(reply, AccessAnswers::role),
-            reply -> AccessAnswers.items(reply, AccessAnswers::user),
-            reply -> TxnAnswer.read(reply, TXN));
+            AccessResponses::status,
+            AccessResponses::enabled,
+            reply -> AccessResponses.token(reply, "app"),
+            reply -> AccessResponses.items(reply, AccessResponses::role),
+            reply -> AccessResponses.items(reply, AccessResponses::user),
+            reply -> TxnResponse.read(reply, TXN));
 
     @Override
     public List<byte[]> examples() {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.client.FakeServer.Answer;
 import io.balsa.client.FakeServer.Seen;
+import io.balsa.client.internal.call.BatchLane;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

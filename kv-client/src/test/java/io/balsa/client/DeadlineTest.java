@@ -5,6 +5,13 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import io.balsa.client.FakeServer.Answer;
+import io.balsa.client.internal.net.Endpoint;
+import io.balsa.client.internal.net.HttpTransport;
+import io.balsa.client.internal.net.TokenSource;
+import io.balsa.client.internal.protocol.Operation;
+import io.balsa.client.internal.protocol.RequestTarget;
+import io.balsa.client.internal.routing.Endpoints;
+import io.balsa.client.internal.routing.LeaderSearch;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.ServerSocket;
@@ -107,7 +114,7 @@ final class DeadlineTest {
                     one,
                     new LeaderSearch(one, noOther, (time, late) -> () -> {}),
                     (endpoint, operation) -> hanging,
-                    Credentials.NONE,
+                    TokenSource.NONE,
                     timer);
             call.set(invocation);
             CompletableFuture<String> result = invocation.start();

@@ -2,6 +2,8 @@ package io.balsa.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.client.internal.protocol.LineSplitter;
+import io.balsa.client.internal.protocol.WatchEvent;
 import io.balsa.fuzz.FuzzTest;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -38,7 +40,7 @@ final class EventsFuzzTest implements FuzzTest {
                 Watched.prefix(""),
                 Watched.prefix("").initial(),
                 Watched.key("a").from(5))) {
-            WatchPlace place = new WatchPlace(watched, new OncePerRevision());
+            WatchCursor place = new WatchCursor(watched, new OncePerRevision());
             place.begin();
             for (String line : lines) {
                 take(place, line.getBytes(StandardCharsets.ISO_8859_1));
@@ -48,7 +50,7 @@ final class EventsFuzzTest implements FuzzTest {
 
     private static List<String> lines(byte[] input, int partBytes) throws IOException {
         List<String> read = new ArrayList<>();
-        Lines lines = new Lines();
+        LineSplitter lines = new LineSplitter();
         for (int at = 0; at < input.length; at += partBytes) {
             byte[] part = Arrays.copyOfRange(input, at, Math.min(input.length, at + partBytes));
             lines.add(part, line -> read.add(new String(line, StandardCharsets.ISO_8859_1)));
@@ -56,7 +58,7 @@ final class EventsFuzzTest implements FuzzTest {
         return read;
     }
 
-    private static void take(WatchPlace place, byte[] line) {
+    private static void take(WatchCursor place, byte[] line) {
         try {
             WatchEvent event = WatchEvent.read(line);
             if (event.revision() >= 0 && event.revision() < REVISION_MAX) {

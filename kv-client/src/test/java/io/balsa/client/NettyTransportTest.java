@@ -4,9 +4,18 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.balsa.client.FakeServer.Answer;
-import io.balsa.client.HttpTransport.Exchange;
-import io.balsa.client.HttpTransport.Reply;
-import io.balsa.client.HttpTransport.Request;
+import io.balsa.client.internal.call.Observers;
+import io.balsa.client.internal.net.Endpoint;
+import io.balsa.client.internal.net.HostResolver;
+import io.balsa.client.internal.net.HttpTransport;
+import io.balsa.client.internal.net.HttpTransport.Exchange;
+import io.balsa.client.internal.net.HttpTransport.Reply;
+import io.balsa.client.internal.net.HttpTransport.Request;
+import io.balsa.client.internal.net.NettyTransport;
+import io.balsa.client.internal.net.PlaintextPolicy;
+import io.balsa.client.internal.net.Tls;
+import io.balsa.client.internal.net.TlsFiles;
+import io.balsa.client.internal.net.TransportException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
@@ -35,7 +44,7 @@ import org.opentest4j.TestAbortedException;
 @Timeout(60)
 final class NettyTransportTest {
     private static final int TRIES = 200;
-    private static final Tls PLAIN = new Tls(TlsFiles.NONE, new PlainText(List.of(), false));
+    private static final Tls PLAIN = new Tls(TlsFiles.NONE, new PlaintextPolicy(List.of(), false));
 
     private static HttpTransport transport(int connections) {
         return new NettyTransport(
@@ -233,7 +242,7 @@ final class NettyTransportTest {
     void nameThatMovedIsLookedUpAgainOnceItsOldAddressFails() throws Exception {
         AtomicReference<InetAddress[]> now = new AtomicReference<>(InetAddress.getAllByName("127.0.0.1"));
         Map<String, InetAddress[]> remembered = new ConcurrentHashMap<>();
-        HostNames.Resolver remembering = name -> {
+        HostResolver.Resolver remembering = name -> {
             assertThat(name).isEqualToIgnoringCase("moves");
             return remembered.computeIfAbsent(name, asked -> Objects.requireNonNull(now.get()));
         };
@@ -259,20 +268,20 @@ final class NettyTransportTest {
     void nameIsNeverLookedUpAnewInLettersThatAreRemembered() {
         for (String host : List.of("moves", "DB-1.Example", "x")) {
             for (long choice = 0; choice < 100; choice++) {
-                String anew = HostNames.inOtherLetters(host, choice);
+                String anew = HostResolver.inOtherLetters(host, choice);
                 assertThat(anew).isEqualToIgnoringCase(host).isNotEqualTo(host);
             }
         }
-        assertThat(LongStream.range(0, 31).mapToObj(choice -> HostNames.inOtherLetters("moves", choice)))
+        assertThat(LongStream.range(0, 31).mapToObj(choice -> HostResolver.inOtherLetters("moves", choice)))
                 .as("none comes again within 30 s")
                 .doesNotHaveDuplicates();
-        assertThat(HostNames.inOtherLetters("10-1", 5)).isEqualTo("10-1");
+        assertThat(HostResolver.inOtherLetters("10-1", 5)).isEqualTo("10-1");
     }
 
     @Test
     void nameThatIsLookedUpForeverHoldsUpNoOther() throws Exception {
         CountDownLatch resolved = new CountDownLatch(1);
-        HostNames.Resolver resolver = name -> {
+        HostResolver.Resolver resolver = name -> {
             if (name.equalsIgnoreCase("stuck")) {
                 awaitQuietly(resolved);
             }
@@ -299,7 +308,7 @@ final class NettyTransportTest {
         }
     }
 
-    private static HttpTransport transport(HostNames.Resolver resolver) {
+    private static HttpTransport transport(HostResolver.Resolver resolver) {
         return new NettyTransport("test", PLAIN, Duration.ofSeconds(10), 1, resolver, null, Observers.NONE);
     }
 

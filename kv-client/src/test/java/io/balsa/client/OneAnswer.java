@@ -1,5 +1,6 @@
 package io.balsa.client;
 
+import io.balsa.client.internal.support.DaemonThreads;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;

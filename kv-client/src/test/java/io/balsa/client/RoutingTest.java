@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.balsa.client.FakeServer.Answer;
 import io.balsa.client.FakeServer.Seen;
+import io.balsa.client.internal.net.Endpoint;
+import io.balsa.client.internal.routing.Endpoints;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -3,6 +3,8 @@ package io.balsa.client;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.client.FakeServer.Answer;
+import io.balsa.client.internal.call.Observers;
+import io.balsa.client.internal.support.SuspendAwareClock;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;

@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import io.balsa.client.FakeServer.Answer;
 import io.balsa.client.FakeServer.Seen;
+import io.balsa.client.internal.net.HttpTransport;
+import io.balsa.client.internal.net.TokenSource;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -285,7 +287,7 @@ final class TokenTest {
 
     @Test
     void whatAClientHasInMemoryPrintsNoToken() {
-        Credentials credentials = Credentials.of(OLD);
+        TokenSource credentials = TokenSource.of(OLD);
         assertThat(credentials).hasToString("a token");
         var request = new HttpTransport.Request(
                 "GET",

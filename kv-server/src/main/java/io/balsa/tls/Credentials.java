@@ -1,7 +1,7 @@
 package io.balsa.tls;
 
-import io.balsa.client.pem.CertifiedKey;
-import io.balsa.client.pem.PemFile;
+import io.balsa.client.internal.pem.CertifiedKey;
+import io.balsa.client.internal.pem.PemFile;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.PrivateKey;

@@ -6,7 +6,7 @@ import java.util.List;
 
 /** What makes a client believe in a lease or a lock that it has not, or hold up others: a part of {@link BugZoo}. */
 final class ClientBugs {
-    private static final String LEASE = "client/KeptLease.java";
+    private static final String LEASE = "client/RenewingLease.java";
     private static final String COMMAND_TEST = "process.LockCommandTest.";
 
     private ClientBugs() {}
@@ -47,7 +47,7 @@ final class ClientBugs {
                                 "whoever is interrupted while he waits keeps his place",
                                 "62",
                                 "client.LockTest.whoGivesUpLeavesTheQueue")
-                        .by("client/Acquisition.java", "leave(); // Cancelled, or out of time.", ""),
+                        .by("client/LockAcquisition.java", "leave(); // Cancelled, or out of time.", ""),
                 tested(
                                 "a barrier is opened without another look at who is there",
                                 "70",

@@ -1,6 +1,6 @@
 package io.balsa.cli.cluster;
 
-import io.balsa.client.pem.ClientContext;
+import io.balsa.client.internal.pem.ClientContext;
 import java.io.IOException;
 import java.nio.file.Path;
 import javax.net.ssl.SSLSocketFactory;

@@ -1,0 +1,64 @@
+package io.balsa.client;
+
+import io.balsa.client.internal.net.TokenSource;
+import io.balsa.client.internal.protocol.Operation;
+import io.balsa.client.internal.protocol.Outcome;
+import io.balsa.client.internal.protocol.Problem;
+import io.balsa.client.internal.support.OneLine;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Builds the exception for a failed call.
+ *
+ * @param tried what {@code attempts} says, for the message
+ * @param maybeApplied by an attempt that has ended
+ */
+record CallFailure(Operation<?> operation, List<Attempt> attempts, String tried, boolean maybeApplied) {
+    private static final String NOT_APPLIED = "not applied";
+
+    BalsaException failure(String code, String why, @Nullable Throwable cause) {
+        return maybeApplied
+                ? new UnknownOutcomeException(code, message("outcome unknown", why), attempts, cause)
+                : new NotAppliedException(code, message(notDone(), why), attempts, cause);
+    }
+
+    /**
+     * After a refusal that is final. A failed condition and a lost fence are so even after an attempt of unknown outcome: only a call with an
+     * idempotency key comes here twice, and the server would have answered with the first attempt's outcome.
+     *
+     * @param shown by which the servers know the client
+     */
+    BalsaException refusal(String code, Outcome.Refused refused, TokenSource shown) {
+        String why = refused.text();
+        Problem problem = refused.problem();
+        if (code.equals("precondition_failed")) {
+            return new PreconditionFailedException(
+                    message("the condition failed", why), attempts, problem.modRevision(), null);
+        }
+        if (code.equals("fence_lost")) {
+            return new FenceLostException(message(NOT_APPLIED, why), attempts, null);
+        }
+        if (code.equals(Problem.UNAUTHENTICATED)) {
+            why = "this client has shown " + shown + ": " + why;
+        }
+        if (maybeApplied) {
+            return failure(code, why, null);
+        }
+        return switch (code) {
+            case "space_quota" ->
+                new SpaceQuotaException(message(NOT_APPLIED, why), attempts, problem.limit(), problem.actual(), null);
+            case Problem.UNAUTHENTICATED -> new UnauthenticatedException(message(notDone(), why), attempts, null);
+            case Problem.FORBIDDEN -> new ForbiddenException(message(notDone(), why), attempts, null);
+            default -> failure(code, why, null);
+        };
+    }
+
+    private String notDone() {
+        return operation.reads() ? "failed" : NOT_APPLIED;
+    }
+
+    private String message(String outcome, String why) {
+        return operation.name() + ": " + outcome + ": " + OneLine.of(why) + tried;
+    }
+}

@@ -1,0 +1,69 @@
+package io.balsa.client;
+
+import io.balsa.client.internal.support.Backoff;
+import io.balsa.client.internal.support.Scheduler;
+import io.balsa.client.internal.support.TimeLimit;
+import java.time.Duration;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
+
+/** Revokes closed leases in the background. Thread-safe. */
+final class LeaseRevoker {
+    private final Calls calls;
+    private final Scheduler timer;
+    private final Lifecycle lifecycle;
+    private final Map<String, CompletableFuture<?>> byLock = new ConcurrentHashMap<>();
+
+    LeaseRevoker(Calls calls, Scheduler timer, Lifecycle lifecycle) {
+        this.calls = calls;
+        this.timer = timer;
+        this.lifecycle = lifecycle;
+    }
+
+    /**
+     * Revokes a lease. Retries for as long as its ttl, because an outage would otherwise leave it to block others for that long.
+     *
+     * @param lock for {@link #pending}; null if it belongs to none
+     */
+    void release(long lease, Duration ttl, @Nullable String lock) {
+        CompletableFuture<?> first = send(lease, new TimeLimit(ttl), RecipeFailures.backoff());
+        if (lock != null) {
+            CompletableFuture<?> all = byLock.merge(lock, first, (a, b) -> CompletableFuture.allOf(a, b));
+            var unused = all.whenComplete((result, failure) -> byLock.remove(lock, all));
+        }
+    }
+
+    /** Revokes a lease unless it has keys. */
+    void releaseIfUnused(long lease, Duration ttl) {
+        CallOptions options = calls.options(CallOption.consistency(Consistency.LINEARIZABLE));
+        lifecycle.track(calls.startOwn(LeaseCalls.info(lease, options)).thenAccept(info -> {
+            if (info.keys() == 0) {
+                release(lease, ttl, null);
+            }
+        }));
+    }
+
+    private CompletableFuture<?> send(long lease, TimeLimit limit, Backoff backoff) {
+        CompletableFuture<?> call = calls.startOwn(LeaseCalls.end(lease, calls.options()))
+                .whenComplete((keys, failure) -> {
+                    if (failure != null && RecipeFailures.isTransient(failure) && !limit.isOver()) {
+                        timer.arm(Duration.ofNanos(backoff.nextNanos(Duration.ZERO)), () -> {
+                            var unused = send(lease, limit, backoff);
+                        });
+                    }
+                });
+        lifecycle.track(call);
+        return call;
+    }
+
+    /**
+     * Completes, within one deadline, once the releases of this lock that are in flight have ended. A caller that does not queue waits for
+     * this, or it could be rejected because of a lock that it has just closed.
+     */
+    CompletableFuture<Boolean> pending(String lock) {
+        CompletableFuture<?> all = byLock.get(lock);
+        return all == null ? CompletableFuture.completedFuture(true) : all.handle((result, failure) -> true);
+    }
+}

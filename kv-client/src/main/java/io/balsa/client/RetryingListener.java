@@ -1,0 +1,90 @@
+package io.balsa.client;
+
+import io.balsa.client.internal.support.Backoff;
+import java.time.Duration;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.logging.Level;
+import java.util.logging.Logger;
+
+/** Retries a watch listener that throws, so that it misses no event. */
+final class RetryingListener implements WatchListener, AutoCloseable {
+    private static final Logger LOG = Logger.getLogger(BalsaClient.class.getName());
+    private static final long PAUSE_NANOS_MAX = Duration.ofSeconds(10).toNanos();
+
+    private final Watched what;
+    private final WatchListener listener;
+    private final CountDownLatch closed = new CountDownLatch(1);
+
+    /** @param what for the log */
+    RetryingListener(Watched what, WatchListener listener) {
+        this.what = what;
+        this.listener = listener;
+    }
+
+    @Override
+    public void changed(Changes changes) {
+        tell(() -> listener.changed(changes));
+    }
+
+    @Override
+    public void reset(long revision) {
+        tell(() -> listener.reset(revision));
+    }
+
+    @Override
+    public void progress(long revision) {
+        tell(() -> listener.progress(revision));
+    }
+
+    @Override
+    public void disconnected(String reason) {
+        tell(() -> listener.disconnected(reason));
+    }
+
+    @Override
+    public void refused(NotAppliedException reason) {
+        tell(() -> listener.refused(reason));
+    }
+
+    private void tell(Runnable call) {
+        Backoff pauses = new Backoff(PAUSE_NANOS_MAX);
+        boolean hasLoggedOutage = false;
+        while (!isClosed()) {
+            try {
+                call.run();
+                return;
+            } catch (Throwable failure) {
+                if (isClosed() && RecipeFailures.code(failure).equals("closed")) {
+                    return; // The client was closed while the listener was using it.
+                }
+                if (!RecipeFailures.isTransient(failure)) {
+                    LOG.log(Level.WARNING, failure, () -> "the listener of the watch on " + what + " failed; retrying");
+                } else if (!hasLoggedOutage) {
+                    hasLoggedOutage = true;
+                    LOG.warning("the watch on " + what + " is delayed by a failed request; retrying: "
+                            + failure.getMessage());
+                }
+            }
+            pause(pauses.nextNanos(Duration.ZERO));
+        }
+    }
+
+    private void pause(long nanos) {
+        try {
+            var unused = closed.await(nanos, TimeUnit.NANOSECONDS);
+        } catch (InterruptedException byTheListener) {
+            // This thread is the client's own, and nobody else interrupts it: shorter pauses are all that comes of it.
+        }
+    }
+
+    boolean isClosed() {
+        return closed.getCount() == 0;
+    }
+
+    /** No call begins any more. */
+    @Override
+    public void close() {
+        closed.countDown();
+    }
+}

@@ -1,0 +1,82 @@
+package io.balsa.client;
+
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonToken;
+import io.balsa.client.internal.net.HttpTransport;
+import io.balsa.client.internal.protocol.NumberFields;
+import io.balsa.client.internal.protocol.Responses;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/** Parses a transaction response. Twice, since what the results are depends on a member that may stand behind them. */
+final class TxnResponse implements Responses.FieldReader {
+    private final NumberFields numbers = new NumberFields();
+    private @Nullable Boolean succeeded;
+
+    private TxnResponse() {}
+
+    static TxnResult read(HttpTransport.Reply reply, Txn txn) throws IOException {
+        TxnResponse head = new TxnResponse();
+        Responses.object(reply, head);
+        if (head.succeeded == null) {
+            throw new IOException("the answer lacks \"succeeded\"");
+        }
+        List<TxnOperation> operations = head.succeeded ? txn.then : txn.otherwise;
+        List<Object> results = results(reply, operations);
+        if (results.size() != operations.size()) {
+            throw new IOException(
+                    "the answer has " + results.size() + " results for " + operations.size() + " operations");
+        }
+        return new TxnResult(head.succeeded, head.numbers.need("revision"), operations, results);
+    }
+
+    @Override
+    public void read(String name, JsonParser json) throws IOException {
+        if (name.equals("succeeded")) {
+            succeeded = json.getBooleanValue();
+        } else {
+            numbers.read(name, json);
+        }
+    }
+
+    private static List<Object> results(HttpTransport.Reply reply, List<TxnOperation> operations) throws IOException {
+        Iterator<TxnOperation> next = operations.iterator();
+        List<Object> results = new ArrayList<>();
+        Responses.object(reply, (name, json) -> {
+            if (name.equals("results")) {
+                results.addAll(Responses.array(json, item -> result(item, next)));
+            } else {
+                json.skipChildren();
+            }
+        });
+        return results;
+    }
+
+    private static Object result(JsonParser json, Iterator<TxnOperation> next) throws IOException {
+        if (!next.hasNext()) {
+            throw new IOException("the answer has more results than there were operations");
+        }
+        TxnOperation operation = next.next();
+        if (operation.kind == TxnOperation.Kind.GET) {
+            return json.currentToken() == JsonToken.VALUE_NULL
+                    ? Optional.empty()
+                    : Optional.of(Responses.keyValue(json));
+        }
+        NumberFields numbers = new NumberFields();
+        Responses.object(json, numbers);
+        return switch (operation.kind) {
+            case PUT ->
+                new PutResult(
+                        numbers.need("version") == 1,
+                        numbers.need("version"),
+                        numbers.need("createRevision"),
+                        numbers.need("modRevision"));
+            case DELETE -> numbers.need("deleted") > 0;
+            default -> numbers.need("value");
+        };
+    }
+}

@@ -1,0 +1,77 @@
+package io.balsa.client.internal.call;
+
+import io.balsa.client.internal.net.HttpTransport;
+import io.balsa.client.internal.protocol.BatchEntry;
+import io.balsa.client.internal.protocol.IdempotencyKey;
+import io.balsa.client.internal.protocol.Precondition;
+import io.balsa.client.internal.protocol.RequestTarget;
+import io.balsa.client.internal.support.JsonBytes;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CancellationException;
+import java.util.function.Supplier;
+
+/** Builds a {@code POST /v1/batch} request. */
+final class BatchRequest {
+    private static final Map<String, String> HEADERS = Map.of("Content-Type", "application/json");
+
+    private BatchRequest() {}
+
+    /** A request that waits as long as the most patient of its operations. */
+    static HttpTransport.Request of(BatchEntry.Queue queue, List<BatchedExchange> operations, Supplier<byte[]> body) {
+        Duration timeout = Duration.ZERO;
+        for (BatchedExchange operation : operations) {
+            Duration own = operation.form.timeout();
+            timeout = own.compareTo(timeout) > 0 ? own : timeout;
+        }
+        RequestTarget target =
+                RequestTarget.path("/v1/batch").with(queue.consistency).withTimeout(timeout);
+        return new HttpTransport.Request("POST", target.toString(), headers(operations), body);
+    }
+
+    /** What holds for all that are applied once at most is the oldest revision. Of what observers add there is room for one's. */
+    private static Map<String, String> headers(List<BatchedExchange> operations) {
+        long since = Long.MAX_VALUE;
+        Map<String, String> added = Map.of();
+        for (BatchedExchange operation : operations) {
+            added = added.isEmpty() ? operation.operation.headers() : added;
+            IdempotencyKey once = operation.form.once();
+            since = once == null ? since : Math.min(since, once.since());
+        }
+        if (since == Long.MAX_VALUE && added.isEmpty()) {
+            return HEADERS;
+        }
+        Map<String, String> headers = new HashMap<>(added);
+        headers.putAll(HEADERS);
+        if (since != Long.MAX_VALUE) {
+            headers.put(Precondition.SINCE, String.valueOf(since));
+        }
+        return headers;
+    }
+
+    /** The body with those operations that were not given up, which are added to {@code written}. */
+    static byte[] body(List<BatchedExchange> operations, List<BatchedExchange> written) {
+        long bytesMax = 32;
+        for (BatchedExchange operation : operations) {
+            bytesMax += operation.form.bytesMax() + 1;
+        }
+        JsonBytes json = new JsonBytes((int) Math.min(bytesMax, 2L * BatchLane.BYTES_MAX));
+        json.raw("{\"operations\":[");
+        for (BatchedExchange operation : operations) {
+            if (!written.isEmpty()) {
+                json.raw(",");
+            }
+            if (operation.writeTo(json)) {
+                written.add(operation);
+            } else if (!written.isEmpty()) {
+                json.dropLast();
+            }
+        }
+        if (written.isEmpty()) {
+            throw new CancellationException("given up before it was sent");
+        }
+        return json.raw("]}").toBytes();
+    }
+}

@@ -1,0 +1,52 @@
+package io.balsa.client.internal.call;
+
+import io.balsa.client.Lease;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+
+/**
+ * Transforms and discards the futures of calls. Unlike {@code thenApply}: it fails with what the call fails with, not with a wrapper, and a cancel ends the
+ * call.
+ */
+public final class Futures {
+    private Futures() {}
+
+    /** Cancels a future. If it has already produced a lease, closes that. */
+    public static void discard(CompletableFuture<?> future) {
+        future.cancel(false);
+        if (!future.isCompletedExceptionally() && future.join() instanceof Lease lease) {
+            lease.close();
+        }
+    }
+
+    public static <A, B> CompletableFuture<B> map(CompletableFuture<A> call, Function<A, B> result) {
+        return map(call, result, failure -> {
+            throw failure;
+        });
+    }
+
+    /**
+     * Maps both the result and the failure of a call.
+     *
+     * @param instead answers a failure, or throws it
+     */
+    public static <A, B> CompletableFuture<B> map(
+            CompletableFuture<A> call, Function<A, B> result, Function<RuntimeException, B> instead) {
+        CompletableFuture<B> mapped = new CompletableFuture<>();
+        var unused = call.whenComplete((value, failure) -> {
+            try {
+                if (failure == null) {
+                    mapped.complete(result.apply(value));
+                } else if (failure instanceof RuntimeException known) {
+                    mapped.complete(instead.apply(known));
+                } else {
+                    mapped.completeExceptionally(failure);
+                }
+            } catch (RuntimeException last) {
+                mapped.completeExceptionally(last);
+            }
+        });
+        var unusedToo = mapped.whenComplete((value, failure) -> call.cancel(false));
+        return mapped;
+    }
+}

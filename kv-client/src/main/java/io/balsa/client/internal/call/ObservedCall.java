@@ -1,0 +1,106 @@
+package io.balsa.client.internal.call;
+
+import io.balsa.client.CallObserver;
+import io.balsa.client.internal.net.Endpoint;
+import io.balsa.client.internal.net.HttpTransport;
+import io.balsa.client.internal.net.TransportException;
+import io.balsa.client.internal.protocol.Operation;
+import io.balsa.client.internal.protocol.Outcome;
+import io.balsa.client.internal.support.OneLine;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/** Reports the attempts and the result of one call to its observers. Thread-safe. */
+public final class ObservedCall {
+    private final Observers home;
+    private final List<CallObserver> observers;
+    private final Map<String, String> headers = new HashMap<>();
+
+    ObservedCall(Observers home, List<CallObserver> observers) {
+        this.home = home;
+        this.observers = List.copyOf(observers);
+        home.tell(this.observers, observer -> home.addHeaders(observer.headers(), headers));
+    }
+
+    /** The same operation, whose requests carry what the observers want. */
+    public <T> Operation<T> signed(Operation<T> operation) {
+        return headers.isEmpty() ? operation : operation.with(headers);
+    }
+
+    /** Tells of each attempt before the call hears of it. */
+    public Sender reporting(Sender sender) {
+        return (endpoint, operation) -> new Attempted(sender.open(endpoint, operation), endpoint, operation);
+    }
+
+    /** Tells of the end before the caller hears of it. */
+    public <T> CompletableFuture<T> reporting(CompletableFuture<T> result) {
+        return Futures.map(
+                result,
+                value -> {
+                    home.tell(observers, observer -> observer.ended(null));
+                    return value;
+                },
+                failure -> {
+                    home.tell(observers, observer -> observer.ended(failure));
+                    throw failure;
+                });
+    }
+
+    private void attempted(Endpoint server, @Nullable String problem) {
+        home.tell(observers, observer -> observer.attempted(server.url(), problem));
+    }
+
+    /** Null when the server has done it. */
+    private static @Nullable String problem(
+            Operation<?> operation, HttpTransport.@Nullable Reply reply, @Nullable Throwable failure) {
+        if (reply == null) {
+            return OneLine.of(String.valueOf(TransportException.of(failure).getMessage()));
+        }
+        Outcome outcome = Outcome.of(reply);
+        if (outcome instanceof Outcome.Redirect elsewhere) {
+            return "redirected to " + elsewhere.leader();
+        }
+        boolean isDone = outcome instanceof Outcome.Done
+                || (outcome instanceof Outcome.Refused refused && operation.isAnswer(refused.problem()));
+        return isDone ? null : Outcome.text(reply);
+    }
+
+    private final class Attempted implements HttpTransport.Exchange {
+        private final HttpTransport.Exchange exchange;
+        private final CompletableFuture<HttpTransport.Reply> reply;
+
+        Attempted(HttpTransport.Exchange exchange, Endpoint endpoint, Operation<?> operation) {
+            this.exchange = exchange;
+            this.reply = exchange.reply()
+                    .whenComplete((answer, failure) -> attempted(endpoint, problem(operation, answer, failure)));
+        }
+
+        @Override
+        public void start() {
+            exchange.start();
+        }
+
+        @Override
+        public CompletableFuture<HttpTransport.Reply> reply() {
+            return reply;
+        }
+
+        @Override
+        public boolean maybeSent() {
+            return exchange.maybeSent();
+        }
+
+        @Override
+        public void abort() {
+            exchange.abort();
+        }
+
+        @Override
+        public boolean abortUnsent(String why) {
+            return exchange.abortUnsent(why);
+        }
+    }
+}

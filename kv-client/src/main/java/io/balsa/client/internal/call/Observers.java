@@ -1,0 +1,100 @@
+package io.balsa.client.internal.call;
+
+import io.balsa.client.BalsaClient;
+import io.balsa.client.CallInfo;
+import io.balsa.client.CallObserver;
+import io.balsa.client.ClientObserver;
+import io.balsa.client.LeaseLoss;
+import io.balsa.client.internal.net.ConnectionListener;
+import io.balsa.client.internal.net.Endpoint;
+import io.balsa.client.internal.protocol.Operation;
+import io.balsa.client.internal.support.OneLine;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.Consumer;
+import java.util.logging.Level;
+import java.util.logging.Logger;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/** Dispatches events to the client's observers. Whatever they throw stays here. Immutable but for its log, thread-safe. */
+public final class Observers implements ConnectionListener {
+    public static final Observers NONE = new Observers(List.of());
+
+    private static final Logger LOG = Logger.getLogger(BalsaClient.class.getName());
+    private static final Pattern NAME = Pattern.compile("[A-Za-z0-9_-]+");
+    private static final Pattern VALUE = Pattern.compile("[\\x20-\\x7e]*");
+    /** By these the client says what it wants. */
+    private static final Pattern OWN = Pattern.compile(
+            "(?i)authorization|host|connection|accept|expect|transfer-encoding|(content|if|idempotency)-.*");
+
+    private final List<ClientObserver> all;
+    private volatile boolean hasComplained;
+
+    public Observers(List<ClientObserver> all) {
+        this.all = List.copyOf(all);
+    }
+
+    @Override
+    public boolean isEmpty() {
+        return all.isEmpty();
+    }
+
+    /** Null when nobody observes. */
+    public @Nullable ObservedCall begins(Operation<?> operation, boolean byClient) {
+        if (all.isEmpty()) {
+            return null;
+        }
+        CallInfo call = new CallInfo(operation.verb(), operation.key(), byClient);
+        List<CallObserver> ofCall = new ArrayList<>(all.size());
+        tell(all, observer -> ofCall.add(Objects.requireNonNull(observer.called(call), "called has answered null")));
+        return new ObservedCall(this, ofCall);
+    }
+
+    @Override
+    public void connected(Endpoint server) {
+        tell(all, observer -> observer.connected(server.url()));
+    }
+
+    @Override
+    public void disconnected(Endpoint server) {
+        tell(all, observer -> observer.disconnected(server.url()));
+    }
+
+    public void lost(LeaseLoss loss) {
+        tell(all, observer -> observer.lost(loss));
+    }
+
+    <O> void tell(List<O> observers, Consumer<O> event) {
+        for (O observer : observers) {
+            try {
+                event.accept(observer);
+            } catch (RuntimeException broken) {
+                complain(observer + " has failed, and this client goes on without what it would have done", broken);
+            }
+        }
+    }
+
+    /** Adds those that can go with a request without changing what it means. */
+    void addHeaders(Map<String, String> wanted, Map<String, String> to) {
+        wanted.forEach((name, value) -> {
+            if (NAME.matcher(name).matches()
+                    && VALUE.matcher(value).matches()
+                    && !OWN.matcher(name).matches()) {
+                to.put(name, value);
+            } else {
+                complain("an observer's header is left out: " + OneLine.of(name), null);
+            }
+        });
+    }
+
+    /** Once: it would be the same for each call. */
+    private void complain(String what, @Nullable Throwable why) {
+        if (!hasComplained) {
+            hasComplained = true;
+            LOG.log(Level.WARNING, what, why);
+        }
+    }
+}

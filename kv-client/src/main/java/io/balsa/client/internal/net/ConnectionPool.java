@@ -1,0 +1,173 @@
+package io.balsa.client.internal.net;
+
+import io.netty.channel.Channel;
+import io.netty.channel.EventLoop;
+import io.netty.handler.codec.http.HttpResponse;
+import java.util.ArrayDeque;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongConsumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The pool of connections to one endpoint. A bounded number of exchanges run, each with a connection that is its own until the answer is
+ * whole; the others wait in order, and one that is given up meanwhile leaves without having asked for a connection. Who bounds
+ * the waiting is the caller. All but {@link #enter}, {@link #abandon} and {@link #connect} is confined to the event loop.
+ */
+final class ConnectionPool {
+    /** Well below the servers' own patience with an idle connection, so that none is used as it is being closed. */
+    private static final long IDLE_NANOS_MAX = TimeUnit.SECONDS.toNanos(20);
+
+    private final EventLoop loop;
+    private final Connector connector;
+    private final int connectionsMax;
+    private final LongConsumer onResponse;
+
+    private final ArrayDeque<NettyExchange> waiting = new ArrayDeque<>();
+    /** Most recently used first, so that surplus connections grow old and are closed. */
+    private final ArrayDeque<Connection> idle = new ArrayDeque<>();
+
+    private int busy;
+    private boolean looksAfterIdle;
+
+    ConnectionPool(Connector connector, EventLoop loop, int connectionsMax, LongConsumer onResponse) {
+        this.onResponse = onResponse;
+        this.loop = loop;
+        this.connector = connector;
+        this.connectionsMax = connectionsMax;
+    }
+
+    /** Throws RejectedExecutionException once the event loop has ended. */
+    void enter(NettyExchange exchange) {
+        loop.execute(() -> {
+            if (exchange.isUrgent) {
+                waiting.addFirst(exchange);
+            } else {
+                waiting.add(exchange);
+            }
+            serve();
+        });
+    }
+
+    /** Closes the exchange's connection if the exchange still has one; it may belong to the next exchange by now. */
+    void abandon(NettyExchange exchange) {
+        try {
+            loop.execute(() -> {
+                Connection carrier = exchange.carrier;
+                if (carrier != null) {
+                    carrier.close();
+                }
+            });
+        } catch (RejectedExecutionException ended) {
+            // With its connections.
+        }
+    }
+
+    /** See {@link HttpTransport#onResponse}. */
+    void received(HttpResponse head) {
+        if (head.headers().contains("Raft-Node")) {
+            onResponse.accept(Connection.number(head.headers().get("Raft-Term")));
+        }
+    }
+
+    private void serve() {
+        NettyExchange next;
+        while (busy < connectionsMax && (next = waiting.poll()) != null) {
+            if (next.isOver()) {
+                continue;
+            }
+            busy++;
+            Connection ready = newestIdle();
+            if (ready == null) {
+                connector.connect(new Waiting(next));
+            } else if (!ready.carry(next)) {
+                idle.addFirst(ready);
+                busy--;
+            }
+        }
+    }
+
+    private @Nullable Connection newestIdle() {
+        closeIdleBefore(System.nanoTime() - IDLE_NANOS_MAX);
+        return idle.pollFirst();
+    }
+
+    /** An exchange for which a connection is being opened. */
+    private final class Waiting implements Connector.Caller {
+        private final NettyExchange exchange;
+
+        Waiting(NettyExchange exchange) {
+            this.exchange = exchange;
+        }
+
+        @Override
+        public boolean isOver() {
+            return exchange.isOver();
+        }
+
+        @Override
+        public Runnable prepare(Channel channel, String hostHeader) {
+            Connection connection = new Connection(channel, hostHeader, ConnectionPool.this);
+            return () -> {
+                if (!connection.carry(exchange)) {
+                    isFree(connection);
+                }
+            };
+        }
+
+        @Override
+        public void notConnected(String why, @Nullable Throwable cause) {
+            exchange.fails(why, cause);
+            placeIsFree();
+        }
+    }
+
+    /** Opens a connection that is not counted here. Throws RejectedExecutionException once the event loop has ended. */
+    void connect(Connector.Caller caller) {
+        loop.execute(() -> connector.connect(caller));
+    }
+
+    /** The connection has finished its exchange and can be used for the next. */
+    void isFree(Connection connection) {
+        idle.addFirst(connection);
+        if (!looksAfterIdle) {
+            looksAfterIdle = true;
+            var unused = loop.schedule(this::lookAfterIdle, IDLE_NANOS_MAX, TimeUnit.NANOSECONDS);
+        }
+        placeIsFree();
+    }
+
+    /**
+     * The connection has closed, or is about to.
+     *
+     * @param hadPlace it had an exchange, which counts as running until now
+     */
+    void isGone(Connection connection, boolean hadPlace) {
+        if (hadPlace) {
+            placeIsFree();
+        } else {
+            idle.remove(connection);
+        }
+    }
+
+    private void placeIsFree() {
+        busy--;
+        serve();
+    }
+
+    private void lookAfterIdle() {
+        closeIdleBefore(System.nanoTime() - IDLE_NANOS_MAX);
+        looksAfterIdle = !idle.isEmpty();
+        if (looksAfterIdle) {
+            var unused = loop.schedule(this::lookAfterIdle, IDLE_NANOS_MAX, TimeUnit.NANOSECONDS);
+        }
+    }
+
+    private void closeIdleBefore(long nanoTime) {
+        Connection oldest;
+        while ((oldest = idle.peekLast()) != null && oldest.idleSinceNanos() - nanoTime < 0) {
+            idle.removeLast();
+            oldest.close();
+        }
+    }
+}

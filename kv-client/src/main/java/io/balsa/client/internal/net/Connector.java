@@ -1,0 +1,225 @@
+package io.balsa.client.internal.net;
+
+import io.netty.channel.Channel;
+import io.netty.channel.ConnectTimeoutException;
+import io.netty.channel.EventLoop;
+import io.netty.channel.socket.nio.NioSocketChannel;
+import io.netty.util.concurrent.Future;
+import java.net.ConnectException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.UnknownHostException;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.TimeUnit;
+import javax.net.ssl.SSLContext;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Opens TCP or TLS connections to one endpoint. Tries all addresses of its host name, and looks the name up again when
+ * none accepts: the server may have moved. Confined to the event loop.
+ */
+final class Connector {
+    /** Who needs a connection. Called on the event loop. */
+    interface Caller {
+        /** Needs none any more. */
+        boolean isOver();
+
+        /**
+         * Prepares a channel that is about to be connected.
+         *
+         * @param hostHeader what requests name as {@code Host}
+         * @return run if a connection comes of it
+         */
+        Runnable prepare(Channel channel, String hostHeader);
+
+        /** There is none, for this reason. */
+        void notConnected(String why, @Nullable Throwable cause);
+    }
+
+    /** How long an address that worked is used without looking the name up; a failure ends this at once. */
+    private static final long ADDRESS_NANOS_MAX = TimeUnit.SECONDS.toNanos(30);
+
+    private final Endpoint endpoint;
+    private final EventLoop loop;
+    private final HostResolver names;
+    private final Tls tls;
+    private final ConnectionListener observers;
+    private final int connectMillisMax;
+    private final String hostHeader;
+    /** Null when the endpoint has a name. */
+    private final @Nullable InetAddress address;
+
+    private @Nullable InetAddress worked;
+    private long workedAtNanos;
+
+    /** @param connectTimeout for the connection and the handshake of TLS together */
+    Connector(
+            Endpoint endpoint,
+            EventLoop loop,
+            HostResolver names,
+            Tls tls,
+            Duration connectTimeout,
+            ConnectionListener observers) {
+        this.endpoint = endpoint;
+        this.loop = loop;
+        this.names = names;
+        this.tls = tls;
+        this.observers = observers;
+        this.connectMillisMax = (int) Math.min(Math.max(1, connectTimeout.toMillis()), Integer.MAX_VALUE);
+        this.address = endpoint.address();
+        this.hostHeader = endpoint.authority();
+    }
+
+    void connect(Caller caller) {
+        if (endpoint.isTls()) {
+            var unused =
+                    tls.context().whenCompleteAsync((context, unusable) -> connect(caller, context, unusable), loop);
+            return;
+        }
+        String objection = tls.plainText().objection(endpoint);
+        if (objection.isEmpty()) {
+            search(new Search(caller, null));
+        } else {
+            caller.notConnected(objection, new TlsException(objection, null));
+        }
+    }
+
+    private void connect(Caller caller, @Nullable SSLContext context, @Nullable Throwable unusable) {
+        if (context == null) {
+            caller.notConnected(reason(unusable), unusable);
+        } else {
+            search(new Search(caller, context));
+        }
+    }
+
+    private void search(Search search) {
+        InetAddress known = worked;
+        if (address != null) {
+            search.isOnlyFor(address);
+        } else if (known != null && System.nanoTime() - workedAtNanos < ADDRESS_NANOS_MAX) {
+            search.tryNext(List.of(known).iterator());
+        } else {
+            search.lookUp(false);
+        }
+    }
+
+    /** Tries one address after the other for one caller. */
+    private final class Search {
+        private final Caller caller;
+        /** Null for plain HTTP. */
+        private final @Nullable SSLContext context;
+
+        private final Set<InetAddress> tried = new HashSet<>();
+        private boolean lookedUpAnew;
+        private @Nullable Throwable failure;
+
+        Search(Caller caller, @Nullable SSLContext context) {
+            this.caller = caller;
+            this.context = context;
+        }
+
+        void isOnlyFor(InetAddress given) {
+            lookedUpAnew = true;
+            tryNext(List.of(given).iterator());
+        }
+
+        void lookUp(boolean anew) {
+            lookedUpAnew = anew;
+            var unused = names.lookUp(endpoint.host(), anew)
+                    .whenCompleteAsync(
+                            (addresses, unknown) -> {
+                                if (unknown != null && failure == null) {
+                                    failure = unknown;
+                                }
+                                tryNext(
+                                        addresses == null
+                                                ? List.<InetAddress>of().iterator()
+                                                : addresses.iterator());
+                            },
+                            loop);
+        }
+
+        void tryNext(Iterator<InetAddress> left) {
+            while (left.hasNext() && !caller.isOver()) {
+                InetAddress next = left.next();
+                if (tried.add(next) && dial(next, left)) {
+                    return;
+                }
+            }
+            if (lookedUpAnew || caller.isOver()) {
+                caller.notConnected(reason(failure), failure);
+            } else {
+                lookUp(true);
+            }
+        }
+
+        /** False when no socket could be opened, for want of file descriptors for example. */
+        private boolean dial(InetAddress next, Iterator<InetAddress> left) {
+            try {
+                NioSocketChannel channel = new NioSocketChannel();
+                channel.config().setTcpNoDelay(true).setConnectTimeoutMillis(connectMillisMax);
+                Runnable connected = caller.prepare(channel, hostHeader);
+                var unused = loop.register(channel);
+                Future<?> usable = channel.connect(new InetSocketAddress(next, endpoint.port()));
+                if (context != null) {
+                    usable = new TlsHandshake(
+                                    channel,
+                                    Tls.engine(context, endpoint),
+                                    connectMillisMax,
+                                    why -> tls.explained(why, endpoint))
+                            .after(usable);
+                }
+                usable.addListener(end -> {
+                    if (end.isSuccess() && !observers.isEmpty()) {
+                        observers.connected(endpoint);
+                        channel.closeFuture().addListener(closed -> observers.disconnected(endpoint));
+                    }
+                    dialled(end, connected, next, left);
+                });
+                return true;
+            } catch (RuntimeException noSocket) {
+                failure = noSocket;
+                return false;
+            }
+        }
+
+        /** A server that was reached and cannot be talked to says more than an address at which there is none. */
+        private void failed(Throwable why) {
+            if (!(failure instanceof TlsException)) {
+                failure = why;
+            }
+        }
+
+        private void dialled(Future<?> dialled, Runnable connected, InetAddress to, Iterator<InetAddress> left) {
+            if (dialled.isSuccess()) {
+                worked = to;
+                workedAtNanos = System.nanoTime();
+                connected.run();
+            } else {
+                failed(dialled.cause());
+                tryNext(left);
+            }
+        }
+    }
+
+    /** In a few words; the exception's own are often none. */
+    private static String reason(@Nullable Throwable failure) {
+        Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
+        if (cause instanceof ConnectTimeoutException) {
+            return "no connection in time";
+        }
+        if (cause instanceof ConnectException) {
+            return "connection refused";
+        }
+        if (cause instanceof UnknownHostException) {
+            return "unknown host";
+        }
+        String message = cause == null ? null : cause.getMessage();
+        return message == null ? String.valueOf(cause) : message;
+    }
+}

@@ -1,0 +1,90 @@
+package io.balsa.client.internal.net;
+
+import java.io.ByteArrayOutputStream;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A long-polling request on a dedicated connection. The connections that calls
+ * share are few: some such requests would keep all others waiting.
+ */
+public final class LongPoll implements HttpTransport.Exchange {
+    private final Supplier<HttpTransport.Stream> connects;
+    private final Duration silenceMax;
+    private final CompletableFuture<HttpTransport.Reply> reply = new CompletableFuture<>();
+    private final ByteArrayOutputStream body = new ByteArrayOutputStream();
+
+    // Guarded by this.
+    private HttpTransport.@Nullable Stream stream;
+    private boolean isOver;
+
+    /**
+     * Creates a request that has not started.
+     *
+     * @param silenceMax how long the answer may take at most
+     */
+    public LongPoll(Supplier<HttpTransport.Stream> connects, Duration silenceMax) {
+        this.connects = connects;
+        this.silenceMax = silenceMax;
+    }
+
+    @Override
+    public void start() {
+        HttpTransport.Stream opened;
+        synchronized (this) {
+            if (isOver) {
+                return;
+            }
+            opened = connects.get();
+            stream = opened;
+        }
+        read(opened);
+    }
+
+    private void read(HttpTransport.Stream from) {
+        var unused = from.read(silenceMax).whenComplete((part, failure) -> {
+            if (part == null) {
+                reply.completeExceptionally(
+                        failure == null ? new TransportException("cancelled", true, null) : failure);
+                return;
+            }
+            body.writeBytes(part.bytes());
+            if (part.isLast()) {
+                reply.complete(new HttpTransport.Reply(part.status(), part.location(), "", body.toByteArray()));
+                from.close();
+            } else {
+                read(from);
+            }
+        });
+    }
+
+    @Override
+    public CompletableFuture<HttpTransport.Reply> reply() {
+        return reply;
+    }
+
+    @Override
+    public synchronized boolean maybeSent() {
+        return stream != null;
+    }
+
+    @Override
+    public void abort() {
+        HttpTransport.Stream open;
+        synchronized (this) {
+            isOver = true;
+            open = stream;
+        }
+        if (open != null) {
+            open.close();
+        }
+    }
+
+    /** It is sent at once. */
+    @Override
+    public boolean abortUnsent(String why) {
+        return false;
+    }
+}

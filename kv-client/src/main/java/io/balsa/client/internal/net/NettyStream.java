@@ -1,0 +1,199 @@
+package io.balsa.client.internal.net;
+
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.EventLoop;
+import io.netty.handler.codec.http.HttpContent;
+import io.netty.handler.codec.http.HttpHeaderNames;
+import io.netty.handler.codec.http.HttpObject;
+import io.netty.handler.codec.http.HttpResponse;
+import io.netty.handler.codec.http.HttpStatusClass;
+import io.netty.handler.codec.http.LastHttpContent;
+import io.netty.util.ReferenceCountUtil;
+import io.netty.util.concurrent.ScheduledFuture;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A streaming response on a dedicated connection, with backpressure. It takes from the socket what one read needs, so what the client does not read fills the
+ * socket's buffers and then stops the server. Its state is confined to the event loop.
+ */
+final class NettyStream extends ChannelInboundHandlerAdapter implements HttpTransport.Stream, Connector.Caller {
+    private final HttpTransport.Request request;
+    private final EventLoop loop;
+    private final Consumer<HttpResponse> onHead;
+
+    private @Nullable Channel channel;
+    private @Nullable CompletableFuture<HttpTransport.Part> wanted;
+    private @Nullable ScheduledFuture<?> silence;
+    private @Nullable HttpResponse head;
+    /** Has come and was not wanted yet. */
+    private final ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+
+    private boolean isWhole;
+    private @Nullable TransportException failure;
+
+    NettyStream(HttpTransport.Request request, EventLoop loop, Consumer<HttpResponse> onHead) {
+        this.onHead = onHead;
+        this.request = request;
+        this.loop = loop;
+    }
+
+    void start(ConnectionPool connections) {
+        try {
+            connections.connect(this);
+        } catch (RejectedExecutionException closed) {
+            // Reads say so.
+        }
+    }
+
+    @Override
+    public CompletableFuture<HttpTransport.Part> read(Duration silenceMax) {
+        CompletableFuture<HttpTransport.Part> next = new CompletableFuture<>();
+        try {
+            loop.execute(() -> want(next, silenceMax));
+        } catch (RejectedExecutionException closed) {
+            next.completeExceptionally(new TransportException("closed", true, closed));
+        }
+        return next;
+    }
+
+    private void want(CompletableFuture<HttpTransport.Part> next, Duration silenceMax) {
+        wanted = next;
+        if (failure != null) {
+            fail(failure);
+            return;
+        }
+        String why = "nothing came for " + silenceMax.toSeconds() + " s";
+        silence = loop.schedule(
+                () -> fail(new TransportException(why, true, null)), silenceMax.toNanos(), TimeUnit.NANOSECONDS);
+        readOn();
+    }
+
+    /** Answers the read under way with what there is, or has more taken from the socket. */
+    private void readOn() {
+        CompletableFuture<HttpTransport.Part> next = wanted;
+        if (next == null) {
+            return;
+        }
+        if (head != null && (bytes.size() > 0 || isWhole)) {
+            String location = head.headers().get(HttpHeaderNames.LOCATION, "");
+            HttpTransport.Part part =
+                    new HttpTransport.Part(head.status().code(), location, bytes.toByteArray(), isWhole);
+            bytes.reset();
+            isHeard();
+            next.complete(part);
+        } else if (channel != null) {
+            channel.read();
+        }
+    }
+
+    private void isHeard() {
+        wanted = null;
+        if (silence != null) {
+            silence.cancel(false);
+            silence = null;
+        }
+    }
+
+    @Override
+    public boolean isOver() {
+        return failure != null;
+    }
+
+    @Override
+    public Runnable prepare(Channel prepared, String hostHeader) {
+        prepared.config().setAutoRead(false);
+        return () -> {
+            // Not before: each address has a channel of its own, and this is a handler of one.
+            prepared.pipeline().addLast(Connection.codec(), this);
+            if (isOver()) {
+                close(prepared);
+                return;
+            }
+            channel = prepared;
+            prepared.writeAndFlush(Connection.request(
+                            request, hostHeader, request.body().get()))
+                    .addListener(sent -> {
+                        if (!sent.isSuccess()) {
+                            notConnected(String.valueOf(sent.cause().getMessage()), sent.cause());
+                        }
+                    });
+            readOn();
+        };
+    }
+
+    @Override
+    public void notConnected(String why, @Nullable Throwable cause) {
+        fail(new TransportException(why, true, cause));
+    }
+
+    @Override
+    public void channelRead(ChannelHandlerContext context, Object message) throws IOException {
+        try {
+            if (((HttpObject) message).decoderResult().isFailure()) {
+                throw new IOException("an answer that is not HTTP");
+            }
+            if (message instanceof HttpResponse begun) {
+                onHead.accept(begun);
+                // 1xx comes before the answer and says nothing of it.
+                head = begun.status().codeClass() == HttpStatusClass.INFORMATIONAL ? null : begun;
+            }
+            if (message instanceof HttpContent part && head != null) {
+                part.content().readBytes(bytes, part.content().readableBytes());
+                isWhole |= message instanceof LastHttpContent;
+            }
+        } finally {
+            ReferenceCountUtil.release(message);
+        }
+    }
+
+    @Override
+    public void channelReadComplete(ChannelHandlerContext context) {
+        readOn();
+    }
+
+    @Override
+    public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
+        notConnected(String.valueOf(cause.getMessage()), cause);
+    }
+
+    @Override
+    public void channelInactive(ChannelHandlerContext context) {
+        notConnected("the connection was closed", null);
+    }
+
+    /** The first reason stays. */
+    private void fail(TransportException why) {
+        TransportException first = failure == null ? why : failure;
+        failure = first;
+        CompletableFuture<HttpTransport.Part> next = wanted;
+        isHeard();
+        if (channel != null) {
+            close(channel);
+        }
+        if (next != null) {
+            next.completeExceptionally(first);
+        }
+    }
+
+    private static void close(Channel ended) {
+        var unused = ended.close();
+    }
+
+    @Override
+    public void close() {
+        try {
+            loop.execute(() -> fail(new TransportException("closed", true, null)));
+        } catch (RejectedExecutionException ended) {
+            // With its connections.
+        }
+    }
+}

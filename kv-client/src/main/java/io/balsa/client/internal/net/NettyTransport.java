@@ -1,0 +1,166 @@
+package io.balsa.client.internal.net;
+
+import io.balsa.client.internal.support.DaemonThreads;
+import io.netty.channel.EventLoop;
+import io.netty.channel.SingleThreadIoEventLoop;
+import io.netty.channel.nio.NioIoHandler;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.ObjLongConsumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Implements {@link HttpTransport} on one Netty event loop, and hands responses to the callback executor. Nothing is repeated here, and nothing is logged: whatever goes wrong is told
+ * to the exchange that it concerns.
+ */
+public final class NettyTransport implements HttpTransport {
+    /** More than the work needs: callers attach their own. */
+    private static final int THREADS = 4;
+
+    private static final int THREAD_IDLE_SECONDS = 30;
+    private static final int CLOSE_SECONDS_MAX = 5;
+
+    private final Tls tls;
+    private final Duration connectTimeout;
+    private final int connectionsPerEndpointMax;
+    private final HostResolver names;
+    private final ConnectionListener observers;
+    private final @Nullable ExecutorService ownThreads;
+    private final Executor callbacks;
+    private final Map<Endpoint, ConnectionPool> byEndpoint = new ConcurrentHashMap<>();
+    private final Set<NettyExchange> running = ConcurrentHashMap.newKeySet();
+    private final EventLoop loop;
+    private volatile boolean closed;
+    private volatile ObjLongConsumer<Endpoint> listener = (endpoint, term) -> {};
+
+    /**
+     * Creates a transport and its event loop.
+     *
+     * @param name what the threads' names begin with
+     * @param callbacks runs what waits for answers; null: threads of its own
+     */
+    public NettyTransport(
+            String name,
+            Tls tls,
+            Duration connectTimeout,
+            int connectionsPerEndpointMax,
+            HostResolver.Resolver resolver,
+            @Nullable Executor callbacks,
+            ConnectionListener observers) {
+        this.tls = tls;
+        this.observers = observers;
+        this.connectTimeout = connectTimeout;
+        this.connectionsPerEndpointMax = connectionsPerEndpointMax;
+        this.names = new HostResolver(resolver, newThreads(name + "-names"));
+        ExecutorService own = callbacks == null ? newThreads(name) : null;
+        this.ownThreads = own;
+        this.callbacks = own == null ? Objects.requireNonNull(callbacks) : own;
+        Connection.loadClasses();
+        // Not in a group: the end of one is told by a thread that Netty starts for that, and which keeps the program
+        // alive.
+        this.loop = new SingleThreadIoEventLoop(null, new DaemonThreads(name + "-io"), NioIoHandler.newFactory());
+    }
+
+    private static ExecutorService newThreads(String name) {
+        ThreadPoolExecutor threads = new ThreadPoolExecutor(
+                THREADS,
+                THREADS,
+                THREAD_IDLE_SECONDS,
+                TimeUnit.SECONDS,
+                new LinkedBlockingQueue<>(),
+                new DaemonThreads(name));
+        threads.allowCoreThreadTimeOut(true);
+        return threads;
+    }
+
+    @Override
+    public boolean answersOn(Thread thread) {
+        return loop.inEventLoop(thread);
+    }
+
+    @Override
+    public Exchange open(Endpoint endpoint, Request request) {
+        return new NettyExchange(this, connections(endpoint), request, this::callBack, false);
+    }
+
+    @Override
+    public Exchange openOwn(Endpoint endpoint, Request request) {
+        return new NettyExchange(this, connections(endpoint), request, Runnable::run, false);
+    }
+
+    @Override
+    public Exchange openUrgent(Endpoint endpoint, Request request) {
+        return new NettyExchange(this, connections(endpoint), request, Runnable::run, true);
+    }
+
+    @Override
+    public void onResponse(ObjLongConsumer<Endpoint> newListener) {
+        listener = newListener;
+    }
+
+    @Override
+    public Stream stream(Endpoint endpoint, Request request) {
+        NettyStream stream = new NettyStream(
+                request.with(Map.of(Connection.FORWARD, "true")), loop, connections(endpoint)::received);
+        stream.start(connections(endpoint));
+        return stream;
+    }
+
+    private ConnectionPool connections(Endpoint endpoint) {
+        return byEndpoint.computeIfAbsent(
+                endpoint,
+                e -> new ConnectionPool(
+                        new Connector(e, loop, names, tls, connectTimeout, observers),
+                        loop,
+                        connectionsPerEndpointMax,
+                        term -> listener.accept(e, term)));
+    }
+
+    /** False when it came too late, since the transport is closed. */
+    boolean begins(NettyExchange exchange) {
+        running.add(exchange);
+        return !closed;
+    }
+
+    void ends(NettyExchange exchange) {
+        running.remove(exchange);
+    }
+
+    /** Runs what waits for an answer, not on the event loop unless it is wanted: one caller's code that blocks would hold up all. */
+    private void callBack(Runnable told) {
+        try {
+            callbacks.execute(told);
+        } catch (RuntimeException refused) {
+            // Closed, full or broken: whoever waits must hear of it all the same.
+            told.run();
+        }
+    }
+
+    @Override
+    public void close() {
+        closed = true;
+        running.forEach(NettyExchange::abort);
+        var unused = loop.shutdownGracefully(0, CLOSE_SECONDS_MAX, TimeUnit.SECONDS);
+        try {
+            // Whoever is called by the event loop would wait for himself.
+            if (!loop.inEventLoop()) {
+                loop.awaitTermination(CLOSE_SECONDS_MAX, TimeUnit.SECONDS);
+            }
+        } catch (InterruptedException interrupted) {
+            Thread.currentThread().interrupt();
+        } finally {
+            names.close();
+            if (ownThreads != null) {
+                ownThreads.shutdown();
+            }
+        }
+    }
+}

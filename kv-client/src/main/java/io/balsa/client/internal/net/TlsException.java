@@ -1,0 +1,102 @@
+package io.balsa.client.internal.net;
+
+import io.netty.handler.ssl.NotSslRecordException;
+import io.netty.handler.ssl.SslHandshakeTimeoutException;
+import java.io.IOException;
+import java.nio.channels.ClosedChannelException;
+import java.security.cert.CertPathBuilderException;
+import java.security.cert.CertificateException;
+import java.security.cert.CertificateExpiredException;
+import java.security.cert.CertificateNotYetValidException;
+import java.util.List;
+import java.util.regex.Pattern;
+import javax.net.ssl.SSLHandshakeException;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A TLS failure that a retry on the same server would not fix. It has seen nothing of a request. The message names the cause in
+ * words.
+ */
+final class TlsException extends IOException {
+    private static final long serialVersionUID = 1L;
+
+    private static final String ALERT = "Received fatal alert: ";
+    private static final Pattern ABOUT_CERTIFICATES = Pattern.compile(ALERT + "([a-z_]*certificate[a-z_]*|unknown_ca)");
+    /** What a server says that wants a certificate and got none. */
+    private static final List<String> WANTS_CERTIFICATE =
+            List.of("certificate_required", "bad_certificate", "handshake_failure");
+
+    TlsException(String message, @Nullable Throwable cause) {
+        super(message, cause);
+    }
+
+    /** The server refuses that of the client, or wants one. */
+    boolean isAboutOwnCertificate() {
+        for (Throwable cause = getCause(); cause != null; cause = cause.getCause()) {
+            if (ABOUT_CERTIFICATES.matcher(String.valueOf(cause.getMessage())).find()) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /**
+     * In words, if {@code failure} is one of TLS; else as it is.
+     *
+     * @param trusted whose authorities are trusted: a file, or the JVM
+     * @param hasCertificate the client has one of its own
+     * @param problem why the client's files are not used as they are now; empty: they are
+     */
+    static Throwable of(Throwable failure, String host, String trusted, boolean hasCertificate, String problem) {
+        String why = null;
+        for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
+            String words = words(cause, host, trusted, hasCertificate);
+            why = words == null ? why : words; // The innermost says most.
+        }
+        if (why != null) {
+            return new TlsException(
+                    why + (problem.isEmpty() ? "" : "; the client's files have changed, but " + problem), failure);
+        }
+        if (failure instanceof SslHandshakeTimeoutException) {
+            return new IOException("no TLS handshake in time", failure);
+        }
+        if (failure instanceof ClosedChannelException) {
+            return new IOException("the connection was closed during the TLS handshake", failure);
+        }
+        return failure;
+    }
+
+    private static @Nullable String words(Throwable cause, String host, String trusted, boolean hasCertificate) {
+        String message = String.valueOf(cause.getMessage());
+        if (cause instanceof NotSslRecordException) {
+            return "the other end speaks plain HTTP, not TLS; its address begins with http://";
+        }
+        if (cause instanceof CertificateExpiredException) {
+            return "the server's certificate has expired (" + message + ")";
+        }
+        if (cause instanceof CertificateNotYetValidException) {
+            return "the server's certificate is not valid yet (" + message + ")";
+        }
+        if (cause instanceof CertPathBuilderException) {
+            return "the server's certificate is signed by no authority that " + trusted + " trusts";
+        }
+        // The JDK has no class of its own for another name.
+        if (cause.getClass() == CertificateException.class) {
+            return "the server's certificate is not for " + host + " (" + message + ")";
+        }
+        int alert = message.indexOf(ALERT); // Newer JDKs have more in front of it.
+        if (cause instanceof SSLHandshakeException && alert >= 0) {
+            return alert(message.substring(alert + ALERT.length()), hasCertificate);
+        }
+        return null;
+    }
+
+    private static String alert(String alert, boolean hasCertificate) {
+        if (!hasCertificate && WANTS_CERTIFICATE.contains(alert)) {
+            return "the server wants a certificate of the client, which has none (" + alert + ")";
+        }
+        return hasCertificate && ABOUT_CERTIFICATES.matcher(ALERT + alert).matches()
+                ? "the server refuses the client's certificate (" + alert + ")"
+                : "the server refuses the handshake (" + alert + ")";
+    }
+}

@@ -1,0 +1,129 @@
+package io.balsa.client.internal.pem;
+
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.nio.charset.Charset;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.security.PrivateKey;
+import java.security.cert.CertificateException;
+import java.security.cert.CertificateFactory;
+import java.security.cert.X509Certificate;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A PEM file (RFC 7468) at one moment, as people save it: with text around the blocks, CRLF, and a byte-order mark. Two are equal
+ * when nothing has changed.
+ *
+ * @param trouble why it could not be read; null: it was
+ */
+public record PemFile(Path path, String text, @Nullable String trouble) {
+    private static final int BYTES_MAX = 1 << 20;
+    private static final String BEGIN = "-----BEGIN ";
+    private static final String DASHES = "-----";
+
+    /**
+     * What is between two lines like {@code -----BEGIN CERTIFICATE-----}.
+     *
+     * @param label what kind of thing it is, like {@code CERTIFICATE}
+     */
+    record Block(String label, String content) {
+        /** Throws {@link IllegalArgumentException} when this is no base64. */
+        byte[] bytes() {
+            return Base64.getDecoder().decode(content.replaceAll("\\s", ""));
+        }
+    }
+
+    /** Never fails: an error is thrown when the content is requested. */
+    public static PemFile read(Path path) {
+        try {
+            if (Files.isDirectory(path)) {
+                return new PemFile(path, "", path + " is a directory, not a PEM file");
+            }
+            if (Files.size(path) > BYTES_MAX) {
+                return new PemFile(
+                        path, "", path + " is larger than " + (BYTES_MAX >> 20) + " MiB, so it is no PEM file");
+            }
+            return new PemFile(path, decode(Files.readAllBytes(path)), null);
+        } catch (NoSuchFileException missing) {
+            return new PemFile(path, "", path + " does not exist");
+        } catch (AccessDeniedException denied) {
+            return new PemFile(
+                    path, "", path + " cannot be read: no permission for the user " + System.getProperty("user.name"));
+        } catch (IOException failure) {
+            return new PemFile(path, "", path + " cannot be read: " + failure.getMessage());
+        }
+    }
+
+    /** Returns the first private key: PKCS#8, PKCS#1 or SEC1, without a password. */
+    public PrivateKey privateKey() throws IOException {
+        return PrivateKeys.read(this);
+    }
+
+    /** Returns all certificates in file order; at least one. */
+    public List<X509Certificate> certificates() throws IOException {
+        List<X509Certificate> certificates = new ArrayList<>();
+        for (Block block : blocks()) {
+            if (!block.label().endsWith("CERTIFICATE")) {
+                continue;
+            }
+            try {
+                certificates.add((X509Certificate) CertificateFactory.getInstance("X.509")
+                        .generateCertificate(new ByteArrayInputStream(block.bytes())));
+            } catch (CertificateException | IllegalArgumentException damaged) {
+                throw new IOException(
+                        path + " has a damaged certificate, number " + (certificates.size() + 1), damaged);
+            }
+        }
+        if (certificates.isEmpty()) {
+            throw new IOException(
+                    path + " has no certificate, only " + blocks().get(0).label());
+        }
+        return certificates;
+    }
+
+    /** PEM is ASCII, but for what is around the blocks; some editors and shells on Windows write UTF-16. */
+    private static String decode(byte[] bytes) {
+        int first = bytes.length < 2 ? 0 : Byte.toUnsignedInt(bytes[0]) << 8 | Byte.toUnsignedInt(bytes[1]);
+        Charset charset = first == 0xfeff || first == 0xfffe ? StandardCharsets.UTF_16 : StandardCharsets.ISO_8859_1;
+        return new String(bytes, charset);
+    }
+
+    /** All blocks, at least one. */
+    List<Block> blocks() throws IOException {
+        if (trouble != null) {
+            throw new IOException(trouble);
+        }
+        List<Block> blocks = new ArrayList<>();
+        int begin = text.indexOf(BEGIN);
+        while (begin >= 0) {
+            int labelStart = begin + BEGIN.length();
+            int labelEnd = text.indexOf(DASHES, labelStart);
+            String label = labelEnd < 0 ? "" : text.substring(labelStart, labelEnd);
+            String endLine = "-----END " + label + DASHES;
+            int end = labelEnd < 0 ? -1 : text.indexOf(endLine, labelEnd + DASHES.length());
+            if (end < 0) {
+                throw new IOException(path + " is cut off: a block begins in line "
+                        + (1 + text.substring(0, begin).lines().count()) + " and does not end");
+            }
+            blocks.add(new Block(label, text.substring(labelEnd + DASHES.length(), end)));
+            begin = text.indexOf(BEGIN, end + endLine.length());
+        }
+        if (blocks.isEmpty()) {
+            throw new IOException(path + " is no PEM file: it has no line like -----BEGIN CERTIFICATE-----");
+        }
+        return blocks;
+    }
+
+    /** Without the text, which may be a secret. */
+    @Override
+    public String toString() {
+        return path.toString();
+    }
+}

@@ -1,0 +1,138 @@
+package io.balsa.client.internal.pem;
+
+import java.io.IOException;
+import java.nio.BufferUnderflowException;
+import java.nio.ByteBuffer;
+import java.security.KeyFactory;
+import java.security.NoSuchAlgorithmException;
+import java.security.PrivateKey;
+import java.security.spec.InvalidKeySpecException;
+import java.security.spec.PKCS8EncodedKeySpec;
+import java.util.List;
+
+/**
+ * Private keys as tools write them. The JDK reads PKCS#8 only; the older forms for RSA (PKCS#1) and for elliptic curves (SEC 1) are what
+ * PKCS#8 has inside, so they get its envelope:
+ *
+ * <pre>
+ *   SEQUENCE { INTEGER 0, SEQUENCE { OID of the algorithm, its parameters }, OCTET STRING { the older form } }
+ * </pre>
+ */
+final class PrivateKeys {
+    private static final List<String> ALGORITHMS = List.of("RSA", "EC", "EdDSA", "RSASSA-PSS", "DSA");
+
+    private static final int INTEGER = 0x02;
+    private static final int OCTET_STRING = 0x04;
+    private static final int SEQUENCE = 0x30;
+    private static final int FIRST_OPTION = 0xa0;
+
+    /** rsaEncryption, 1.2.840.113549.1.1.1, and NULL for its parameters. */
+    private static final byte[] RSA = {6, 9, 42, (byte) 0x86, 72, (byte) 0x86, (byte) 0xf7, 13, 1, 1, 1, 5, 0};
+
+    /** id-ecPublicKey, 1.2.840.10045.2.1; the parameters name the curve. */
+    private static final byte[] ELLIPTIC = {6, 7, 42, (byte) 0x86, 72, (byte) 0xce, 61, 2, 1};
+
+    private PrivateKeys() {}
+
+    /** The first key in {@code file}. */
+    static PrivateKey read(PemFile file) throws IOException {
+        for (PemFile.Block block : file.blocks()) {
+            if (!block.label().endsWith("PRIVATE KEY")) {
+                continue;
+            }
+            if (block.label().startsWith("ENCRYPTED") || block.content().contains("ENCRYPTED")) {
+                throw new IOException(file.path() + " is encrypted, and nobody is there to type its password: write it"
+                        + " without one (openssl pkey -in " + file.path() + " -out NEW)");
+            }
+            try {
+                return decode(file, pkcs8(block));
+            } catch (IllegalArgumentException | BufferUnderflowException damaged) {
+                throw new IOException(file.path() + " has a damaged private key", damaged);
+            }
+        }
+        throw new IOException(file.path() + " has no private key, only "
+                + file.blocks().get(0).label());
+    }
+
+    private static PrivateKey decode(PemFile file, byte[] pkcs8) throws IOException {
+        for (String algorithm : ALGORITHMS) {
+            try {
+                return KeyFactory.getInstance(algorithm).generatePrivate(new PKCS8EncodedKeySpec(pkcs8));
+            } catch (InvalidKeySpecException | NoSuchAlgorithmException other) {
+                // Of another algorithm.
+            }
+        }
+        throw new IOException(file.path() + " has a private key that is damaged or of an unknown kind; known are "
+                + String.join(", ", ALGORITHMS));
+    }
+
+    private static byte[] pkcs8(PemFile.Block block) {
+        byte[] key = block.bytes();
+        return switch (block.label()) {
+            case "RSA PRIVATE KEY" -> envelope(RSA, key);
+            case "EC PRIVATE KEY" -> envelope(concat(ELLIPTIC, curve(key)), key);
+            default -> key;
+        };
+    }
+
+    private static byte[] envelope(byte[] algorithm, byte[] key) {
+        return element(
+                SEQUENCE,
+                concat(element(INTEGER, new byte[1]), element(SEQUENCE, algorithm), element(OCTET_STRING, key)));
+    }
+
+    /** From {@code SEQUENCE { INTEGER 1, OCTET STRING, [0] { the curve }, … }}. */
+    private static byte[] curve(byte[] key) {
+        ByteBuffer fields = ByteBuffer.wrap(key);
+        fields.get();
+        length(fields);
+        while (true) {
+            int tag = Byte.toUnsignedInt(fields.get());
+            byte[] content = new byte[length(fields)];
+            fields.get(content);
+            if (tag == FIRST_OPTION) {
+                return content;
+            }
+        }
+    }
+
+    private static int length(ByteBuffer in) {
+        int first = Byte.toUnsignedInt(in.get());
+        int length = first;
+        if (first > 0x7f) {
+            length = 0;
+            for (int i = 0; i < first - 0x80; i++) {
+                length = length << 8 | Byte.toUnsignedInt(in.get());
+            }
+        }
+        if (length < 0 || length > in.remaining()) {
+            throw new BufferUnderflowException();
+        }
+        return length;
+    }
+
+    private static byte[] element(int tag, byte[] content) {
+        int length = content.length;
+        byte[] head;
+        if (length < 0x80) {
+            head = new byte[] {(byte) tag, (byte) length};
+        } else if (length < 0x100) {
+            head = new byte[] {(byte) tag, (byte) 0x81, (byte) length};
+        } else {
+            head = new byte[] {(byte) tag, (byte) 0x82, (byte) (length >> 8), (byte) length};
+        }
+        return concat(head, content);
+    }
+
+    private static byte[] concat(byte[]... parts) {
+        int length = 0;
+        for (byte[] part : parts) {
+            length += part.length;
+        }
+        ByteBuffer all = ByteBuffer.allocate(length);
+        for (byte[] part : parts) {
+            all.put(part);
+        }
+        return all.array();
+    }
+}

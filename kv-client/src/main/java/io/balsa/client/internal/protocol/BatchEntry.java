@@ -1,0 +1,93 @@
+package io.balsa.client.internal.protocol;
+
+import io.balsa.client.Consistency;
+import io.balsa.client.internal.support.JsonBytes;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.Queue;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * An operation encoded as an entry of a batch.
+ *
+ * @param key UTF-8: the servers take no other; for a renewal, the lease id in decimal
+ * @param value null when the operation has none
+ * @param timeout how long the caller waits
+ */
+@SuppressWarnings("ArrayRecordComponent")
+public record BatchEntry(
+        Queue queue,
+        String op,
+        byte[] key,
+        byte @Nullable [] value,
+        Precondition condition,
+        @Nullable IdempotencyKey once,
+        Duration timeout) {
+    /** What is asked together: a slow read must not hold up a write, nor one server's answer what another could give. */
+    public enum Queue {
+        WRITES(Consistency.LINEARIZABLE),
+        RENEWALS(Consistency.LINEARIZABLE),
+        READS(Consistency.LINEARIZABLE),
+        LEASE_READS(Consistency.LEASE),
+        STALE_READS(Consistency.STALE);
+
+        public final Consistency consistency;
+
+        Queue(Consistency consistency) {
+            this.consistency = consistency;
+        }
+
+        public static Queue ofReads(Consistency consistency) {
+            return switch (consistency) {
+                case LINEARIZABLE -> READS;
+                case LEASE -> LEASE_READS;
+                case STALE -> STALE_READS;
+            };
+        }
+    }
+
+    /** The names of the members and what is around them. */
+    private static final int FRAME_BYTES_MAX = 160;
+
+    public static BatchEntry renewal(long lease, Duration timeout) {
+        return new BatchEntry(
+                Queue.RENEWALS,
+                "keepalive",
+                JsonBytes.ascii(Long.toString(lease)),
+                null,
+                Precondition.NONE,
+                null,
+                timeout);
+    }
+
+    /** What it takes in a batch, or less: a character of a key is escaped with six bytes at most. */
+    public int bytesMax() {
+        int valueBytes = value == null ? 0 : value.length;
+        int idBytes = once == null ? 0 : once.text.length();
+        return FRAME_BYTES_MAX
+                + JsonBytes.TEXT_BYTES_MORE
+                + 6 * key.length
+                + JsonBytes.base64Length(valueBytes)
+                + 2 * idBytes;
+    }
+
+    public void writeTo(JsonBytes json) {
+        if (queue == Queue.RENEWALS) {
+            json.raw("{\"op\":\"keepalive\",\"lease\":")
+                    .raw(new String(key, StandardCharsets.US_ASCII))
+                    .raw("}");
+            return;
+        }
+        json.raw("{\"op\":\"").raw(op).raw("\",\"key\":");
+        json.text(key, Integer.MAX_VALUE);
+        if (value != null) {
+            json.value(value);
+        }
+        json.raw(condition.json());
+        if (once != null) {
+            json.raw(",\"idempotencyKey\":");
+            json.text(JsonBytes.ascii(once.text), Integer.MAX_VALUE);
+        }
+        json.raw("}");
+    }
+}

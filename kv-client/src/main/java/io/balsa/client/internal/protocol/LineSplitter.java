@@ -1,0 +1,39 @@
+package io.balsa.client.internal.protocol;
+
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.util.Arrays;
+
+/** Splits a stream of byte chunks into lines. Used by one thread at a time. */
+public final class LineSplitter {
+    /** Far above a value of 1 MiB of which each byte is escaped. */
+    private static final int LINE_BYTES_MAX = 16 << 20;
+
+    private final ByteArrayOutputStream begun = new ByteArrayOutputStream();
+
+    /** Takes a line, without its end. */
+    public interface Reader {
+        void read(byte[] line) throws IOException;
+    }
+
+    /** Gives {@code reader} each line that ends in this part, except empty ones. */
+    public void add(byte[] part, Reader reader) throws IOException {
+        int from = 0;
+        for (int at = 0; at < part.length; at++) {
+            if (part[at] == '\n') {
+                begun.write(part, from, at - from);
+                from = at + 1;
+                byte[] line = begun.toByteArray();
+                begun.reset();
+                int end = line.length > 0 && line[line.length - 1] == '\r' ? line.length - 1 : line.length;
+                if (end > 0) {
+                    reader.read(end < line.length ? Arrays.copyOf(line, end) : line);
+                }
+            }
+        }
+        begun.write(part, from, part.length - from);
+        if (begun.size() > LINE_BYTES_MAX) {
+            throw new IOException("a line of more than " + LINE_BYTES_MAX + " bytes");
+        }
+    }
+}

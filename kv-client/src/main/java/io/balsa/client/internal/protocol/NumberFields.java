@@ -1,0 +1,33 @@
+package io.balsa.client.internal.protocol;
+
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonToken;
+import java.io.IOException;
+import java.util.HashMap;
+import java.util.Map;
+
+/** Collects the integer fields of a JSON object and skips the others. */
+public final class NumberFields implements Responses.FieldReader {
+    private final Map<String, Long> byName = new HashMap<>();
+
+    @Override
+    public void read(String name, JsonParser json) throws IOException {
+        if (json.currentToken() == JsonToken.VALUE_NUMBER_INT) {
+            byName.put(name, json.getLongValue());
+        } else {
+            json.skipChildren();
+        }
+    }
+
+    public long need(String name) throws IOException {
+        Long number = byName.get(name);
+        if (number == null) {
+            throw new IOException("the answer lacks \"" + name + "\"");
+        }
+        return number;
+    }
+
+    long orElse(String name, long absent) {
+        return byName.getOrDefault(name, absent);
+    }
+}

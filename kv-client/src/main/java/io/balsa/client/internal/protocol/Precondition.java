@@ -1,0 +1,50 @@
+package io.balsa.client.internal.protocol;
+
+import java.util.HashMap;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The precondition of a conditional read or write.
+ *
+ * @param header the name of the header that says so; null for nothing
+ * @param json the same as a further member of an operation in a batch
+ */
+public record Precondition(@Nullable String header, String value, String json) {
+    /** The header that goes with a key, or with a batch that has some. */
+    public static final String SINCE = "Idempotency-Since";
+
+    public static final Precondition NONE = new Precondition(null, "", "");
+    public static final Precondition ABSENT = new Precondition("If-None-Match", "*", ",\"ifNoneMatch\":\"*\"");
+    public static final Precondition PRESENT = new Precondition("If-Match", "*", ",\"ifMatch\":\"*\"");
+
+    public static Precondition at(long modRevision) {
+        if (modRevision < 1) {
+            throw new IllegalArgumentException("a modRevision is at least 1; got " + modRevision
+                    + ". For a key that must not exist there is create.");
+        }
+        return new Precondition("If-Match", "\"" + modRevision + "\"", ",\"ifMatch\":" + modRevision);
+    }
+
+    /** Of a read: answer 304 and no value if the key is still at this revision. */
+    public static Precondition changedSince(long modRevision) {
+        if (modRevision < 1) {
+            throw new IllegalArgumentException(
+                    "a key that was read has a modRevision of at least 1; got " + modRevision);
+        }
+        return new Precondition("If-None-Match", "\"" + modRevision + "\"", ",\"ifNoneMatch\":" + modRevision);
+    }
+
+    public Map<String, String> headers(@Nullable IdempotencyKey once) {
+        if (once == null) {
+            return header == null ? Map.of() : Map.of(header, value);
+        }
+        Map<String, String> headers = new HashMap<>();
+        headers.put("Idempotency-Key", once.text);
+        headers.put(SINCE, String.valueOf(once.since()));
+        if (header != null) {
+            headers.put(header, value);
+        }
+        return headers;
+    }
+}

@@ -1,0 +1,68 @@
+package io.balsa.client.internal.protocol;
+
+import com.fasterxml.jackson.core.JsonParser;
+import io.balsa.client.Change;
+import java.io.IOException;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One event of a watch stream.
+ *
+ * @param revision of a change or of {@code progress}; else 0
+ * @param change of {@code put} and {@code delete}; else null
+ * @param more others of the same revision follow, or other present keys
+ */
+public record WatchEvent(Type type, long revision, @Nullable Change change, boolean more) {
+    public enum Type {
+        CHANGE,
+        PROGRESS,
+        COMPACTED,
+        NO_LEADER,
+        /** Of a newer server, and not about keys. */
+        OTHER
+    }
+
+    /** IOException when it is not what the contract says. */
+    public static WatchEvent read(byte[] line) throws IOException {
+        Fields members = new Fields();
+        try (JsonParser json = Responses.parser(line)) {
+            json.nextToken();
+            Responses.object(json, members);
+        }
+        return switch (members.type) {
+            case "put" -> members.change(Change.put(members.item.toKeyValue()));
+            case "delete" -> members.change(Change.delete(members.item.toKey(), members.numbers.need("revision")));
+            // Whoever watches a lock asks who holds it: by the time that he hears of a change it may be another one.
+            case "lock" ->
+                members.change(Change.delete(Responses.key(members.name, "utf8"), members.numbers.need("revision")));
+            case "progress" -> new WatchEvent(Type.PROGRESS, members.numbers.need("revision"), null, false);
+            case "compacted" -> new WatchEvent(Type.COMPACTED, 0, null, false);
+            case "no-leader" -> new WatchEvent(Type.NO_LEADER, 0, null, false);
+            case "" -> throw new IOException("an event without a type");
+            default -> new WatchEvent(Type.OTHER, 0, null, false);
+        };
+    }
+
+    private static final class Fields implements Responses.FieldReader {
+        private final Responses.KeyValueReader item = new Responses.KeyValueReader();
+        private final NumberFields numbers = new NumberFields();
+        private String type = "";
+        private String name = "";
+        private boolean more;
+
+        @Override
+        public void read(String member, JsonParser json) throws IOException {
+            switch (member) {
+                case "type" -> type = json.getText();
+                case "name" -> name = json.getText();
+                case "more" -> more = json.getBooleanValue();
+                case "revision" -> numbers.read(member, json);
+                default -> item.read(member, json);
+            }
+        }
+
+        private WatchEvent change(Change change) throws IOException {
+            return new WatchEvent(Type.CHANGE, numbers.need("revision"), change, more);
+        }
+    }
+}

@@ -1,0 +1,207 @@
+package io.balsa.client.internal.routing;
+
+import io.balsa.client.ServerStatus;
+import io.balsa.client.internal.net.Endpoint;
+import io.balsa.client.internal.net.HttpTransport;
+import io.balsa.client.internal.protocol.Operation;
+import io.balsa.client.internal.protocol.Outcome;
+import io.balsa.client.internal.protocol.Problem;
+import io.balsa.client.internal.protocol.RequestTarget;
+import io.balsa.client.internal.protocol.StatusResponses;
+import io.balsa.client.internal.support.OneLine;
+import io.balsa.client.internal.support.Scheduler;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BiConsumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Finds the leader by querying all known servers in parallel. A plain write must not be sent to a second server while its fate at the
+ * first is unknown, so it must not go to one that may be paused. One search at a time serves all calls. Thread-safe.
+ */
+public final class LeaderSearch {
+    /** How long to wait before a server is asked again: shorter than an election, and longer the longer nobody leads. */
+    private static final Duration AGAIN_MIN = Duration.ofMillis(25);
+
+    private static final int AGAIN_PART = 8;
+    /** Then the question is asked again: a paused server may have lost its connections. */
+    private static final Duration QUESTION_MAX = Duration.ofSeconds(1);
+
+    /** For a connection to an advertised address, which may be on another network. */
+    private static final Duration UNVERIFIED_CONNECT_MAX = Duration.ofMillis(250);
+
+    private static final String NO_CONNECTION = "no connection in time";
+    private static final RequestTarget STATUS = RequestTarget.path("/v1/status");
+
+    private final Endpoints endpoints;
+    private final HttpTransport transport;
+    private final Scheduler timer;
+
+    // Guarded by this.
+    private @Nullable Round round;
+
+    /**
+     * The result of a search.
+     *
+     * @param server the leader; without one a server that answers, which keeps a write until there is a leader; null when none
+     *     answers
+     */
+    public record Found(@Nullable Endpoint server, boolean leads, long term) {}
+
+    public LeaderSearch(Endpoints endpoints, HttpTransport transport, Scheduler timer) {
+        this.endpoints = endpoints;
+        this.transport = transport;
+        this.timer = timer;
+    }
+
+    /** Ends when a server says that it leads, or when every server has answered or refused the connection. */
+    public CompletableFuture<Found> find() {
+        Round begun;
+        synchronized (this) {
+            if (round != null) {
+                return round.found;
+            }
+            begun = new Round();
+            round = begun;
+        }
+        begun.begin(endpoints.all());
+        return begun.found;
+    }
+
+    /** Records each server's response to the current search. A pending request does not hide an earlier error. */
+    public void report(Attempts attempts) {
+        Round current;
+        synchronized (this) {
+            current = round;
+        }
+        if (current != null) {
+            current.report((server, response) -> {
+                if (response.equals(Round.NO_ANSWER)) {
+                    attempts.addGivenUp(server, response);
+                } else {
+                    attempts.add(server, response);
+                }
+            });
+        }
+    }
+
+    private synchronized void ended(Round over) {
+        if (round == over) {
+            round = null;
+        }
+    }
+
+    private static @Nullable ServerStatus status(HttpTransport.@Nullable Reply reply) {
+        try {
+            return reply != null && reply.status() == 200 ? StatusResponses.server(reply) : null;
+        } catch (IOException notAStatus) {
+            return null;
+        }
+    }
+
+    private final class Round {
+        private static final String NO_ANSWER = "no answer yet";
+
+        private final CompletableFuture<Found> found = new CompletableFuture<>();
+        private final long begunAtNanos = System.nanoTime();
+
+        // Guarded by this.
+        private final Map<Endpoint, String> heard = new LinkedHashMap<>();
+        private final Set<Endpoint> silent = new HashSet<>();
+        private @Nullable Endpoint alive;
+
+        void begin(List<Endpoint> servers) {
+            synchronized (this) {
+                servers.forEach(server -> heard.put(server, NO_ANSWER));
+                silent.addAll(servers);
+            }
+            servers.forEach(this::ask);
+        }
+
+        private void ask(Endpoint server) {
+            if (found.isDone()) {
+                return;
+            }
+            HttpTransport.Exchange question = transport.open(server, Operation.getRequest(STATUS));
+            AtomicBoolean late = new AtomicBoolean();
+            Runnable disarm = timer.arm(QUESTION_MAX, () -> {
+                if (!question.abortUnsent(NO_CONNECTION)) {
+                    late.set(true);
+                    question.abort();
+                }
+            });
+            if (!endpoints.all().contains(server)) {
+                timer.arm(UNVERIFIED_CONNECT_MAX, () -> question.abortUnsent(NO_CONNECTION));
+            }
+            var unused = question.reply().whenComplete((reply, failure) -> {
+                disarm.run();
+                if (late.get()) {
+                    ask(server);
+                } else {
+                    answered(server, reply, failure);
+                }
+            });
+            question.start();
+        }
+
+        private void answered(Endpoint server, HttpTransport.@Nullable Reply reply, @Nullable Throwable failure) {
+            ServerStatus status = status(reply);
+            if (status != null) {
+                endpoints.heardFrom(server);
+                endpoints.saw(status.revision());
+                endpoints.sawTerm(server, status.term());
+            } else if (reply == null) {
+                endpoints.unresponsive(server);
+            }
+            // Then no server tells this client who leads; one that answers redirects it.
+            boolean isDenied =
+                    reply != null && Problem.isDenial(Problem.read(reply.body()).code());
+            boolean leads = status != null && status.role().equals("leader");
+            Endpoint named =
+                    status == null || status.leaderUrl() == null ? null : Endpoint.ofLocation(status.leaderUrl());
+            boolean asksNamed = named != null && endpoints.isWorthTrying(named);
+            long term = status == null ? -1 : status.term();
+            boolean isNew;
+            Found result;
+            synchronized (this) {
+                silent.remove(server);
+                alive = status == null && !isDenied ? alive : server;
+                heard.put(
+                        server,
+                        status != null ? "does not lead" : reply != null ? Outcome.text(reply) : reason(failure));
+                isNew = asksNamed && heard.putIfAbsent(named, NO_ANSWER) == null && silent.add(named);
+                result = leads
+                        ? new Found(server, true, term)
+                        : silent.isEmpty() || isDenied ? new Found(alive, false, term) : null;
+            }
+            if (result != null) {
+                ended(this);
+                found.complete(result);
+                return;
+            }
+            if (isNew && named != null) {
+                ask(named);
+            }
+            if (status != null) {
+                // Another server is silent. If it was the leader, the others will elect a new one.
+                long waited = System.nanoTime() - begunAtNanos;
+                timer.arm(Duration.ofNanos(Math.max(AGAIN_MIN.toNanos(), waited / AGAIN_PART)), () -> ask(server));
+            }
+        }
+
+        synchronized void report(BiConsumer<Endpoint, String> to) {
+            heard.forEach(to);
+        }
+    }
+
+    private static String reason(@Nullable Throwable failure) {
+        return OneLine.of(String.valueOf(failure == null ? null : failure.getMessage()));
+    }
+}

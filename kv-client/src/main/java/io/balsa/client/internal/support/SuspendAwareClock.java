@@ -1,0 +1,46 @@
+package io.balsa.client.internal.support;
+
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+
+/**
+ * A monotonic clock that also counts the time for which the machine was suspended. {@link System#nanoTime} stops then, but the wall clock
+ * does not. Setting the wall clock forward looks the same and is counted too; setting it back has no effect. Thread-safe.
+ */
+public final class SuspendAwareClock {
+    public static final SuspendAwareClock SYSTEM = new SuspendAwareClock(System::currentTimeMillis);
+
+    /** Smaller differences may be due to the resolution of the wall clock. */
+    private static final long JUMP_NANOS_MIN = TimeUnit.MILLISECONDS.toNanos(50);
+
+    private final LongSupplier wallMillis;
+
+    // Guarded by this.
+    /** An upper bound of wall time minus monotonic time, as of the last reading. */
+    private long offsetNanos;
+
+    private long suspendedNanos;
+
+    public SuspendAwareClock(LongSupplier wallMillis) {
+        this.wallMillis = wallMillis;
+        long before = System.nanoTime();
+        offsetNanos = TimeUnit.MILLISECONDS.toNanos(wallMillis.getAsLong()) - before;
+    }
+
+    public long nanos() {
+        return suspendedNanos() + System.nanoTime();
+    }
+
+    /** Returns the total time that the monotonic clock has missed. */
+    public synchronized long suspendedNanos() {
+        // Two monotonic readings, so that a thread which is descheduled in between sees no jump.
+        long before = System.nanoTime();
+        long wall = TimeUnit.MILLISECONDS.toNanos(wallMillis.getAsLong());
+        long jump = wall - System.nanoTime() - offsetNanos;
+        offsetNanos = wall - before;
+        if (jump > JUMP_NANOS_MIN) {
+            suspendedNanos += jump;
+        }
+        return suspendedNanos;
+    }
+}

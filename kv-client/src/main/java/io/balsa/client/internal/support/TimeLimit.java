@@ -1,0 +1,62 @@
+package io.balsa.client.internal.support;
+
+import java.time.Duration;
+import java.util.Objects;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+
+/** The time that a caller is willing to wait, counted from construction. Any duration is safe from overflow. Immutable. */
+public final class TimeLimit {
+    /** Longer waits are cut to this, which leaves headroom for arithmetic in nanoseconds. */
+    public static final Duration FOREVER = Duration.ofDays(36_500);
+
+    private final long beginNanos = System.nanoTime();
+    private final Duration total;
+
+    /**
+     * Starts the time limit.
+     *
+     * @param wait a negative one counts as zero
+     */
+    public TimeLimit(Duration wait) {
+        total = Objects.requireNonNull(wait, "wait is null").isNegative() ? Duration.ZERO : min(wait, FOREVER);
+    }
+
+    public static Duration min(Duration a, Duration b) {
+        return a.compareTo(b) < 0 ? a : b;
+    }
+
+    public Duration left() {
+        return Duration.ofNanos(Math.max(0, total.toNanos() - (System.nanoTime() - beginNanos)));
+    }
+
+    public boolean isOver() {
+        return left().isZero();
+    }
+
+    /** Returns whether the future completed in time, in any way. Preserves the interrupt flag. */
+    public boolean awaitUninterruptibly(CompletableFuture<?> future) {
+        boolean interrupted = false;
+        while (!future.isDone() && !isOver()) {
+            try {
+                future.get(left().toNanos(), TimeUnit.NANOSECONDS);
+            } catch (InterruptedException deferred) {
+                interrupted = true;
+            } catch (ExecutionException | CancellationException | TimeoutException over) {
+                break;
+            }
+        }
+        if (interrupted) {
+            Thread.currentThread().interrupt();
+        }
+        return future.isDone();
+    }
+
+    @Override
+    public String toString() {
+        return total.toMillis() + " ms";
+    }
+}
