@@ -17,11 +17,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What {@code docs/MOVING.md} says to call instead is Java that compiles, or a command that works. */
+/** Compiles the Java calls and runs the commands in {@code docs/MIGRATING.md}. */
 @Timeout(300)
 @Tag("slow")
-final class MovingTest {
-    private static final Path PAGE = Path.of("..", "docs", "MOVING.md");
+final class MigratingTest {
+    private static final Path PAGE = Path.of("..", "docs", "MIGRATING.md");
     /** A row of a table, with code in its second column. */
     private static final Pattern ROW = Pattern.compile("(?m)^\\|[^|]*\\| `([^|]*)` \\|.*\\|$");
 
@@ -43,11 +43,11 @@ final class MovingTest {
         List<String> calls = snippets(false);
         assertThat(calls).hasSizeGreaterThan(15);
         String source = "import static io.balsa.client.Txn.*;\nimport io.balsa.client.*;\nimport java.time.Duration;\n"
-                + "class Moving {\n void calls(BalsaClient client, Duration wait, Duration ttl, Lease lease, Leadership work,"
+                + "class Migrating {\n void calls(BalsaClient client, Duration wait, Duration ttl, Lease lease, Leadership work,"
                 + " WatchListener listener, LeaderElection election) {\n"
                 + calls.stream().map(call -> call + ";\n").collect(Collectors.joining())
                 + "}}\n";
-        Path file = Files.writeString(directory.resolve("Moving.java"), source);
+        Path file = Files.writeString(directory.resolve("Migrating.java"), source);
         ByteArrayOutputStream complaints = new ByteArrayOutputStream();
         int exit = ToolProvider.getSystemJavaCompiler()
                 .run(
@@ -67,7 +67,7 @@ final class MovingTest {
     void commandsWork() throws Exception {
         List<String> commands = snippets(true);
         assertThat(commands).hasSizeGreaterThan(8);
-        try (ProcessCluster cluster = ProcessCluster.start("moving", 1, "standard")) {
+        try (ProcessCluster cluster = ProcessCluster.start("migrating", 1, "standard")) {
             String server = cluster.awaitLeader().http().toString();
             for (String command : commands) {
                 ProcessBuilder shell = new ProcessBuilder("sh", "-c", command.replace("http://127.0.0.1:8081", server))
