@@ -1,9 +1,9 @@
 (ns jepsen.balsa.linearizable
   "Whether a store that does one thing after the other could have given these answers. The judge is that of the simulation
   and of balsa verify: Wing and Gong's search with Lowe's memory, per key, helped by the revisions in the answers. See
-  io.balsa.history.LinearizabilityChecker."
+  io.balsa.linearizability.LinearizabilityChecker."
   (:require [jepsen.balsa.history :as history])
-  (:import (io.balsa.history CounterExample History LinearizabilityChecker LinearizabilityChecker$Verdict$Linearizable
+  (:import (io.balsa.linearizability CounterExample History LinearizabilityChecker LinearizabilityChecker$Verdict$Linearizable
                              LinearizabilityChecker$Verdict$TooHard LinearizabilityChecker$Verdict$Violation Operation)
            (io.balsa.kv Command$Delete Command$Put Key KeyValue Outcome$Deleted Outcome$PreconditionFailed
                         Outcome$Written Precondition Precondition$ModRevision Query$Get QueryResult$One)
@@ -101,7 +101,7 @@
 (defn counter-example
   "Of calls that are not linearizable, the few :answers that contradict each other, and how many :other-writes there were of
   the same keys by then, which may have taken place or not. Nil when that is not easy to see. See
-  io.balsa.history.CounterExample."
+  io.balsa.linearizability.CounterExample."
   [calls]
   (let [calls (judged calls)
         {:keys [history ids]} (judged-history calls)]

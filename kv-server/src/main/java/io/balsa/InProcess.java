@@ -1,5 +1,7 @@
 package io.balsa;
 
+import io.balsa.launch.ServerCommand;
+import io.balsa.server.Server;
 import java.io.IOException;
 import java.util.concurrent.CountDownLatch;
 import picocli.CommandLine;

@@ -1,8 +1,13 @@
 package io.balsa;
 
 import io.balsa.cli.Balsa;
-import io.balsa.cli.Typed;
 import io.balsa.cli.settings.Settings;
+import io.balsa.cli.support.RawArguments;
+import io.balsa.launch.DoctorCommand;
+import io.balsa.launch.RecoverCommand;
+import io.balsa.launch.RestoreCommand;
+import io.balsa.launch.ServerCommand;
+import io.balsa.logging.Logging;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -48,7 +53,7 @@ public final class Main {
     private static int execute(String... decoded) {
         String[] args;
         try {
-            args = Typed.arguments(decoded);
+            args = RawArguments.arguments(decoded);
         } catch (IllegalArgumentException unreadable) {
             CommandLine balsa = Balsa.commandLine();
             balsa.getErr().println("balsa: " + unreadable.getMessage());

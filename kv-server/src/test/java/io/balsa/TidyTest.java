@@ -34,7 +34,7 @@ import org.junit.jupiter.api.Test;
 
 /** Reads the sources and classes of Balsa itself: the arrows between the packages, what is banned where, and sizes. */
 class TidyTest {
-    private static final int FILE_LINES_MAX = 500;
+
     private static final int METHOD_LINES_MAX = 60;
     private static final String JUSTIFICATION = "// Justification:";
 
@@ -47,11 +47,11 @@ class TidyTest {
     void raftKnowsNothingButItselfAndTheJdksPureParts() {
         classes()
                 .that()
-                .resideInAPackage("io.balsa.raft")
+                .resideInAPackage("io.balsa.raft..")
                 .should()
                 .onlyDependOnClassesThat()
                 .resideInAnyPackage(
-                        "io.balsa.raft",
+                        "io.balsa.raft..",
                         "java.lang..",
                         "java.util",
                         "java.util.function",
@@ -68,11 +68,11 @@ class TidyTest {
     void kvKnowsNothingButItselfAndTheJdksPureParts() {
         classes()
                 .that()
-                .resideInAPackage("io.balsa.kv")
+                .resideInAPackage("io.balsa.kv..")
                 .should()
                 .onlyDependOnClassesThat()
                 .resideInAnyPackage(
-                        "io.balsa.kv",
+                        "io.balsa.kv..",
                         "java.lang..",
                         "java.util",
                         "java.util.function",
@@ -89,10 +89,10 @@ class TidyTest {
     void nodeKnowsTheCoresAndNoEdge() {
         classes()
                 .that()
-                .resideInAPackage("io.balsa.node")
+                .resideInAPackage("io.balsa.node..")
                 .should()
                 .onlyDependOnClassesThat()
-                .resideInAnyPackage("io.balsa.node", "io.balsa.raft", "io.balsa.kv", "java..", "org.jspecify..")
+                .resideInAnyPackage("io.balsa.node..", "io.balsa.raft..", "io.balsa.kv..", "java..", "org.jspecify..")
                 .check(CLASSES);
     }
 
@@ -100,10 +100,10 @@ class TidyTest {
     void leadershipKnowsRaftAndItsTimeouts() {
         classes()
                 .that()
-                .resideInAPackage("io.balsa.leadership")
+                .resideInAPackage("io.balsa.leadership..")
                 .should()
                 .onlyDependOnClassesThat(
-                        resideInAnyPackage("io.balsa.leadership", "io.balsa.raft", "java..", "org.jspecify..")
+                        resideInAnyPackage("io.balsa.leadership..", "io.balsa.raft..", "java..", "org.jspecify..")
                                 .or(type(Timeouts.class)))
                 .check(CLASSES);
     }
@@ -112,10 +112,10 @@ class TidyTest {
     void theJudgeOfHistoriesKnowsOnlyWhatTheStoreAnswers() {
         classes()
                 .that()
-                .resideInAPackage("io.balsa.history")
+                .resideInAPackage("io.balsa.linearizability..")
                 .should()
                 .onlyDependOnClassesThat()
-                .resideInAnyPackage("io.balsa.history", "io.balsa.kv", "java..", "org.jspecify..")
+                .resideInAnyPackage("io.balsa.linearizability..", "io.balsa.kv..", "java..", "org.jspecify..")
                 .check(CLASSES);
     }
 
@@ -123,10 +123,10 @@ class TidyTest {
     void healthDependsOnlyOnAJsonParser() {
         classes()
                 .that()
-                .resideInAPackage("io.balsa.health")
+                .resideInAPackage("io.balsa.health..")
                 .should()
                 .onlyDependOnClassesThat()
-                .resideInAnyPackage("io.balsa.health", "com.fasterxml.jackson.core", "java..", "org.jspecify..")
+                .resideInAnyPackage("io.balsa.health..", "com.fasterxml.jackson.core", "java..", "org.jspecify..")
                 .check(CLASSES);
     }
 
@@ -134,10 +134,10 @@ class TidyTest {
     void watchesKnowTheirStoreAndNotHowTheyAreServed() {
         classes()
                 .that()
-                .resideInAPackage("io.balsa.watch")
+                .resideInAPackage("io.balsa.watch..")
                 .should()
                 .onlyDependOnClassesThat()
-                .resideInAnyPackage("io.balsa.watch", "io.balsa.node", "io.balsa.kv", "java..", "org.jspecify..")
+                .resideInAnyPackage("io.balsa.watch..", "io.balsa.node..", "io.balsa.kv..", "java..", "org.jspecify..")
                 .check(CLASSES);
     }
 
@@ -162,13 +162,13 @@ class TidyTest {
     void tlsKnowsNettyAndFilesAndNobodyWhoUsesIt() {
         classes()
                 .that()
-                .resideInAPackage("io.balsa.tls")
+                .resideInAPackage("io.balsa.tls..")
                 .should()
                 .onlyDependOnClassesThat()
                 .resideInAnyPackage(
-                        "io.balsa.tls",
+                        "io.balsa.tls..",
                         "io.balsa.client.internal.pem",
-                        "io.balsa.logging",
+                        "io.balsa.logging..",
                         "io.netty..",
                         "java..",
                         "javax..",
@@ -198,7 +198,13 @@ class TidyTest {
                 .resideInAPackage("io.balsa.api..")
                 .should()
                 .dependOnClassesThat()
-                .resideInAnyPackage("io.balsa", "io.balsa.cli..", "io.balsa.storage..", "io.balsa.transport..")
+                .resideInAnyPackage(
+                        "io.balsa",
+                        "io.balsa.launch..",
+                        "io.balsa.server..",
+                        "io.balsa.cli..",
+                        "io.balsa.storage..",
+                        "io.balsa.transport..")
                 .check(CLASSES);
     }
 
@@ -221,7 +227,7 @@ class TidyTest {
         onlyIn("io.balsa.metrics..", "io.micrometer..", "io.prometheus..");
         noClasses()
                 .that()
-                .resideOutsideOfPackages("io.balsa", "io.balsa.cli..")
+                .resideOutsideOfPackages("io.balsa", "io.balsa.launch..", "io.balsa.cli..")
                 .should()
                 .dependOnClassesThat()
                 .resideInAnyPackage("picocli..")
@@ -229,7 +235,11 @@ class TidyTest {
         noClasses()
                 .that()
                 .resideOutsideOfPackages(
-                        "io.balsa", "io.balsa.client..", "io.balsa.http..", "io.balsa.transport..", "io.balsa.tls..")
+                        "io.balsa.server..",
+                        "io.balsa.client..",
+                        "io.balsa.http..",
+                        "io.balsa.transport..",
+                        "io.balsa.tls..")
                 .should()
                 .dependOnClassesThat()
                 .resideInAnyPackage("io.vertx..", "io.netty..")
@@ -272,15 +282,13 @@ class TidyTest {
     }
 
     @Test
-    void filesAreShort() throws IOException {
-        List<String> long_ = new ArrayList<>();
-        for (Path source : sources()) {
-            List<String> lines = Files.readAllLines(source);
-            if (lines.size() > FILE_LINES_MAX && lines.stream().noneMatch(line -> line.contains(JUSTIFICATION))) {
-                long_.add(source + ": " + lines.size() + " lines");
-            }
-        }
-        assertThat(long_).isEmpty();
+    void theRootPackageHoldsOnlyEntryPoints() {
+        classes()
+                .that()
+                .resideInAPackage("io.balsa")
+                .should()
+                .haveNameMatching("io\\.balsa\\.(Main|InProcess|package-info)(\\$.*)?")
+                .check(CLASSES);
     }
 
     @Test

@@ -1,12 +1,43 @@
 package io.balsa.api;
 
+import io.balsa.api.admin.BackupService;
+import io.balsa.api.admin.Backups;
+import io.balsa.api.admin.LimitService;
+import io.balsa.api.admin.MetricsService;
+import io.balsa.api.admin.OpenApiService;
+import io.balsa.api.admin.UiService;
+import io.balsa.api.auth.AccessService;
+import io.balsa.api.batch.BatchService;
+import io.balsa.api.cluster.ElectionJournals;
+import io.balsa.api.cluster.ElectionService;
+import io.balsa.api.cluster.HealthProbe;
+import io.balsa.api.cluster.LeaderService;
+import io.balsa.api.cluster.LeaderTransfer;
+import io.balsa.api.cluster.MemberProbe;
+import io.balsa.api.cluster.MemberService;
+import io.balsa.api.cluster.ProbeService;
+import io.balsa.api.cluster.RemoteServers;
+import io.balsa.api.cluster.ServerJson;
+import io.balsa.api.cluster.ServersService;
+import io.balsa.api.cluster.StatusService;
+import io.balsa.api.keys.AppendService;
+import io.balsa.api.keys.KeyService;
+import io.balsa.api.keys.RangeService;
+import io.balsa.api.lease.LeaseService;
+import io.balsa.api.lease.LockService;
+import io.balsa.api.lease.RenewalBatcher;
+import io.balsa.api.support.ClusterAuthorizer;
+import io.balsa.api.support.Responses;
+import io.balsa.api.support.RoutePermission;
+import io.balsa.api.txn.TxnService;
+import io.balsa.api.watch.WatchService;
 import io.balsa.http.Headers;
 import io.balsa.http.Routes;
 import io.balsa.http.Service;
 import io.balsa.metrics.Metrics;
 import io.balsa.metrics.StoreSizes;
 import io.balsa.node.Node;
-import io.balsa.node.Room;
+import io.balsa.node.SpaceStatus;
 import io.balsa.raft.NodeId;
 import io.balsa.watch.Watches;
 import java.time.Instant;
@@ -31,8 +62,8 @@ public record Api(
         LeaderTransfer leaderTransfer,
         MemberProbe memberProbe,
         LongSupplier lastTurnAgeMillis,
-        Journals journals,
-        OtherServers others,
+        ElectionJournals journals,
+        RemoteServers others,
         Metrics metrics,
         Watches watches,
         Backups backups,
@@ -82,9 +113,9 @@ public record Api(
      * @param quotaBytes the most that the state may take; told as a limit
      * @param minFreeBytes what must stay free on each disk; told as a limit
      */
-    public record Store(Supplier<StoreSizes> sizes, Room room, long quotaBytes, long minFreeBytes) {
+    public record Store(Supplier<StoreSizes> sizes, SpaceStatus room, long quotaBytes, long minFreeBytes) {
         /** Without limits. */
-        public Store(Supplier<StoreSizes> sizes, Room room) {
+        public Store(Supplier<StoreSizes> sizes, SpaceStatus room) {
             this(sizes, room, Long.MAX_VALUE, 0);
         }
 
@@ -97,7 +128,7 @@ public record Api(
         }
     }
 
-    /** What this server tells the others of itself; see {@link OtherServers#ask}. */
+    /** What this server tells the others of itself; see {@link RemoteServers#ask}. */
     public byte[] report() {
         return own().report();
     }
@@ -109,37 +140,37 @@ public record Api(
     @Override
     public void register(Routes routes) {
         routes.commonHeader(RAFT_NODE, Headers.of(cluster.node().status().id().toString()));
-        Answers answers = new Answers(cluster, store.room(), new Renewals(routes::after), others);
+        Responses responses = new Responses(cluster, store.room(), new RenewalBatcher(routes::after), others);
 
         ServerJson own = own();
-        Gate gate = new Gate(answers, local.hasAuthSetting());
-        routes.identifyUsersBy(answers::user);
-        routes.guardedBy((route, handler) -> Needs.guard(route, handler, gate));
+        ClusterAuthorizer authorizer = new ClusterAuthorizer(responses, local.hasAuthSetting());
+        routes.identifyUsersBy(responses::user);
+        routes.guardedBy((route, handler) -> RoutePermission.guard(route, handler, authorizer));
         List<Service> services = List.of(
-                new KeyService(answers),
-                new RangeService(answers),
-                new BatchService(answers),
-                new AppendService(answers),
-                new TxnService(answers),
-                new LeaseService(answers),
-                new LockService(answers),
+                new KeyService(responses),
+                new RangeService(responses),
+                new BatchService(responses),
+                new AppendService(responses),
+                new TxnService(responses),
+                new LeaseService(responses),
+                new LockService(responses),
                 new MemberService(
-                        answers,
+                        responses,
                         cluster,
                         memberProbe,
-                        gate,
-                        new HealthProbe(answers.node, others, own, lastTurnAgeMillis)),
-                new LeaderService(answers, leaderTransfer, gate),
-                new ElectionService(answers, journals),
-                new ServersService(answers, others, own),
-                new StatusService(answers, own, cluster, version),
-                new ProbeService(answers.node, local.directoryId(), lastTurnAgeMillis),
-                new WatchService(answers, watches, gate),
+                        authorizer,
+                        new HealthProbe(responses.node, others, own, lastTurnAgeMillis)),
+                new LeaderService(responses, leaderTransfer, authorizer),
+                new ElectionService(responses, journals),
+                new ServersService(responses, others, own),
+                new StatusService(responses, own, cluster, version),
+                new ProbeService(responses.node, local.directoryId(), lastTurnAgeMillis),
+                new WatchService(responses, watches, authorizer),
                 new LimitService(store),
-                new AccessService(answers, gate),
-                new BackupService(answers, backups, cluster::id, metrics.snapshots()),
+                new AccessService(responses, authorizer),
+                new BackupService(responses, backups, cluster::id, metrics.snapshots()),
                 new MetricsService(metrics),
-                new DocumentService(),
+                new OpenApiService(),
                 new UiService());
         services.forEach(service -> service.register(routes));
     }

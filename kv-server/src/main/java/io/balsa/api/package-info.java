@@ -10,7 +10,7 @@
  * <ul>
  *   <li>Nothing is proposed before the whole request has arrived and was found good.
  *   <li>What is not understood is refused, never ignored: it might be a safeguard that the caller relies on.
- *   <li>Every error says whether the write took place: not applied, or unknown. Their codes are in {@link io.balsa.api.Problems}.
+ *   <li>Every error says whether the write took place: not applied, or unknown. Their codes are in {@link io.balsa.api.support.Problems}.
  *   <li>A service does not block. The node replies on Raft's thread; {@link io.balsa.http.Exchange#resume} continues on the event
  *       loop.
  * </ul>

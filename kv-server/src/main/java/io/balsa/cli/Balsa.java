@@ -1,5 +1,7 @@
 package io.balsa.cli;
 
+import io.balsa.cli.support.ExitCodes;
+import io.balsa.cli.support.StandardStreams;
 import java.io.InputStream;
 import java.io.PrintStream;
 import java.io.PrintWriter;
@@ -27,16 +29,25 @@ import picocli.CommandLine.UnmatchedArgumentException;
             "Exit codes: 0 it worked, 1 not found, 2 wrong command line, 3 condition not met,"
                     + " 4 not applied, not allowed or no server available, 5 unknown whether applied."
         })
-public final class Balsa {
+public final class Balsa implements StandardStreams {
     private static final String BEHIND_DASHES = "; a key or value that begins with - stands behind --";
 
-    final InputStream in;
-    /** For a value's bytes as they are; texts go through picocli's writer onto the same stream. */
-    final PrintStream out;
+    private final InputStream in;
+    private final PrintStream out;
 
     private Balsa(InputStream in, PrintStream out) {
         this.in = in;
         this.out = out;
+    }
+
+    @Override
+    public InputStream in() {
+        return in;
+    }
+
+    @Override
+    public PrintStream out() {
+        return out;
     }
 
     /** The command line on the process's own streams, ready to execute. Not thread-safe. */
@@ -44,7 +55,7 @@ public final class Balsa {
         return commandLine(System.in, System.out, System.err);
     }
 
-    static CommandLine commandLine(InputStream in, PrintStream out, PrintStream err) {
+    public static CommandLine commandLine(InputStream in, PrintStream out, PrintStream err) {
         CommandLine balsa = new CommandLine(new Balsa(in, out));
         new Commands(Map.of()).addTo(balsa);
         return prepared(balsa, out, err);

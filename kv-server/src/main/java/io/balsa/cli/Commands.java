@@ -1,7 +1,25 @@
 package io.balsa.cli;
 
+import io.balsa.cli.admin.BackupCommand;
+import io.balsa.cli.admin.ElectionsCommand;
+import io.balsa.cli.admin.LeaderCommand;
+import io.balsa.cli.admin.MemberCommand;
+import io.balsa.cli.admin.StatusCommand;
+import io.balsa.cli.auth.AccessCommand;
+import io.balsa.cli.auth.RoleCommand;
+import io.balsa.cli.auth.TokenCommand;
+import io.balsa.cli.auth.UserCommand;
 import io.balsa.cli.bench.BenchCommand;
 import io.balsa.cli.cert.CertCommand;
+import io.balsa.cli.keys.DelCommand;
+import io.balsa.cli.keys.GetCommand;
+import io.balsa.cli.keys.ListCommand;
+import io.balsa.cli.keys.PutCommand;
+import io.balsa.cli.keys.TxnCommand;
+import io.balsa.cli.keys.WatchCommand;
+import io.balsa.cli.lease.ElectCommand;
+import io.balsa.cli.lease.LeaseCommand;
+import io.balsa.cli.lease.LockCommand;
 import io.balsa.cli.verify.VerifyCommand;
 import java.util.LinkedHashMap;
 import java.util.Map;

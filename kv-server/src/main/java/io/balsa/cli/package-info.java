@@ -18,7 +18,7 @@
  * verify}, 1 means that something is wrong.
  *
  * <p>{@link io.balsa.cli.Balsa} is the top command. {@code ClientOptions} is what every command shares and opens the client;
- * {@code ExitCodes} maps failures; {@code TokenAction} hands over new tokens, which are shown once.
+ * {@code ExitCodes} maps failures; {@code TokenIssuingCommand} hands over new tokens, which are shown once.
  */
 @NullMarked
 package io.balsa.cli;

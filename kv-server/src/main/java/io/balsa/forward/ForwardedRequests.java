@@ -1,6 +1,6 @@
 package io.balsa.forward;
 
-import io.balsa.kv.CommandCodec;
+import io.balsa.kv.codec.CommandCodec;
 import io.balsa.node.Node;
 import io.balsa.node.WriteResultCodec;
 import java.io.DataInputStream;

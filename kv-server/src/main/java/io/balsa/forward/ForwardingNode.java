@@ -1,12 +1,12 @@
 package io.balsa.forward;
 
 import io.balsa.node.ChangeResult;
+import io.balsa.node.DelegatingNode;
 import io.balsa.node.Node;
 import io.balsa.node.NodeStatus;
 import io.balsa.node.PeerLink;
 import io.balsa.node.ReadResult;
 import io.balsa.node.Refusal;
-import io.balsa.node.Relay;
 import io.balsa.node.WriteResult;
 import io.balsa.raft.Membership;
 import io.balsa.raft.MembershipChange;
@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  *   <li>Commands name their caller, and are authorized when they are applied. Authorize the other requests first, by a linearizable read.
  * </ul>
  */
-public final class ForwardingNode extends Relay implements AutoCloseable {
+public final class ForwardingNode extends DelegatingNode implements AutoCloseable {
     private static final long POLL_MILLIS = 10;
 
     private final Forwarder forwarder;

@@ -2,13 +2,13 @@ package io.balsa.forward;
 
 import io.balsa.kv.AccessCommand;
 import io.balsa.kv.Command;
-import io.balsa.kv.CommandCodec;
 import io.balsa.kv.LeaseCommand;
 import io.balsa.kv.MalformedCommandException;
 import io.balsa.kv.Outcome;
 import io.balsa.kv.Query;
 import io.balsa.kv.Role;
 import io.balsa.kv.TxnOperation;
+import io.balsa.kv.codec.CommandCodec;
 import io.balsa.node.Consistency;
 import io.balsa.node.Node;
 import io.balsa.node.NodeStatus;

@@ -3,12 +3,12 @@ package io.balsa.http;
 /** One request's share of the server's {@link Admission} and of its client's limits. Methods that add to it throw {@link Refused}. */
 final class AdmittedRequest {
     private final Admission admission;
-    private final Client client;
+    private final ClientLimiter client;
     private int requests;
     private int renewals;
     private long bytes;
 
-    AdmittedRequest(Admission admission, Client client) {
+    AdmittedRequest(Admission admission, ClientLimiter client) {
         this.admission = admission;
         this.client = client;
     }

@@ -46,8 +46,8 @@ final class Connection extends ChannelInboundHandlerAdapter {
     /** Parsing a larger body would take the Raft thread far longer than the handover that a move saves. */
     private static final int MOVING_BODY_BYTES_MAX = 256 << 10;
 
-    final ConnectionTimes times;
-    final Client client;
+    final ConnectionTimeouts times;
+    final ClientLimiter client;
     private final Channel channel;
     /** Vert.x' own, at the end of the pipeline. */
     private final ChannelHandlerContext socket;
@@ -81,7 +81,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
     private boolean closed;
 
     /** @param socket of the handler that Vert.x has put at the pipeline's end */
-    Connection(Dispatcher dispatcher, ChannelHandlerContext socket, ConnectionTimes times, Client client) {
+    Connection(Dispatcher dispatcher, ChannelHandlerContext socket, ConnectionTimeouts times, ClientLimiter client) {
         this.dispatcher = dispatcher;
         this.socket = socket;
         this.channel = socket.channel();

@@ -40,7 +40,7 @@ final class Dispatcher {
     /** Used again for every answer of this loop. */
     final JsonBuffer json = new JsonBuffer();
 
-    final HeaderTexts texts = new HeaderTexts();
+    final HeaderValueCache texts = new HeaderValueCache();
     /** For requests that no route takes. */
     final HttpTimer otherTimer;
 
@@ -69,8 +69,8 @@ final class Dispatcher {
     void connected(NetSocket socket) {
         ChannelHandlerContext last = VertxInternals.lastHandler(socket);
         server.acceptsOn(last.channel().parent());
-        ConnectionTimes times = new ConnectionTimes(last.channel(), server.config, nowMillis());
-        Client client = server.clients.joins(last.channel().remoteAddress());
+        ConnectionTimeouts times = new ConnectionTimeouts(last.channel(), server.config, nowMillis());
+        ClientLimiter client = server.clients.joins(last.channel().remoteAddress());
         Connection connection = new Connection(this, last, times, client);
         Http1ServerConfig decoding = new Http1ServerConfig()
                 .setMaxInitialLineLength(Limits.REQUEST_LINE_BYTES_MAX)
@@ -89,7 +89,7 @@ final class Dispatcher {
         int count = server.connections.incrementAndGet();
         last.channel().closeFuture().addListener(closed -> connection.ended());
         socket.shutdownHandler(timeout -> connection.shutDown());
-        if (stopping || client == Client.REFUSED || count > server.config.connectionsMax()) {
+        if (stopping || client == ClientLimiter.REFUSED || count > server.config.connectionsMax()) {
             connection.close();
         }
     }

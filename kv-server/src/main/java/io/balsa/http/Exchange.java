@@ -114,7 +114,7 @@ public final class Exchange {
         }
         route = found;
         found.check(given, read);
-        CrossSite.check(request.method(), read);
+        CrossSiteGuard.check(request.method(), read);
         return found;
     }
 
@@ -191,7 +191,8 @@ public final class Exchange {
         Parameter inQuery = asked.parameter();
         byte[] named = inQuery == null ? null : parameters().bytes(inQuery);
         return named == null
-                ? Percent.decode(target(), asked.prefix.length(), pathEnd - asked.suffix.length(), asked.variable)
+                ? PercentDecoder.decode(
+                        target(), asked.prefix.length(), pathEnd - asked.suffix.length(), asked.variable)
                 : named;
     }
 
@@ -418,7 +419,7 @@ public final class Exchange {
 
     private void answer(int status, ByteBuf content) {
         connection.client.transfers(content.readableBytes());
-        CharSequence freshness = streams ? Freshness.NO_STORE : Freshness.of(request.method(), status);
+        CharSequence freshness = streams ? CacheControl.NO_STORE : CacheControl.of(request.method(), status);
         HttpVersion version = ResponseHead.complete(headers, dispatcher, request, freshness, ends);
         answer = stream == null
                 ? VertxInternals.response(version, status, headers, content)
@@ -475,7 +476,7 @@ public final class Exchange {
         }
         admitted.leave();
         (route == null ? dispatcher.otherTimer : route.timer).record(status, System.nanoTime() - startNanos);
-        if (Trail.isWanted(route, status)) {
+        if (AuditContext.isWanted(route, status)) {
             audit(subject, status, failure);
         }
     }
@@ -483,8 +484,8 @@ public final class Exchange {
     /** Writes an audit entry, also for a part of the request. Without a {@code target}, a denial names that of the URL. */
     public void audit(@Nullable Object target, int status, @Nullable String problem) {
         // The URL of a malformed request may hold a token in place of its id.
-        boolean fromUrl = target == null && Trail.isDenial(status);
-        Trail.leave(this, user, fromUrl ? Trail.targetOf(this, resource) : target, status, problem);
+        boolean fromUrl = target == null && AuditContext.isDenial(status);
+        AuditContext.leave(this, user, fromUrl ? AuditContext.targetOf(this, resource) : target, status, problem);
     }
 
     /** Like {@code GET /v1/kv/{key}}. */

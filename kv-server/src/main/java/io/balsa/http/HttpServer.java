@@ -42,7 +42,7 @@ public final class HttpServer {
     /** Of clients that call it in a wrong way again and again. */
     final QuietLog log = new QuietLog(LoggerFactory.getLogger(HttpServer.class));
 
-    final Clients clients;
+    final ClientLimiters clients;
 
     private final ResponseMemory memory;
     private final Service service;
@@ -60,7 +60,7 @@ public final class HttpServer {
         this.metrics = metrics;
         this.service = service;
         this.port = config.port();
-        this.clients = new Clients(config.perClient());
+        this.clients = new ClientLimiters(config.perClient());
         this.admission = new Admission(config.inFlightRequestsMax(), config.inFlightBytesMax());
         this.memory = new ResponseMemory(config.responseBytesMax());
         metrics.http(connections::get, admission::requests, admission::bytes);

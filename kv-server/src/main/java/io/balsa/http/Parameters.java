@@ -61,7 +61,7 @@ public final class Parameters {
         refuseDoubtfulPlus(raw, nameEnd, to, parameter);
         byte[] value = nameEnd == to
                 ? EMPTY
-                : Percent.decode(raw, nameEnd + 1, to, "the parameter '" + parameter.name() + "'");
+                : PercentDecoder.decode(raw, nameEnd + 1, to, "the parameter '" + parameter.name() + "'");
         last = new Given(parameter, value, last);
     }
 

@@ -19,7 +19,7 @@ import java.util.function.LongSupplier;
 final class StrictDecoder extends VertxInternals.RequestDecoder {
     private static final byte LF = '\n';
 
-    private final ConnectionTimes times;
+    private final ConnectionTimeouts times;
     private final LongSupplier clockMillis;
 
     private boolean inBody;
@@ -28,7 +28,7 @@ final class StrictDecoder extends VertxInternals.RequestDecoder {
     /** The last byte of the header so far ended a line. */
     private boolean atLineStart;
 
-    StrictDecoder(Http1ServerConfig config, ConnectionTimes times, LongSupplier clockMillis) {
+    StrictDecoder(Http1ServerConfig config, ConnectionTimeouts times, LongSupplier clockMillis) {
         super(config);
         this.times = times;
         this.clockMillis = clockMillis;
@@ -71,7 +71,7 @@ final class StrictDecoder extends VertxInternals.RequestDecoder {
             folded = false;
             atLineStart = false;
             if (message instanceof HttpRequest request) {
-                request.setUri(Target.pathOf(request.uri()));
+                request.setUri(RequestTarget.pathOf(request.uri()));
             }
         }
         if (decoded instanceof LastHttpContent) {

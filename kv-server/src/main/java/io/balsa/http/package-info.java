@@ -19,8 +19,8 @@
  *   <li>What is not understood is refused, never ignored: an unknown parameter might be a safeguard that the caller relies on.
  *   <li>Every error is a {@link io.balsa.http.Problem} and says whether the write took place: not applied, or unknown.
  *   <li>Every buffer, connection and wait has a bound, in {@link io.balsa.http.HttpConfig} or {@link io.balsa.http.Limits}.
- *   <li>What HTTP itself asks for, as proxies, caches and libraries rely on it, has a file each: {@link io.balsa.http.Target},
- *       {@link io.balsa.http.Accept} and {@link io.balsa.http.Freshness}.
+ *   <li>What HTTP itself asks for, as proxies, caches and libraries rely on it, has a file each: {@link io.balsa.http.RequestTarget},
+ *       {@link io.balsa.http.Accept} and {@link io.balsa.http.CacheControl}.
  *   <li>The path and the query are decoded here, from the bytes as they came: a proxy's or a library's idea of a normal
  *       path would merge different keys.
  *   <li>Only {@link io.balsa.http.VertxInternals} uses Vert.x' internal classes.

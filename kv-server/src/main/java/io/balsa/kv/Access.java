@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Off, everybody may do everything. On, nobody may do what none of his roles grants.
  */
 public final class Access {
-    static final Access OFF = new Access(false, false, new TreeMap<>(), new TreeMap<>(), new TreeMap<>());
+    public static final Access OFF = new Access(false, false, new TreeMap<>(), new TreeMap<>(), new TreeMap<>());
 
     /** A token as it is stored. */
     public record Token(String user, TokenDetails details) {}
@@ -43,7 +43,7 @@ public final class Access {
     }
 
     /** The three must not change any more. */
-    static Access of(
+    public static Access of(
             boolean on, Map<String, Role> roles, Map<String, List<String>> users, Map<Credential, Token> tokens) {
         return new Access(on, false, roles, users, tokens);
     }
@@ -126,7 +126,7 @@ public final class Access {
         return !on || mayUser(userOf(credential), right, range);
     }
 
-    boolean mayUser(@Nullable String user, Role.Right right, KeyRange range) {
+    public boolean mayUser(@Nullable String user, Role.Right right, KeyRange range) {
         for (String name : rolesOf(user)) {
             Role role = role(name);
             if (role != null && role.may(right, range)) {
@@ -141,7 +141,7 @@ public final class Access {
         return !on || mayUser(userOf(credential), right);
     }
 
-    boolean mayUser(@Nullable String user, Role.OfCluster right) {
+    public boolean mayUser(@Nullable String user, Role.OfCluster right) {
         if (right == Role.OfCluster.NOTHING) {
             return user != null;
         }
@@ -159,13 +159,12 @@ public final class Access {
     }
 
     /** Null: there is none of that name. */
-    @Nullable
-    Role role(String name) {
+    public @Nullable Role role(String name) {
         return name.equals(Role.OPERATOR) ? Role.OF_OPERATORS : roles.get(name);
     }
 
     /** Returns the ranges on which the user has this permission. */
-    List<KeyRange> rangesOf(String user, Role.Right right) {
+    public List<KeyRange> rangesOf(String user, Role.Right right) {
         List<KeyRange> ranges = new ArrayList<>();
         for (String name : rolesOf(user)) {
             Role role = role(name);
@@ -178,22 +177,22 @@ public final class Access {
         return ranges;
     }
 
-    Access turned(boolean toOn, boolean explicitlyOff) {
+    public Access turned(boolean toOn, boolean explicitlyOff) {
         return toOn == on && explicitlyOff == turnedOff ? this : new Access(toOn, explicitlyOff, roles, users, tokens);
     }
 
-    /** @param role null: removed */
-    Access withRole(String name, @Nullable Role role) {
+    /** Returns a copy with this role, or without it if {@code role} is null. */
+    public Access withRole(String name, @Nullable Role role) {
         return new Access(on, turnedOff, with(roles, name, role), users, tokens);
     }
 
-    /** @param rolesOf null: removed */
-    Access withUser(String name, @Nullable List<String> rolesOf) {
+    /** Returns a copy with this user, or without it if {@code rolesOf} is null. */
+    public Access withUser(String name, @Nullable List<String> rolesOf) {
         return new Access(on, turnedOff, roles, with(users, name, rolesOf), tokens);
     }
 
-    /** @param stored null: removed */
-    Access withToken(Credential token, @Nullable Token stored) {
+    /** Returns a copy with this token, or without it if {@code stored} is null. */
+    public Access withToken(Credential token, @Nullable Token stored) {
         return new Access(on, turnedOff, roles, users, with(tokens, token, stored));
     }
 

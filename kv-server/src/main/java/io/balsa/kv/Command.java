@@ -7,7 +7,7 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * What a client asks the replicated state machine to do; its bytes ({@link CommandCodec}) travel in the log. A new kind does not
+ * What a client asks the replicated state machine to do; its bytes ({@code CommandCodec}) travel in the log. A new kind does not
  * compile until all who must know it do.
  */
 public sealed interface Command
@@ -28,7 +28,7 @@ public sealed interface Command
     /** Whether it may make the state larger: without room on a disk it is refused then. */
     boolean grows();
 
-    /** The first version of commands that has its newest part; see {@link CommandCodec}. */
+    /** The first version of commands that has its newest part; see {@code CommandCodec}. */
     default int version() {
         return 1;
     }

@@ -18,7 +18,7 @@ public final class Credential implements Comparable<Credential> {
 
     public static final int HASH_BYTES = 32;
 
-    enum Kind {
+    public enum Kind {
         NOTHING(0),
         TOKEN(1),
         CERTIFICATE(2),
@@ -32,7 +32,7 @@ public final class Credential implements Comparable<Credential> {
         }
     }
 
-    final Kind kind;
+    public final Kind kind;
     private final byte[] bytes;
 
     private Credential(Kind kind, byte[] bytes) {
@@ -63,7 +63,7 @@ public final class Credential implements Comparable<Credential> {
     }
 
     /** To be read only. */
-    byte[] shared() {
+    public byte[] shared() {
         return bytes;
     }
 
@@ -72,15 +72,15 @@ public final class Credential implements Comparable<Credential> {
         return new String(bytes, StandardCharsets.UTF_8);
     }
 
-    int encodedBytes() {
+    public int encodedBytes() {
         return 2 + bytes.length;
     }
 
-    void writeTo(ByteBuffer out) {
+    public void writeTo(ByteBuffer out) {
         out.put(kind.number).put((byte) bytes.length).put(bytes);
     }
 
-    static Credential read(ByteBuffer in) throws MalformedCommandException {
+    public static Credential read(ByteBuffer in) throws MalformedCommandException {
         byte kind = in.get();
         byte[] bytes = new byte[Byte.toUnsignedInt(in.get())];
         in.get(bytes);

@@ -12,4 +12,4 @@ import java.util.List;
  * @param queue who comes next, the first one first: as many as were asked for
  */
 public record Holder(
-        Key name, long fence, ByteBuffer value, long ttlMillis, long remainingMillis, List<Waiting> queue) {}
+        Key name, long fence, ByteBuffer value, long ttlMillis, long remainingMillis, List<Waiter> queue) {}

@@ -28,7 +28,7 @@ public final class Key implements Comparable<Key> {
     }
 
     /** As {@link #of(byte[])} but keeps the array: nobody may change it afterwards. */
-    static Key owning(byte[] bytes) {
+    public static Key owning(byte[] bytes) {
         if (bytes.length == 0 || bytes.length > BYTES_MAX) {
             throw new IllegalArgumentException("a key has 1 to " + BYTES_MAX + " bytes; this one has " + bytes.length);
         }
@@ -36,7 +36,7 @@ public final class Key implements Comparable<Key> {
     }
 
     /** The bytes themselves, for this package's codecs: to be read only. */
-    byte[] shared() {
+    public byte[] shared() {
         return bytes;
     }
 

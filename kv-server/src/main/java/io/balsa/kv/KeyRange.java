@@ -11,6 +11,12 @@ import org.jspecify.annotations.Nullable;
  */
 @SuppressWarnings("ArrayRecordComponent") // Compared by content below.
 public record KeyRange(byte[] start, byte @Nullable [] end) {
+    /**
+     * A longer bound of a range is cut here, and means the same: no key has more than 480 bytes, so none can tell two
+     * bounds apart that agree in their first 481.
+     */
+    public static final int BOUND_BYTES_MAX = Key.BYTES_MAX + 1;
+
     /** Every key that begins with {@code prefix}; all keys when it is empty. */
     public static KeyRange ofPrefix(byte[] prefix) {
         for (int last = prefix.length - 1; last >= 0; last--) {
@@ -29,7 +35,7 @@ public record KeyRange(byte[] start, byte @Nullable [] end) {
     }
 
     /** Whether all keys of {@code other} are here. */
-    boolean contains(KeyRange other) {
+    public boolean contains(KeyRange other) {
         return Arrays.compareUnsigned(start, other.start) <= 0
                 && (end == null || (other.end != null && Arrays.compareUnsigned(other.end, end) <= 0));
     }

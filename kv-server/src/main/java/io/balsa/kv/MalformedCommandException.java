@@ -4,7 +4,7 @@ package io.balsa.kv;
 public final class MalformedCommandException extends Exception {
     private static final long serialVersionUID = 1;
 
-    MalformedCommandException(String reason) {
+    public MalformedCommandException(String reason) {
         super(reason);
     }
 

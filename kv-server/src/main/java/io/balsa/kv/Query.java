@@ -175,7 +175,7 @@ public sealed interface Query {
         }
     }
 
-    /** What is remembered of earlier attempts at a command; see {@link KvStateMachine#precedent}. */
+    /** What is remembered of earlier attempts at a command; see {@code KvStateMachine.precedent}. */
     record EarlierAttempt(ByteBuffer command, long since) implements Query {
         @Override
         public <R> R giveTo(Handler<R> handler) {

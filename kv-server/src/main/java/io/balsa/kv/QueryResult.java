@@ -102,5 +102,5 @@ public sealed interface QueryResult {
     record Count(long revision, long count, boolean capped) implements QueryResult {}
 
     /** Of {@link Query.EarlierAttempt}. */
-    record EarlierAttempt(long revision, Precedent precedent) implements QueryResult {}
+    record EarlierAttempt(long revision, IdempotencyLookup precedent) implements QueryResult {}
 }

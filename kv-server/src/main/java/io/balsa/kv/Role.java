@@ -47,14 +47,14 @@ public record Role(String name, List<Grant> grants, OfCluster cluster) {
         /** Change who belongs to it, who leads, and who may do what. */
         OPERATE(2);
 
-        final byte number;
+        public final byte number;
 
         OfCluster(int number) {
             this.number = (byte) number;
         }
 
         /** Null: none has that number. */
-        static @Nullable OfCluster numbered(int number) {
+        public static @Nullable OfCluster numbered(int number) {
             return Arrays.stream(values())
                     .filter(right -> right.number == number)
                     .findAny()

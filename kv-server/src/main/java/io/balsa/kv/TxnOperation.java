@@ -84,7 +84,7 @@ public sealed interface TxnOperation {
         }
     }
 
-    /** Adds {@code by} to the number in the key's value, which is 0 where there is no key; see {@link Counter}. */
+    /** Adds {@code by} to the number in the key's value, which is 0 where there is no key; see {@code Counter}. */
     record Increment(Key key, long by) implements TxnOperation {
         @Override
         public <R> R giveTo(Handler<R> handler) {

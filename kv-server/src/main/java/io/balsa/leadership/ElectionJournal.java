@@ -81,8 +81,8 @@ public final class ElectionJournal {
     private final NodeId self;
     private final LongSupplier nanoClock;
     private final LongSupplier wallMillis;
-    private final Gaps pauses;
-    private final Gaps commits;
+    private final PauseHistory pauses;
+    private final PauseHistory commits;
     private final Sink sink;
     /** A leader that stood still for this long may have lost its followers. */
     private final long stallNanosMin;
@@ -118,8 +118,8 @@ public final class ElectionJournal {
             List<Election> kept,
             LongSupplier nanoClock,
             LongSupplier wallMillis,
-            Gaps pauses,
-            Gaps commits,
+            PauseHistory pauses,
+            PauseHistory commits,
             Sink sink) {
         this.self = self;
         this.nanoClock = nanoClock;

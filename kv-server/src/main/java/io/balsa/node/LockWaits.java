@@ -1,11 +1,11 @@
 package io.balsa.node;
 
-import io.balsa.kv.CommandCodec;
-import io.balsa.kv.KvStateMachine;
 import io.balsa.kv.LeaseCommand;
 import io.balsa.kv.LockListener;
 import io.balsa.kv.Query;
 import io.balsa.kv.QueryResult;
+import io.balsa.kv.codec.CommandCodec;
+import io.balsa.kv.machine.KvStateMachine;
 import io.balsa.raft.NodeId;
 import io.balsa.raft.Proposal;
 import io.balsa.raft.Raft;

@@ -1,6 +1,6 @@
 package io.balsa.node;
 
-import io.balsa.kv.KvStateMachine;
+import io.balsa.kv.machine.KvStateMachine;
 import io.balsa.raft.Membership;
 import io.balsa.raft.NodeId;
 import java.util.List;

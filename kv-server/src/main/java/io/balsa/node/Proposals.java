@@ -1,7 +1,7 @@
 package io.balsa.node;
 
-import io.balsa.kv.CommandCodec;
-import io.balsa.kv.KvStateMachine;
+import io.balsa.kv.codec.CommandCodec;
+import io.balsa.kv.machine.KvStateMachine;
 import io.balsa.raft.Member;
 import io.balsa.raft.Membership;
 import io.balsa.raft.MembershipChange;
@@ -18,10 +18,10 @@ import java.nio.ByteBuffer;
 final class Proposals {
     private final Raft raft;
     private final Transport transport;
-    private final StoreTime time;
+    private final LeaseClock time;
     private final KvStateMachine stateMachine;
 
-    Proposals(Raft raft, Transport transport, StoreTime time, KvStateMachine stateMachine) {
+    Proposals(Raft raft, Transport transport, LeaseClock time, KvStateMachine stateMachine) {
         this.raft = raft;
         this.transport = transport;
         this.time = time;

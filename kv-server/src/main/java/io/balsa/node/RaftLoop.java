@@ -1,9 +1,9 @@
 package io.balsa.node;
 
-import io.balsa.kv.KvStateMachine;
+import io.balsa.kv.IdempotencyLookup;
 import io.balsa.kv.Outcome;
-import io.balsa.kv.Precedent;
 import io.balsa.kv.Query;
+import io.balsa.kv.machine.KvStateMachine;
 import io.balsa.raft.Divergence;
 import io.balsa.raft.Envelope;
 import io.balsa.raft.Member;
@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  * Runs the core against a network, a disk and clients, one turn at a time, on the one thread that owns it. What queued
  * up during one turn's commit is the next turn's batch. Nothing else in a server touches the core or the state.
  */
-public final class RaftLoop implements OnceWrites.Decided {
+public final class RaftLoop implements IdempotentWrites.Decided {
     private static final int EXPIRE_TICKS = 5;
 
     /** The size of the committed entries that are taken from the log at a time. */
@@ -41,18 +41,18 @@ public final class RaftLoop implements OnceWrites.Decided {
     private final Storage storage;
     private final Snapshots snapshots;
     private final Compaction compaction;
-    private final VoterNotes voterNotes;
+    private final VoterRecorder voterNotes;
     private final Transport transport;
     private final Observer observer;
     private final LongSupplier nanoClock;
     private final int leaderChangeTicks;
     private final int reconnectTicks;
     final int heartbeatTicks;
-    private final StoreTime time;
+    private final LeaseClock time;
     private final Proposals proposals;
     private final PendingWrites writes;
     private final HeldWrites heldWrites;
-    private final OnceWrites onceWrites;
+    private final IdempotentWrites onceWrites;
     private final WritePacer pacer;
     private final Applier applier;
     private final ReadyReads readyReads;
@@ -81,7 +81,7 @@ public final class RaftLoop implements OnceWrites.Decided {
             Storage storage,
             Snapshots snapshots,
             Compaction compaction,
-            VoterNotes voterNotes,
+            VoterRecorder voterNotes,
             Transport transport,
             Observer observer,
             LongSupplier nanoClock,
@@ -102,11 +102,11 @@ public final class RaftLoop implements OnceWrites.Decided {
         // Long enough for a network that only stuttered.
         this.reconnectTicks = timeouts.electionMillisFloor() / Timeouts.TICK_MILLIS;
         this.heartbeatTicks = timeouts.heartbeatMillis() / Timeouts.TICK_MILLIS;
-        this.time = new StoreTime(raft, stateMachine);
+        this.time = new LeaseClock(raft, stateMachine);
         this.proposals = new Proposals(raft, transport, time, stateMachine);
         this.writes = new PendingWrites(observer);
         this.heldWrites = new HeldWrites(proposals, timeouts.electionMillisMax() / Timeouts.TICK_MILLIS);
-        this.onceWrites = new OnceWrites(proposals, timeouts.electionMillisMax() / Timeouts.TICK_MILLIS);
+        this.onceWrites = new IdempotentWrites(proposals, timeouts.electionMillisMax() / Timeouts.TICK_MILLIS);
         this.pacer = new WritePacer(raft, budget.work(), this::propose);
         this.readyReads = new ReadyReads(raft, stateMachine, observer, budget);
         this.applier = new Applier(raft, stateMachine, writes, pacer, readyReads, budget, nanoClock);
@@ -236,7 +236,7 @@ public final class RaftLoop implements OnceWrites.Decided {
         }
         Divergence own = raft.digests().own();
         if (own != null) {
-            throw new DamagedStoreException(
+            throw new CorruptStoreException(
                     "this server's state is not what a majority of the voters has made of the same "
                             + "entries: " + own + ", says " + raft.leader() + " in term " + raft.currentTerm()
                             + ".");
@@ -339,12 +339,12 @@ public final class RaftLoop implements OnceWrites.Decided {
     }
 
     @Override
-    public void proposed(OnceWrites.Attempt attempt, Proposal proposal) {
+    public void proposed(IdempotentWrites.Attempt attempt, Proposal proposal) {
         decided(proposal, attempt.deadlineTick(), attempt.reply());
     }
 
     @Override
-    public void answered(OnceWrites.Attempt attempt, Precedent precedent) {
+    public void answered(IdempotentWrites.Attempt attempt, IdempotencyLookup precedent) {
         Outcome outcome = precedent.outcome();
         if (outcome == null) {
             unknown(Uncertainty.KEY_FORGOTTEN, attempt.reply());
@@ -354,7 +354,7 @@ public final class RaftLoop implements OnceWrites.Decided {
     }
 
     @Override
-    public void late(OnceWrites.Attempt attempt) {
+    public void late(IdempotentWrites.Attempt attempt) {
         unknown(Uncertainty.COMMIT_TIMEOUT, attempt.reply());
     }
 

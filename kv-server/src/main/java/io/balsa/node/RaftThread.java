@@ -126,7 +126,7 @@ public final class RaftThread implements Node, Snapshots.Outcomes {
                 continuationScheduled = true;
                 ScheduledFuture<?> unused = thread.schedule(this::continueTurning, 0, TimeUnit.NANOSECONDS);
             }
-        } catch (DamagedStoreException damaged) {
+        } catch (CorruptStoreException damaged) {
             end();
             loop.stop(); // The process goes on: nobody shall wait for an answer.
             onFailure.accept(damaged);

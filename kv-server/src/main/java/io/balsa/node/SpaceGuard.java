@@ -1,13 +1,13 @@
 package io.balsa.node;
 
 import io.balsa.kv.Command;
-import io.balsa.kv.CommandCodec;
+import io.balsa.kv.IdempotencyLookup;
 import io.balsa.kv.LeaseCommand;
 import io.balsa.kv.MalformedCommandException;
 import io.balsa.kv.Outcome;
-import io.balsa.kv.Precedent;
 import io.balsa.kv.Query;
 import io.balsa.kv.QueryResult;
+import io.balsa.kv.codec.CommandCodec;
 import java.nio.ByteBuffer;
 import java.util.function.Consumer;
 
@@ -16,19 +16,19 @@ import java.util.function.Consumer;
  * changes of the membership, and what another leader must refuse. Locks with a value, and so elections, pass within a reserve. The
  * retry of a write that was already applied gets its original result.
  */
-public final class SpaceGuard extends Relay {
+public final class SpaceGuard extends DelegatingNode {
     /** Locks with a value are granted until there are this many more leases than when space ran out: about 15 MB. */
     public static final int RESERVED_LOCKS = 10_000;
 
     private static final long UNSET = Long.MAX_VALUE;
 
-    private final Room room;
+    private final SpaceStatus room;
     private final Observer observer;
 
     /** The fewest leases that a lock request has seen during this shortage. */
     private volatile long leasesAtShortage = UNSET;
 
-    public SpaceGuard(Node node, Room room, Observer observer) {
+    public SpaceGuard(Node node, SpaceStatus room, Observer observer) {
         super(node);
         this.room = room;
         this.observer = observer;
@@ -107,7 +107,7 @@ public final class SpaceGuard extends Relay {
             return new WriteResult.NotApplied(refused.reason(), refused.leader(), refused.term());
         }
         ReadResult.Served served = (ReadResult.Served) lookup;
-        Precedent precedent = ((QueryResult.EarlierAttempt) served.result()).precedent();
+        IdempotencyLookup precedent = ((QueryResult.EarlierAttempt) served.result()).precedent();
         Outcome outcome = precedent.outcome();
         if (outcome != null) {
             return new WriteResult.Applied(outcome, 0, served.term());

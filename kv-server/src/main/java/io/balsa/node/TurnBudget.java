@@ -5,7 +5,7 @@ import java.util.function.LongSupplier;
 /**
  * Limits what one turn does for clients, so that the next turn sends its heartbeats on time. The rest waits for later turns.
  *
- * @param work for each of proposing, applying, point reads and scans, as {@link io.balsa.kv.KvStateMachine#work} counts it
+ * @param work for each of proposing, applying, point reads and scans, as {@link io.balsa.kv.machine.KvStateMachine#work} counts it
  * @param queuedResultBytes the size of the results that were handed out and still wait to be encoded. They drain at the speed of
  *     the server's own threads, whatever clients do
  * @param queuedResultBytesMax at which applying pauses; reads pause at half of it, so that they do not hold back writes

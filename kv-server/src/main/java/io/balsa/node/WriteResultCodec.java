@@ -1,7 +1,7 @@
 package io.balsa.node;
 
 import io.balsa.kv.Outcome;
-import io.balsa.kv.OutcomeCodec;
+import io.balsa.kv.codec.OutcomeCodec;
 import io.balsa.raft.NodeId;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;

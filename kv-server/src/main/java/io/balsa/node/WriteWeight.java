@@ -2,10 +2,10 @@ package io.balsa.node;
 
 import io.balsa.kv.AccessCommand;
 import io.balsa.kv.Command;
-import io.balsa.kv.CommandCodec;
 import io.balsa.kv.LeaseCommand;
 import io.balsa.kv.MalformedCommandException;
 import io.balsa.kv.TxnOperation;
+import io.balsa.kv.codec.CommandCodec;
 import java.nio.ByteBuffer;
 import java.util.List;
 

@@ -3,7 +3,7 @@ package io.balsa.raft;
 import java.util.TreeSet;
 
 /** Gathers votes until it wins, another server wins, or time runs out (§5.2). */
-final class Candidate extends Role {
+final class Candidate extends RaftRole {
     private final TreeSet<NodeId> votes = new TreeSet<>();
     private final TreeSet<NodeId> refusals = new TreeSet<>();
     private int ticksUntilNextElection;

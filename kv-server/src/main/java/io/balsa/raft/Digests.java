@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A server's part in comparing states. Entries are applied by the server's owner, who tells here what the state hashes to
- * behind each; the leader asks all servers for one index at a time ({@link Comparisons}) and tells which hash a majority
+ * behind each; the leader asks all servers for one index at a time ({@link StateComparisons}) and tells which hash a majority
  * of the voters agrees on. Each server then judges itself, by what it has itself answered: so a message that is lost, late,
  * doubled or from another time can hold back a judgement, and never bring a wrong one about.
  */

@@ -3,7 +3,7 @@ package io.balsa.raft;
 import org.jspecify.annotations.Nullable;
 
 /** Answers candidates and leaders, and calls an election when it hears from neither (§5.2). */
-final class Follower extends Role {
+final class Follower extends RaftRole {
     /**
      * So many elections a learner leaves to the voters. If none of them could win, it may hold entries that they lack, and be a
      * voter by now as some of them see it (thesis §4.2.2). Its own vote does not count, and it hands over as soon as it has

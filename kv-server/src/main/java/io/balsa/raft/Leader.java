@@ -9,7 +9,7 @@ import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /** Accepts commands, replicates them, decides which are committed (§5.3, §5.4), and confirms reads (thesis §6.4). */
-final class Leader extends Role {
+final class Leader extends RaftRole {
     private static final ByteBuffer NO_OP = ByteBuffer.allocate(0).asReadOnlyBuffer();
 
     private final TreeMap<NodeId, Progress> peers = new TreeMap<>();
@@ -22,12 +22,12 @@ final class Leader extends Role {
     private final MembershipChanges changes;
     private final ReadLease readLease = new ReadLease(raft, this);
     private final LeadershipTransfer transfer = new LeadershipTransfer(raft, this, peers);
-    private final Comparisons comparisons;
+    private final StateComparisons comparisons;
 
     Leader(Raft raft) {
         super(raft);
         firstIndex = raft.log().lastIndex() + 1;
-        comparisons = new Comparisons(raft, peers, firstIndex);
+        comparisons = new StateComparisons(raft, peers, firstIndex);
         changes = new MembershipChanges(raft, this, firstIndex);
         adopt(raft.membership());
     }

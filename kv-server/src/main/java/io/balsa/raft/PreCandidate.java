@@ -3,7 +3,7 @@ package io.balsa.raft;
 import java.util.TreeSet;
 
 /** Asks whether it could win an election, before it disturbs anyone with a new term (thesis §9.6). */
-final class PreCandidate extends Role {
+final class PreCandidate extends RaftRole {
     private final TreeSet<NodeId> votes = new TreeSet<>();
     private int ticksUntilNextPoll;
     private int patienceTicks;

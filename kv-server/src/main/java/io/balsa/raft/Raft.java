@@ -23,7 +23,7 @@ public final class Raft {
     private HardState writtenHardState;
     private long commitIndex;
     private long lastApplied;
-    private Role role;
+    private RaftRole role;
 
     /** Peers whose connection closed, and that were not heard from since. */
     private final TreeSet<NodeId> silent = new TreeSet<>();
@@ -373,7 +373,7 @@ public final class Raft {
         return role.hasLiveLeader() || readLeases.isPledged();
     }
 
-    Role currentRole() {
+    RaftRole currentRole() {
         return role;
     }
 

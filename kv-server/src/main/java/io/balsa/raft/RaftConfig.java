@@ -4,7 +4,7 @@ package io.balsa.raft;
  * The core's timeouts and limits; a tick is as long as its driver makes it.
  *
  * @param electionTicksFloor a follower whose leader was never silent for long waits less than {@code electionTicksMin}, down to
- *     this ({@link Patience}); equal to it: it never does
+ *     this ({@link AdaptiveElectionTimeout}); equal to it: it never does
  * @param electionTicksMin a follower that hears nothing for this long, and up to {@code electionTicksMax}, asks for
  *     votes (§5.2); a leader that hears from no majority for {@code electionTicksMin} steps down (thesis §6.2)
  * @param heartbeatTicks between two heartbeats of an idle leader

@@ -6,22 +6,22 @@ import java.util.random.RandomGenerator;
 final class Timers {
     private final RaftConfig config;
     private final RandomGenerator random;
-    private final Patience patience;
+    private final AdaptiveElectionTimeout patience;
 
     Timers(RaftConfig config, RandomGenerator random) {
         this.config = config;
         this.random = random;
-        this.patience = new Patience(config);
+        this.patience = new AdaptiveElectionTimeout(config);
     }
 
-    /** Until an election is called (§5.2): from {@link Patience#electionTicksMin} on, and as much longer as configured. */
+    /** Until an election is called (§5.2): from {@link AdaptiveElectionTimeout#electionTicksMin} on, and as much longer as configured. */
     int electionTicks() {
         int min = patience.electionTicksMin();
         return random.nextInt(min, (int) ((long) min * config.electionTicksMax() / config.electionTicksMin()));
     }
 
     /** How long a leader may be silent. */
-    Patience patience() {
+    AdaptiveElectionTimeout patience() {
         return patience;
     }
 

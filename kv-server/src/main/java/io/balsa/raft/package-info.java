@@ -17,14 +17,14 @@
  * <tr><td>Figure 2, state</td><td>{@link io.balsa.raft.HardState}, {@link io.balsa.raft.RaftLog}, {@link io.balsa.raft.Progress}</td></tr>
  * <tr><td>Figure 2, RequestVote</td><td>{@link io.balsa.raft.Candidate}, {@link io.balsa.raft.Raft#mayVoteFor}</td></tr>
  * <tr><td>Figure 2, AppendEntries</td><td>{@link io.balsa.raft.Leader}, {@link io.balsa.raft.Follower#onAppendEntries}</td></tr>
- * <tr><td>Figure 2, rules for servers</td><td>{@link io.balsa.raft.Role} and the four roles</td></tr>
+ * <tr><td>Figure 2, rules for servers</td><td>{@link io.balsa.raft.RaftRole} and the four roles</td></tr>
  * <tr><td>§5.3, conflicts found by term</td><td>{@link io.balsa.raft.RaftLog#lastNotAfter}</td></tr>
  * <tr><td>§7, Figure 13, snapshots</td><td>{@link io.balsa.raft.SnapshotTransfer}, {@link
  * io.balsa.raft.Follower#onInstallSnapshot}, {@link io.balsa.raft.SnapshotTask}</td></tr>
  * <tr><td>§5.4.2, Figure 8</td><td>{@link io.balsa.raft.Leader#written}: the commit rule</td></tr>
  * <tr><td>thesis §4, membership changes</td><td>{@link io.balsa.raft.Membership}, {@link io.balsa.raft.Memberships}, {@link io.balsa.raft.MembershipChanges}</td></tr>
  * <tr><td>thesis §3.10, leadership transfer</td><td>{@link io.balsa.raft.Raft#transferLeadership}, {@link io.balsa.raft.Follower#onTimeoutNow}</td></tr>
- * <tr><td>thesis §4.2.3, stickiness</td><td>{@link io.balsa.raft.Role#hasLiveLeader}</td></tr>
+ * <tr><td>thesis §4.2.3, stickiness</td><td>{@link io.balsa.raft.RaftRole#hasLiveLeader}</td></tr>
  * <tr><td>thesis §6.2, check-quorum</td><td>{@link io.balsa.raft.Leader#tick}</td></tr>
  * <tr><td>thesis §6.4, ReadIndex</td><td>{@link io.balsa.raft.PendingReads}</td></tr>
  * <tr><td>thesis §6.4.1, leases</td><td>{@link io.balsa.raft.ReadLeases}: what is pledged and why that is enough; {@link

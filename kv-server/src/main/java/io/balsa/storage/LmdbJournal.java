@@ -4,6 +4,9 @@ import io.balsa.leadership.Election;
 import io.balsa.leadership.ElectionCodec;
 import io.balsa.leadership.ElectionJournal;
 import io.balsa.node.StorageException;
+import io.balsa.storage.datadir.DataDirectory;
+import io.balsa.storage.lmdb.Corruption;
+import io.balsa.storage.lmdb.Environments;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
@@ -119,14 +122,14 @@ public final class LmdbJournal implements AutoCloseable {
     /** A copy of the record's bytes, without the checksum. */
     static byte[] checked(Path file, ByteBuffer stored) {
         if (stored.remaining() < Integer.BYTES) {
-            throw Damage.found(file, "an election", "it has " + stored.remaining() + " bytes");
+            throw Corruption.found(file, "an election", "it has " + stored.remaining() + " bytes");
         }
         int checksum = stored.order(ByteOrder.BIG_ENDIAN).getInt();
         byte[] bytes = new byte[stored.remaining()];
         stored.get(bytes);
         int computed = checksum(bytes);
         if (checksum != computed) {
-            throw Damage.found(file, "an election", Damage.checksums(checksum, computed));
+            throw Corruption.found(file, "an election", Corruption.checksums(checksum, computed));
         }
         return bytes;
     }

@@ -1,8 +1,18 @@
 package io.balsa.storage;
 
 import io.balsa.leadership.ElectionCodec;
-import io.balsa.node.DamagedStoreException;
+import io.balsa.node.CorruptStoreException;
 import io.balsa.node.StorageException;
+import io.balsa.storage.datadir.DataDirectory;
+import io.balsa.storage.lmdb.Corruption;
+import io.balsa.storage.lmdb.FreeRecords;
+import io.balsa.storage.lmdb.MetaPages;
+import io.balsa.storage.lmdb.TreeWalk;
+import io.balsa.storage.log.BlockReader;
+import io.balsa.storage.log.EntryCodec;
+import io.balsa.storage.state.Segment;
+import io.balsa.storage.state.StateLayout;
+import io.balsa.storage.state.StoredState;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -40,7 +50,7 @@ public final class Scrub {
     /**
      * Checks the log and the state; what a first start has not made yet is whole.
      *
-     * @throws DamagedStoreException that names what is damaged
+     * @throws CorruptStoreException that names what is damaged
      * @throws StorageException when the disk fails
      */
     public static Result run(DataDirectory directory) {
@@ -55,12 +65,12 @@ public final class Scrub {
         return result;
     }
 
-    static Result state(Path directory) {
+    public static Result state(Path directory) {
         Path file = directory.resolve(StoredState.FILE);
         StateRecords records = new StateRecords(file);
         Result result = scrub(file, TreeWalk.Order.BYTES, records);
         if (result.records() > 0 && !records.hasApplied) {
-            throw Damage.found(file, "the checkpoint's index", "it is missing");
+            throw Corruption.found(file, "the checkpoint's index", "it is missing");
         }
         return new Result(result.records() - records.segments, result.bytes(), result.nanos());
     }
@@ -103,7 +113,7 @@ public final class Scrub {
         int keys = order == TreeWalk.Order.INTEGERS && data.getLong(40) != -1 ? INTEGER_KEYS : 0;
         boolean ofThisKind = data.getLong(40) == -1 || (data.getShort(4) & 0xffff) == keys;
         if (!ofThisKind || (free.getShort(4) & KINDS_OF_KEYS) != INTEGER_KEYS) {
-            throw Damage.found(
+            throw Corruption.found(
                     file, "a meta page", "its trees' kinds are " + data.getShort(4) + " and " + free.getShort(4));
         }
         long filePages = channel.size() / pageBytes;
@@ -114,11 +124,11 @@ public final class Scrub {
         BitSet freePages = freeRecords.pages();
         if (freePages.intersects(walk.met())) {
             freePages.and(walk.met());
-            throw Damage.found(file, "page " + freePages.nextSetBit(0), "it is in use and among the free pages");
+            throw Corruption.found(file, "page " + freePages.nextSetBit(0), "it is in use and among the free pages");
         }
         int missing = freePages.nextClearBit((int) Math.min(filePages, lastPage + 1));
         if (missing <= lastPage) { // LMDB need not write pages that it frees again in the same transaction.
-            throw Damage.found(
+            throw Corruption.found(
                     file, "a meta page", "the last page is " + lastPage + ", but the file ends before page " + missing);
         }
         return new Result(records, (long) walk.met().cardinality() * pageBytes, System.nanoTime() - start);
@@ -146,13 +156,13 @@ public final class Scrub {
             }
             reader.open(index, value);
             if (nextIndex >= 0 && index != nextIndex) {
-                throw Damage.found(
+                throw Corruption.found(
                         codec.file(),
                         "the log after entry " + (nextIndex - 1),
                         "the next block begins with entry " + index);
             }
             if (nextIndex < 0 && index != head.anchor().index() + 1) {
-                throw Damage.found(
+                throw Corruption.found(
                         codec.file(),
                         "the log",
                         "it begins with entry " + index + " but was cut after " + head.anchor());
@@ -161,7 +171,7 @@ public final class Scrub {
             while (reader.next()) {
                 reader.verify();
                 if (reader.id().term() < term) {
-                    throw Damage.found(
+                    throw Corruption.found(
                             codec.file(),
                             "entry " + reader.index(),
                             "its term " + reader.id().term() + " follows " + term);
@@ -173,7 +183,7 @@ public final class Scrub {
 
         void end() {
             if (term > head.hardState().currentTerm()) {
-                throw Damage.found(
+                throw Corruption.found(
                         codec.file(),
                         "the record of term and vote",
                         "its term is " + head.hardState().currentTerm() + ", but the log has an entry of term " + term);
@@ -182,21 +192,21 @@ public final class Scrub {
     }
 
     private static final class StateRecords implements TreeWalk.Visitor {
-        private final Tables tables;
+        private final StateLayout tables;
         private final Segment segment;
         private boolean hasApplied;
         private long segments;
 
         StateRecords(Path file) {
-            tables = new Tables(file);
+            tables = new StateLayout(file);
             segment = new Segment(file);
         }
 
         @Override
         public void record(ByteBuffer key, ByteBuffer value) {
-            if (Tables.isState(key)) {
+            if (StateLayout.isState(key)) {
                 tables.verifyKey(key, value);
-            } else if (!Tables.isPrivate(key)) {
+            } else if (!StateLayout.isPrivate(key)) {
                 segment.verify(tables.segmentOf(key), value);
                 segments++;
             } else if (key.remaining() == 1) {

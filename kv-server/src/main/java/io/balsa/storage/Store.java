@@ -4,10 +4,20 @@ import io.balsa.kv.State;
 import io.balsa.node.SnapshotDecoder;
 import io.balsa.node.Snapshots;
 import io.balsa.node.Storage;
-import io.balsa.node.VoterNotes;
+import io.balsa.node.VoterRecorder;
 import io.balsa.raft.EntryId;
 import io.balsa.raft.Message;
 import io.balsa.raft.NodeId;
+import io.balsa.storage.datadir.DataDirectory;
+import io.balsa.storage.datadir.IdentityVoterRecorder;
+import io.balsa.storage.datadir.IncompleteMarker;
+import io.balsa.storage.datadir.QuarantinedStore;
+import io.balsa.storage.log.LmdbLog;
+import io.balsa.storage.state.LmdbSnapshots;
+import io.balsa.storage.state.LmdbState;
+import io.balsa.storage.state.SnapshotObserver;
+import io.balsa.storage.state.SnapshotWriter;
+import io.balsa.storage.state.StoredState;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -40,24 +50,25 @@ public final class Store implements AutoCloseable {
      * @param space what the state may take, and what must stay free
      * @param snapshotBytesPerSecond at which snapshots are sent, to all followers together
      */
-    public record Config(boolean scrub, MapBytes mapBytes, Space.Limits space, long snapshotBytesPerSecond) {}
+    public record Config(boolean scrub, MapBytes mapBytes, DiskSpace.Limits space, long snapshotBytesPerSecond) {}
 
     /** The damaged stores that were set aside in {@code directory}, oldest first. */
-    public record SetAsides(Path directory, List<SetAsideStore> stores) {
+    public record SetAsides(Path directory, List<QuarantinedStore> stores) {
         /** What they take. */
         public long bytes() {
-            return stores.stream().mapToLong(SetAsideStore::bytes).sum();
+            return stores.stream().mapToLong(QuarantinedStore::bytes).sum();
         }
     }
 
-    private static final Config AS_IT_IS = new Config(false, MapBytes.DEFAULT, new Space.Limits(Long.MAX_VALUE, 0), 1);
+    private static final Config AS_IT_IS =
+            new Config(false, MapBytes.DEFAULT, new DiskSpace.Limits(Long.MAX_VALUE, 0), 1);
 
     private final DataDirectory directory;
     private final LmdbLog log;
     private final LmdbState state;
     private final Config config;
-    private final Space space;
-    private final IdentityNotes voterNotes;
+    private final DiskSpace space;
+    private final IdentityVoterRecorder voterNotes;
     private @Nullable LmdbSnapshots snapshots;
 
     private Store(DataDirectory directory, LmdbLog log, LmdbState state, Config config, StoreObserver observer) {
@@ -65,14 +76,14 @@ public final class Store implements AutoCloseable {
         this.log = log;
         this.state = state;
         this.config = config;
-        this.space = new Space(directory, log, state, config.space());
-        this.voterNotes = new IdentityNotes(directory, observer::votersNotNoted);
+        this.space = new DiskSpace(directory, log, state, config.space());
+        this.voterNotes = new IdentityVoterRecorder(directory, observer::votersNotNoted);
     }
 
     /**
      * Opens a server's store, and creates it at the first start.
      *
-     * @throws io.balsa.node.DamagedStoreException when what is stored is not what was written; {@link #setAside} is for that
+     * @throws io.balsa.node.CorruptStoreException when what is stored is not what was written; {@link #setAside} is for that
      * @throws io.balsa.node.StorageException when it is in use, or belongs to another server, or the disk fails
      */
     public static Store open(
@@ -154,11 +165,11 @@ public final class Store implements AutoCloseable {
         return state.usedBytes();
     }
 
-    public Space space() {
+    public DiskSpace space() {
         return space;
     }
 
-    public VoterNotes voterNotes() {
+    public VoterRecorder voterNotes() {
         return voterNotes;
     }
 

@@ -1,6 +1,8 @@
 package io.balsa.storage;
 
 import io.balsa.node.StorageException;
+import io.balsa.storage.log.CommitObserver;
+import io.balsa.storage.state.CheckpointObserver;
 
 /** Sees what a {@link Store} does, on the threads that do it. Must be thread-safe. */
 public interface StoreObserver extends CommitObserver, CheckpointObserver {

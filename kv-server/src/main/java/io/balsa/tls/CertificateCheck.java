@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 public record CertificateCheck(Instant expiry, @Nullable Instant caExpiry) {
     /** Throws an IOException that names the file and the cause if the port cannot use its files. */
     public static CertificateCheck of(TlsConfig config) throws IOException {
-        Credentials credentials = Credentials.of(Credentials.Files.read(config), Instant.now());
+        TlsCredentials credentials = TlsCredentials.of(TlsCredentials.Files.read(config), Instant.now());
         return new CertificateCheck(
                 Contexts.of(config, credentials).certificate().getNotAfter().toInstant(),
                 credentials.authorities().stream()
@@ -25,6 +25,6 @@ public record CertificateCheck(Instant expiry, @Nullable Instant caExpiry) {
 
     /** Returns whether an expiry is near enough for a warning. */
     public static boolean isSoon(Instant expiry) {
-        return Instant.now().plus(Renewal.SOON).isAfter(expiry);
+        return Instant.now().plus(CertificateReloader.SOON).isAfter(expiry);
     }
 }

@@ -15,7 +15,7 @@ import javax.net.ssl.X509ExtendedTrustManager;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What handshakes begin with, made of {@link Credentials}.
+ * What handshakes begin with, made of {@link TlsCredentials}.
  *
  * @param server for accepted connections
  * @param client for opened ones; null: this port opens none
@@ -26,7 +26,7 @@ record Contexts(SslContext server, @Nullable SslContext client, X509Certificate 
     /** A client that comes back within this time may go on with the keys of its last connection, and is not checked again. */
     private static final long SESSION_SECONDS_MAX = 3_600;
 
-    static Contexts of(TlsConfig config, Credentials credentials) throws IOException {
+    static Contexts of(TlsConfig config, TlsCredentials credentials) throws IOException {
         X509Certificate[] chain = credentials.chain().toArray(X509Certificate[]::new);
         SslContextBuilder server = common(SslContextBuilder.forServer(credentials.key(), chain));
         try {

@@ -35,7 +35,7 @@ public final class TlsPort implements AutoCloseable {
     private static final int THREADS = 2;
 
     private final TlsConfig config;
-    private final Renewal renewal;
+    private final CertificateReloader renewal;
     private final QuietLog log = new QuietLog(LoggerFactory.getLogger(TlsPort.class));
     private final ScheduledThreadPoolExecutor threads;
     private final LongAdder encrypted = new LongAdder();
@@ -48,7 +48,7 @@ public final class TlsPort implements AutoCloseable {
             System.setProperty(ONE_HANDSHAKE, "true");
         }
         this.config = config;
-        renewal = new Renewal(config);
+        renewal = new CertificateReloader(config);
         threads = new ScheduledThreadPoolExecutor(THREADS, work -> {
             Thread thread = new Thread(work, "tls-" + config.port());
             thread.setDaemon(true);
@@ -68,7 +68,7 @@ public final class TlsPort implements AutoCloseable {
      * @param refusePlain called when it speaks plain text and must not, before what it sends is passed on all the same
      */
     public void accept(Channel channel, Runnable refusePlain) {
-        channel.pipeline().addFirst(HANDLER, new FirstByte(this, refusePlain));
+        channel.pipeline().addFirst(HANDLER, new TlsDetector(this, refusePlain));
     }
 
     /**
@@ -91,7 +91,7 @@ public final class TlsPort implements AutoCloseable {
         });
     }
 
-    /** Takes the place of {@link FirstByte}, which has waited for so long. */
+    /** Takes the place of {@link TlsDetector}, which has waited for so long. */
     SslHandler accepting(Channel channel, long waitedMillis) {
         SslHandler handler =
                 handler(renewal.newest().server(), channel, Math.max(1, HANDSHAKE_MILLIS_MAX - waitedMillis));

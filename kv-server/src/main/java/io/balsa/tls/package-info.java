@@ -3,7 +3,7 @@
  * connections that the port accepts and opens; what is behind it notices nothing.
  *
  * <pre>
- *   PEM files ─▶ PemFile ─▶ Credentials ─▶ Contexts ─▶ TlsPort ─▶ FirstByte, then Netty's SslHandler
+ *   PEM files ─▶ PemFile ─▶ Credentials ─▶ Contexts ─▶ TlsPort ─▶ TlsDetector, then Netty's SslHandler
  *               (as read)   (checked)      (for new      (which is which)
  *                  ▲                        handshakes)
  *                  └── Renewal looks every two seconds
@@ -15,7 +15,7 @@
  *   <li>Connections that stand keep the keys that they have agreed on. Only new handshakes see the new certificates.
  *   <li>Who the other end may be is decided by {@link io.balsa.tls.PeerTrust}, whose refusals name the certificate and the cause.
  *       The other end is only told that it was refused.
- *   <li>The first byte tells a handshake, {@value io.balsa.tls.FirstByte#HANDSHAKE}, from a request of HTTP, which begins with a letter, and from a
+ *   <li>The first byte tells a handshake, {@value io.balsa.tls.TlsDetector#HANDSHAKE}, from a request of HTTP, which begins with a letter, and from a
  *       frame of a server, which begins with a zero.
  *   <li>The slow parts of a handshake, to sign and to check, are done on threads of their own: an event loop that waited for them would
  *       keep heartbeats waiting.

@@ -1,7 +1,7 @@
 package io.balsa.transport;
 
 import io.balsa.logging.QuietLog;
-import io.balsa.node.Room;
+import io.balsa.node.SpaceStatus;
 import io.balsa.raft.NodeId;
 import io.balsa.tls.TlsPort;
 import io.vertx.core.Vertx;
@@ -30,7 +30,7 @@ final class Acceptor {
     private final Vertx vertx;
     private final NodeId self;
     private final Function<NodeId, Hello> hellos;
-    private final Room room;
+    private final SpaceStatus room;
     private final Listener listener;
     private final Counters counters;
     private final QuietLog log;
@@ -61,7 +61,7 @@ final class Acceptor {
             Vertx vertx,
             NodeId self,
             Function<NodeId, Hello> hellos,
-            Room room,
+            SpaceStatus room,
             Listener listener,
             Counters counters,
             QuietLog log,
@@ -136,7 +136,7 @@ final class Acceptor {
         return listener;
     }
 
-    Room room() {
+    SpaceStatus room() {
         return room;
     }
 

@@ -1,6 +1,6 @@
 package io.balsa.transport;
 
-import io.balsa.node.Shortage;
+import io.balsa.node.SpaceShortage;
 import io.balsa.raft.Envelope;
 import io.balsa.raft.NodeId;
 import java.util.List;
@@ -22,7 +22,7 @@ public interface LocalServer {
 
     /** What this server itself is short of, which the peers are told; null: nothing. */
     @Nullable
-    Shortage shortage();
+    SpaceShortage shortage();
 
     /** Answers a peer's question; see {@link TcpTransport#ask}. On a worker thread. What it throws leaves the question open. */
     byte[] answer(byte[] question);

@@ -2,8 +2,8 @@ package io.balsa.transport;
 
 import io.balsa.logging.QuietLog;
 import io.balsa.node.PeerLink;
-import io.balsa.node.Shortage;
 import io.balsa.node.SocketFailure;
+import io.balsa.node.SpaceShortage;
 import io.balsa.raft.Envelope;
 import io.balsa.raft.NodeId;
 import io.balsa.tls.HandshakeFailure;
@@ -70,7 +70,7 @@ final class PeerConnection {
     private final Questions questions = new Questions();
 
     private volatile boolean established;
-    private volatile @Nullable Shortage shortage;
+    private volatile @Nullable SpaceShortage shortage;
     private State state = State.WAITING;
     /** Counts the attempts: what an abandoned one still reports is ignored. */
     private int attempt;
@@ -155,7 +155,7 @@ final class PeerConnection {
 
     /** What the peer is short of, as its last pong said; null: nothing, or it is not connected. */
     @Nullable
-    Shortage shortage() {
+    SpaceShortage shortage() {
         return established ? shortage : null;
     }
 
@@ -340,13 +340,13 @@ final class PeerConnection {
 
     private void pong(ByteBuffer frame) throws MalformedFrameException {
         byte number = frame.get();
-        Shortage.Kind shortOf = Shortage.Kind.of(number);
+        SpaceShortage.Kind shortOf = SpaceShortage.Kind.of(number);
         if (shortOf == null && number != 0) {
             throw new MalformedFrameException("a pong that tells of a shortage of kind " + number);
         }
         long limit = frame.getLong();
         long actual = frame.getLong();
-        shortage = shortOf == null ? null : new Shortage(shortOf, limit, actual);
+        shortage = shortOf == null ? null : new SpaceShortage(shortOf, limit, actual);
         pingUnanswered = false;
         ticksSinceProgress = 0;
     }

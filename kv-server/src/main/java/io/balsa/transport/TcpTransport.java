@@ -2,8 +2,8 @@ package io.balsa.transport;
 
 import io.balsa.logging.QuietLog;
 import io.balsa.node.PeerLink;
-import io.balsa.node.Shortage;
 import io.balsa.node.SocketFailure;
+import io.balsa.node.SpaceShortage;
 import io.balsa.node.Transport;
 import io.balsa.raft.Envelope;
 import io.balsa.raft.Member;
@@ -361,7 +361,7 @@ public final class TcpTransport implements Transport {
     }
 
     /** What the peer is short of, as far as this server knows; null: nothing, or it is not connected. Thread-safe. */
-    public @Nullable Shortage shortageOf(NodeId peer) {
+    public @Nullable SpaceShortage shortageOf(NodeId peer) {
         PeerConnection connection = connections.get(peer);
         return connection == null ? null : connection.shortage();
     }

@@ -1,11 +1,11 @@
 package io.balsa.watch;
 
 import io.balsa.kv.Access;
-import io.balsa.kv.ChangeReader;
 import io.balsa.kv.Credential;
 import io.balsa.kv.Key;
 import io.balsa.kv.KeyRange;
 import io.balsa.kv.Role;
+import io.balsa.kv.machine.ChangeReader;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;

@@ -37,7 +37,7 @@ public final class Watch {
     long wholeFrom = -1;
     /** Found, and told once it is known whether more of its revision follows. */
     @Nullable
-    Told held;
+    WatchEvent held;
 
     /** The selector whose keys are told, and the last one of them. */
     int selector;
@@ -85,8 +85,8 @@ public final class Watch {
      *
      * @return false when the client takes no more: the watch stands
      */
-    boolean offer(Told next) {
-        Told before = held;
+    boolean offer(WatchEvent next) {
+        WatchEvent before = held;
         if (before != null && !tell(before, before.revision() == next.revision())) {
             return false;
         }
@@ -96,12 +96,12 @@ public final class Watch {
 
     /** The same where nothing follows, of its revision at least. */
     boolean settle() {
-        Told last = held;
+        WatchEvent last = held;
         held = null;
         return last == null || tell(last, false);
     }
 
-    private boolean tell(Told change, boolean more) {
+    private boolean tell(WatchEvent change, boolean more) {
         if (!watcher.isReady()) {
             standAt(change.revision() - 1, change.position);
             return false;

@@ -1,7 +1,7 @@
 package io.balsa.watch;
 
 import io.balsa.kv.Access;
-import io.balsa.kv.ChangeReader;
+import io.balsa.kv.machine.ChangeReader;
 import io.balsa.node.Node;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -12,7 +12,7 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The watches of one thread. Those that are up to date are told by {@link Live}. One that is not reads the log of changes by itself, a
+ * The watches of one thread. Those that are up to date are told by {@link SyncedWatchers}. One that is not reads the log of changes by itself, a
  * little at a time, until it has caught up. Whoever has the loop calls {@link #tick} every {@link #TICK_MILLIS}.
  *
  * <p>Owned by that thread; only {@link #wake} and {@link #behind} may be called by others.
@@ -33,10 +33,10 @@ public final class WatchLoop {
     /** As of the last time that all watches were held to them. */
     private Access rights;
 
-    private final Starts starts;
-    private final Listings listings;
-    private final Live live;
-    private final Reminders reminders;
+    private final PendingWatches starts;
+    private final InitialListings listings;
+    private final SyncedWatchers live;
+    private final ProgressNotifier reminders;
 
     private final List<Watch> all = new ArrayList<>();
     /** Behind, with a client that takes more. */
@@ -57,11 +57,11 @@ public final class WatchLoop {
         this.clockMillis = clockMillis;
         this.node = node;
         this.rights = node.access();
-        this.starts = new Starts(node, thread, this::begin);
-        this.listings = new Listings(
+        this.starts = new PendingWatches(node, thread, this::begin);
+        this.listings = new InitialListings(
                 node, thread, watch -> !isDenied(watch, node.access()), watch -> goOnBehind(watch, watch.revision));
-        this.live = new Live(watches.log());
-        this.reminders = new Reminders(node, leaderlessMillis, clockMillis.getAsLong());
+        this.live = new SyncedWatchers(watches.log());
+        this.reminders = new ProgressNotifier(node, leaderlessMillis, clockMillis.getAsLong());
         this.own = new ChangeReader(watches.log());
     }
 
@@ -250,7 +250,7 @@ public final class WatchLoop {
                 return true;
             }
             reading = own.revision();
-            if (watch.selection.matches(own) && !watch.offer(new Told(own.change(), own.position()))) {
+            if (watch.selection.matches(own) && !watch.offer(new WatchEvent(own.change(), own.position()))) {
                 return true;
             }
         }

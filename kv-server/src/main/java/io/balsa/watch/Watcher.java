@@ -10,7 +10,7 @@ public interface Watcher {
      *
      * @param more this is no place to go on from later: more of the same revision follows, or more of the present keys
      */
-    void changed(Told change, boolean more);
+    void changed(WatchEvent change, boolean more);
 
     /** It has been told everything up to {@code revision}. */
     void upTo(long revision);

@@ -1,6 +1,6 @@
 package io.balsa.watch;
 
-import io.balsa.kv.ChangeLog;
+import io.balsa.kv.machine.ChangeLog;
 import io.balsa.node.Node;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;

@@ -4,10 +4,13 @@ import static io.balsa.api.TestServer.utf8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.balsa.api.cluster.ElectionContractTest;
+import io.balsa.api.cluster.LeaderTransfer;
+import io.balsa.api.cluster.MemberProbe;
 import io.balsa.kv.AccessCommand;
 import io.balsa.node.ChangeResult;
 import io.balsa.node.Refusal;
-import io.balsa.node.Shortage;
+import io.balsa.node.SpaceShortage;
 import io.balsa.node.Uncertainty;
 import io.balsa.raft.Proposal;
 import io.balsa.watch.JudgedWatcher;
@@ -72,7 +75,7 @@ class DocumentedAnswersTest {
             server.put(target, "x");
             server.delete(target);
         });
-        server.shortage = new Shortage(Shortage.Kind.QUOTA, 100, 101);
+        server.shortage = new SpaceShortage(SpaceShortage.Kind.QUOTA, 100, 101);
         server.put(target, "more");
         server.shortage = null;
         server.delete(target);
@@ -94,7 +97,7 @@ class DocumentedAnswersTest {
         server.send("POST", form + "every/", value, "Idempotency-Key", "late", "Idempotency-Since", "0");
         server.node.heal();
         whenTheNodeDoesNotServe(() -> server.send("POST", form + "every/", value));
-        server.shortage = new Shortage(Shortage.Kind.QUOTA, 100, 101);
+        server.shortage = new SpaceShortage(SpaceShortage.Kind.QUOTA, 100, 101);
         server.send("POST", form + "every/", value);
         server.shortage = null;
     }
@@ -108,7 +111,7 @@ class DocumentedAnswersTest {
         server.put("/v1/kv/every-number", "one");
         server.send("POST", "/v1/txn", incr);
         whenTheNodeDoesNotServe(() -> server.send("POST", "/v1/txn", incr));
-        server.shortage = new Shortage(Shortage.Kind.QUOTA, 100, 101);
+        server.shortage = new SpaceShortage(SpaceShortage.Kind.QUOTA, 100, 101);
         server.send("POST", "/v1/txn", incr);
         server.shortage = null;
     }

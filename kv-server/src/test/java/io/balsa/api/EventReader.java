@@ -21,11 +21,11 @@ import org.jspecify.annotations.Nullable;
  * A watch over HTTP, read as the HTML standard says that an event stream is, or a line at a time. The answer's header and each event are
  * held against the OpenAPI document.
  */
-final class EventReader implements AutoCloseable {
+public final class EventReader implements AutoCloseable {
     private static final ObjectMapper JSON = new ObjectMapper();
 
-    /** @param id the last one that the stream had by then, as a browser knows it; empty: none */
-    record Event(String id, String type, JsonNode data) {
+    /** A server-sent event. {@code id} is the last event id of the stream so far, or empty. */
+    public record Event(String id, String type, JsonNode data) {
         /** As in {@code put 57 a=x}, with a plus behind it where more follows. */
         @Override
         public String toString() {
@@ -43,7 +43,7 @@ final class EventReader implements AutoCloseable {
     private final BufferedReader lines;
     private String lastId = "";
 
-    EventReader(TestServer server, String target, String... headers) {
+    public EventReader(TestServer server, String target, String... headers) {
         this(server.document, HttpClient.newHttpClient(), "http://127.0.0.1:" + server.port, target, headers);
     }
 
@@ -68,13 +68,12 @@ final class EventReader implements AutoCloseable {
     }
 
     /** What came before the body. */
-    Answer head() {
+    public Answer head() {
         return new Answer(response.statusCode(), response.headers().map(), new byte[0]);
     }
 
     /** The next event; null: the stream has ended. */
-    @Nullable
-    Event next() {
+    public @Nullable Event next() {
         try {
             String line = lines.readLine();
             if (media.equals("application/x-ndjson")) {
@@ -114,7 +113,7 @@ final class EventReader implements AutoCloseable {
     }
 
     /** The next events, as {@link Event#toString} has them. */
-    List<String> next(int count) {
+    public List<String> next(int count) {
         List<String> events = new ArrayList<>();
         for (int i = 0; i < count; i++) {
             events.add(String.valueOf(next()));
@@ -122,7 +121,7 @@ final class EventReader implements AutoCloseable {
         return events;
     }
 
-    String lastId() {
+    public String lastId() {
         return lastId;
     }
 

@@ -1,12 +1,12 @@
 package io.balsa.api;
 
 import io.balsa.kv.Access;
-import io.balsa.kv.CommandCodec;
-import io.balsa.kv.KvStateMachine;
 import io.balsa.kv.LeaseCommand;
 import io.balsa.kv.MemoryState;
 import io.balsa.kv.Query;
 import io.balsa.kv.QueryResult;
+import io.balsa.kv.codec.CommandCodec;
+import io.balsa.kv.machine.KvStateMachine;
 import io.balsa.node.ChangeResult;
 import io.balsa.node.Consistency;
 import io.balsa.node.Node;
@@ -43,23 +43,23 @@ import org.jspecify.annotations.Nullable;
  * A server of one: a real state machine that applies every command at once, on a thread of its own, and can be told to
  * refuse, to lose a write's outcome, or to hold its answers back.
  */
-final class InProcessNode implements Node, AutoCloseable {
-    static final NodeId OWN = new NodeId(1);
-    static final NodeId OTHER = new NodeId(2);
+public final class InProcessNode implements Node, AutoCloseable {
+    public static final NodeId OWN = new NodeId(1);
+    public static final NodeId OTHER = new NodeId(2);
 
     private final ExecutorService thread = Executors.newSingleThreadExecutor(daemon());
     private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor(daemon());
     /** Added to the clock that watches go by. */
-    final AtomicLong laterMillis = new AtomicLong();
+    public final AtomicLong laterMillis = new AtomicLong();
 
-    final Watches watches =
+    public final Watches watches =
             new Watches(1 << 20, 300, () -> TimeUnit.NANOSECONDS.toMillis(System.nanoTime()) + laterMillis.get());
     private final KvStateMachine machine = new KvStateMachine(new MemoryState(), watches.log());
     private final Queue<Runnable> held = new ArrayDeque<>();
     private final Map<Long, Consumer<ReadResult>> lockWaits = new HashMap<>();
 
     /** The newest that all members support. */
-    volatile int commandVersion = CommandCodec.VERSION;
+    public volatile int commandVersion = CommandCodec.VERSION;
 
     private long index;
     private boolean holding;
@@ -93,7 +93,7 @@ final class InProcessNode implements Node, AutoCloseable {
     }
 
     /** Back to normal: this server leads and answers. */
-    void heal() {
+    public void heal() {
         refusal = null;
         uncertainty = null;
         leader = OWN;
@@ -102,7 +102,7 @@ final class InProcessNode implements Node, AutoCloseable {
         changeResult = (change, expected) -> new ChangeResult.Changed(membership, leader, 7);
     }
 
-    void refuse(Refusal reason, @Nullable NodeId newLeader) {
+    public void refuse(Refusal reason, @Nullable NodeId newLeader) {
         refusal = reason;
         leader = newLeader;
         run(() -> {
@@ -112,7 +112,7 @@ final class InProcessNode implements Node, AutoCloseable {
     }
 
     /** Writes are applied, but their outcome does not reach the client. */
-    void loseOutcomes(Uncertainty reason) {
+    public void loseOutcomes(Uncertainty reason) {
         uncertainty = reason;
     }
 
@@ -121,30 +121,30 @@ final class InProcessNode implements Node, AutoCloseable {
         changeResult = answer;
     }
 
-    void membership(Membership next) {
+    public void membership(Membership next) {
         membership = next;
     }
 
-    Membership membership() {
+    public Membership membership() {
         return membership;
     }
 
     /** Calls fail with an exception that is a bug. */
-    void breakDown() {
+    public void breakDown() {
         broken = true;
     }
 
     /** From now on reads by lease find one. */
-    void takeLease() {
+    public void takeLease() {
         holdsLease = true;
     }
 
     /** Answers wait until {@link #release}. */
-    void hold() {
+    public void hold() {
         run(() -> holding = true);
     }
 
-    void release() {
+    public void release() {
         run(() -> {
             holding = false;
             while (!held.isEmpty()) {
@@ -160,13 +160,13 @@ final class InProcessNode implements Node, AutoCloseable {
     }
 
     /** How many commands were handed to this node. */
-    long writes() {
+    public long writes() {
         run(() -> {});
         return writes;
     }
 
     /** Of the last write that may have been tried before; -1: there was none. */
-    long lastSince() {
+    public long lastSince() {
         run(() -> {});
         return lastSince;
     }
@@ -274,14 +274,14 @@ final class InProcessNode implements Node, AutoCloseable {
     }
 
     /** Clients that wait for a lock. */
-    int lockWaits() {
+    public int lockWaits() {
         int[] size = {0};
         run(() -> size[0] = lockWaits.size());
         return size[0];
     }
 
     /** So much time passes for leases. */
-    void pass(int millis) {
+    public void pass(int millis) {
         run(() -> written(CommandCodec.encode(new LeaseCommand.Elapsed(millis))));
     }
 

@@ -2,6 +2,7 @@ package io.balsa.api;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.api.support.RoutePermission;
 import io.balsa.limits.Cases;
 import org.junit.jupiter.api.Test;
 
@@ -9,6 +10,6 @@ final class LimitsCoverageTest {
     @Test
     void theLimitsSuiteHasACaseForEveryRoute() {
         assertThat(Cases.routes())
-                .containsExactlyInAnyOrderElementsOf(Needs.table().keySet());
+                .containsExactlyInAnyOrderElementsOf(RoutePermission.table().keySet());
     }
 }

@@ -18,7 +18,7 @@ import java.util.TreeSet;
 import java.util.concurrent.ConcurrentSkipListSet;
 
 /** The served OpenAPI document as a judge: does an answer look as the document says, and was all of it seen? */
-final class OpenApiDocument {
+public final class OpenApiDocument {
     private static final ObjectMapper JSON = new ObjectMapper();
     private static final Set<String> METHODS = Set.of("get", "put", "post", "delete");
     /** Every answer may have these; they are HTTP's own. */
@@ -135,7 +135,7 @@ final class OpenApiDocument {
     }
 
     /** The methods of a path, in upper case. */
-    Set<String> methods(String template) {
+    public Set<String> methods(String template) {
         Set<String> methods = new TreeSet<>();
         root.path("paths").path(template).fieldNames().forEachRemaining(name -> {
             if (METHODS.contains(name)) {
@@ -145,7 +145,7 @@ final class OpenApiDocument {
         return methods;
     }
 
-    Set<String> templates() {
+    public Set<String> templates() {
         Set<String> templates = new TreeSet<>();
         root.path("paths").fieldNames().forEachRemaining(templates::add);
         return templates;

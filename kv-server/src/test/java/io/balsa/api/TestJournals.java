@@ -1,7 +1,8 @@
 package io.balsa.api;
 
+import io.balsa.api.cluster.ElectionJournals;
 import io.balsa.leadership.Election;
-import io.balsa.leadership.JournalQuestion;
+import io.balsa.leadership.JournalQuery;
 import io.balsa.raft.NodeId;
 import java.util.List;
 import java.util.Map;
@@ -9,10 +10,10 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 
 /** What servers of a cluster know of elections, without the servers. Each answers on a thread of its own. */
-final class TestJournals implements Journals {
-    volatile List<Election> own = List.of();
+public final class TestJournals implements ElectionJournals {
+    public volatile List<Election> own = List.of();
     /** By server; who is not here cannot be reached. */
-    final Map<NodeId, List<Election>> others = new ConcurrentHashMap<>();
+    public final Map<NodeId, List<Election>> others = new ConcurrentHashMap<>();
 
     @Override
     public List<Election> own() {
@@ -20,7 +21,7 @@ final class TestJournals implements Journals {
     }
 
     @Override
-    public void ask(NodeId peer, JournalQuestion question, Consumer<Answer> reply) {
+    public void ask(NodeId peer, JournalQuery question, Consumer<Answer> reply) {
         List<Election> known = others.get(peer);
         Answer answer = known == null
                 ? new Answer.Unreachable("it is not connected")

@@ -2,6 +2,8 @@ package io.balsa.api;
 
 import static io.balsa.api.TestServer.utf8;
 
+import io.balsa.api.cluster.LeaderTransfer;
+import io.balsa.api.cluster.RemoteServers;
 import io.balsa.forward.ForwardingNode;
 import io.balsa.forward.TestLink;
 import io.balsa.node.Node;
@@ -17,14 +19,14 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** The other servers of a cluster, without the servers. Each answers on a thread of its own. */
-final class TestOthers implements OtherServers {
+public final class TestOthers implements RemoteServers {
     /** What each tells of itself; who is not here cannot be reached. */
-    final Map<NodeId, String> reports = new ConcurrentHashMap<>();
+    public final Map<NodeId, String> reports = new ConcurrentHashMap<>();
 
     /** Takes the writes that are passed on; null: their answers are lost. */
-    volatile @Nullable InProcessNode leader;
+    public volatile @Nullable InProcessNode leader;
 
-    volatile @Nullable NodeId asked;
+    public volatile @Nullable NodeId asked;
 
     private final List<Runnable> held = new ArrayList<>();
     private boolean holding;
@@ -51,7 +53,7 @@ final class TestOthers implements OtherServers {
     }
 
     /** Answers wait until {@link #release}. */
-    void hold() {
+    public void hold() {
         synchronized (held) {
             holding = true;
         }
@@ -63,7 +65,7 @@ final class TestOthers implements OtherServers {
         }
     }
 
-    void release() {
+    public void release() {
         synchronized (held) {
             holding = false;
             held.forEach(Runnable::run);

@@ -2,14 +2,16 @@ package io.balsa.api;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.balsa.api.cluster.LeaderTransfer;
+import io.balsa.api.cluster.MemberProbe;
 import io.balsa.audit.AuditLog;
 import io.balsa.http.HttpConfig;
 import io.balsa.http.HttpServer;
 import io.balsa.metrics.Metrics;
 import io.balsa.metrics.StoreSizes;
 import io.balsa.node.Observer;
-import io.balsa.node.Shortage;
 import io.balsa.node.SpaceGuard;
+import io.balsa.node.SpaceShortage;
 import io.balsa.raft.NodeId;
 import io.balsa.tls.TlsPort;
 import io.vertx.core.Context;
@@ -40,25 +42,25 @@ import org.junit.jupiter.api.extension.ExtensionContext;
  * A real server on a free port in front of an {@link InProcessNode}; every answer is held against the OpenAPI document.
  * Registered as an extension it serves all tests of a class, healed after each.
  */
-final class TestServer implements AutoCloseable, AfterEachCallback, AfterAllCallback {
-    static final String OTHER_URL = "http://127.0.0.1:9";
+public final class TestServer implements AutoCloseable, AfterEachCallback, AfterAllCallback {
+    public static final String OTHER_URL = "http://127.0.0.1:9";
 
     private static final ObjectMapper JSON = new ObjectMapper();
 
     final Vertx vertx;
-    final InProcessNode node = new InProcessNode();
-    final Metrics metrics = new Metrics();
-    final OpenApiDocument document = new OpenApiDocument();
-    final AtomicLong turnAgeMillis = new AtomicLong();
+    public final InProcessNode node = new InProcessNode();
+    public final Metrics metrics = new Metrics();
+    public final OpenApiDocument document = new OpenApiDocument();
+    public final AtomicLong turnAgeMillis = new AtomicLong();
     /** Stands for the event loop of Raft's turns; null: connections stay where they are. */
     final @Nullable Context raft;
 
     /** Where {@link #audit} writes. */
-    final Path auditFile = newAuditFile();
+    public final Path auditFile = newAuditFile();
 
-    final AuditLog audit = new AuditLog(auditFile, "n1");
-    final HttpServer api;
-    final int port;
+    public final AuditLog audit = new AuditLog(auditFile, "n1");
+    public final HttpServer api;
+    public final int port;
 
     /** What the next transfers of leadership are answered with. */
     volatile Supplier<LeaderTransfer.Answer> transfer = TestServer::noTarget;
@@ -68,19 +70,19 @@ final class TestServer implements AutoCloseable, AfterEachCallback, AfterAllCall
 
     volatile @Nullable NodeId transferTarget;
     /** Who says that this server was removed. */
-    volatile @Nullable NodeId removedBy;
+    public volatile @Nullable NodeId removedBy;
 
-    volatile @Nullable Shortage shortage;
-    volatile @Nullable String otherUrl = OTHER_URL;
-    final TestJournals journals = new TestJournals();
-    final TestOthers others = new TestOthers(node);
+    public volatile @Nullable SpaceShortage shortage;
+    public volatile @Nullable String otherUrl = OTHER_URL;
+    public final TestJournals journals = new TestJournals();
+    public final TestOthers others = new TestOthers(node);
 
     private final HttpClient client = HttpClient.newBuilder()
             .version(HttpClient.Version.HTTP_1_1)
             .connectTimeout(Duration.ofSeconds(10))
             .build();
 
-    TestServer(HttpConfig config, int instances) {
+    public TestServer(HttpConfig config, int instances) {
         this(config, instances, true);
     }
 
@@ -152,7 +154,7 @@ final class TestServer implements AutoCloseable, AfterEachCallback, AfterAllCall
                 .join();
     }
 
-    TestServer() {
+    public TestServer() {
         this(HttpConfig.localhost(0), 2);
     }
 
@@ -171,7 +173,7 @@ final class TestServer implements AutoCloseable, AfterEachCallback, AfterAllCall
     }
 
     /** As at first, but for what is stored. */
-    void heal() {
+    public void heal() {
         node.heal();
         shortage = null;
         turnAgeMillis.set(0);
@@ -193,22 +195,22 @@ final class TestServer implements AutoCloseable, AfterEachCallback, AfterAllCall
         close();
     }
 
-    static byte[] utf8(String text) {
+    public static byte[] utf8(String text) {
         return text.getBytes(StandardCharsets.UTF_8);
     }
 
     /** An answer; {@code headers} have lower-case names. */
     @SuppressWarnings("ArrayRecordComponent") // Never compared.
-    record Answer(int status, Map<String, List<String>> headers, byte[] body) {
-        String header(String name) {
+    public record Answer(int status, Map<String, List<String>> headers, byte[] body) {
+        public String header(String name) {
             return String.join("|", headers.getOrDefault(name, List.of()));
         }
 
-        String text() {
+        public String text() {
             return new String(body, StandardCharsets.UTF_8);
         }
 
-        JsonNode json() {
+        public JsonNode json() {
             try {
                 return JSON.readTree(body);
             } catch (IOException notJson) {
@@ -216,24 +218,24 @@ final class TestServer implements AutoCloseable, AfterEachCallback, AfterAllCall
             }
         }
 
-        String code() {
+        public String code() {
             return json().path("code").asText();
         }
     }
 
-    Answer get(String target, String... headers) {
+    public Answer get(String target, String... headers) {
         return send("GET", target, null, headers);
     }
 
-    Answer put(String target, String value, String... headers) {
+    public Answer put(String target, String value, String... headers) {
         return send("PUT", target, utf8(value), headers);
     }
 
-    Answer delete(String target, String... headers) {
+    public Answer delete(String target, String... headers) {
         return send("DELETE", target, null, headers);
     }
 
-    Answer send(String method, String target, byte @Nullable [] body, String... headers) {
+    public Answer send(String method, String target, byte @Nullable [] body, String... headers) {
         HttpRequest.Builder request = HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port + target))
                 .timeout(Duration.ofSeconds(20))
                 .method(

@@ -11,10 +11,10 @@ import java.nio.charset.StandardCharsets;
 import javax.net.SocketFactory;
 
 /** A bare connection: it sends exactly the bytes it is told to, as no HTTP client would. */
-final class Wire implements AutoCloseable {
+public final class Wire implements AutoCloseable {
     private final Socket socket;
 
-    Wire(int port) throws IOException {
+    public Wire(int port) throws IOException {
         this(SocketFactory.getDefault(), port);
     }
 
@@ -35,7 +35,7 @@ final class Wire implements AutoCloseable {
     }
 
     /** Sends text whose every character is one byte. */
-    Wire send(String latin1) throws IOException {
+    public Wire send(String latin1) throws IOException {
         return send(latin1.getBytes(StandardCharsets.ISO_8859_1));
     }
 
@@ -51,7 +51,7 @@ final class Wire implements AutoCloseable {
     }
 
     /** One whole answer, whose header names its length; empty when the connection ends before. */
-    String answer() throws IOException {
+    public String answer() throws IOException {
         InputStream in = socket.getInputStream();
         ByteArrayOutputStream read = new ByteArrayOutputStream();
         int length = -1;

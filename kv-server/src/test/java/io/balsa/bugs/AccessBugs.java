@@ -7,8 +7,8 @@ import java.util.List;
 
 /** What lets in who has no right, or some servers and not others: a part of {@link BugZoo}. */
 final class AccessBugs {
-    private static final String TABLE = "kv/AccessTable.java";
-    private static final String MODEL = "kv.KvModelTest.whoMayDoWhatIsWhatTheModelSays";
+    private static final String TABLE = "kv/machine/AccessTable.java";
+    private static final String MODEL = "kv.machine.KvModelTest.whoMayDoWhatIsWhatTheModelSays";
 
     private AccessBugs() {}
 
@@ -18,38 +18,42 @@ final class AccessBugs {
                         .by(TABLE, "roles.put(text(name), role(text(name), record));", "role(text(name), record);"),
                 simulated("a read is served to whoever asks", "72", "RightsAreObeyed")
                         .by(
-                                "kv/Queries.java",
+                                "kv/machine/Queries.java",
                                 "if (now.isOn()) {",
                                 "if (now.isOn() && by.query() instanceof Query.May) {"),
                 tested(
                                 "a user who is removed leaves his tokens behind",
                                 "72",
-                                "kv.AccessTest.aUserHasFewTokensAndLosesAllWithHisName",
+                                "kv.machine.AccessTest.aUserHasFewTokensAndLosesAllWithHisName",
                                 MODEL)
                         .by(TABLE, "        dropTokensOf(command.name());\n", ""),
                 tested(
                                 "a grant reaches beyond its prefix",
                                 "73",
                                 MODEL,
-                                "api.AccessContractTest.aRangeThatReachesBeyondAPrefixIsRefusedAsAWhole")
+                                "api.auth.AccessContractTest.aRangeThatReachesBeyondAPrefixIsRefusedAsAWhole")
                         .by("kv/KeyRange.java", "Arrays.compareUnsigned(other.end, end) <= 0", "other.end.length > 0"),
-                tested("whoever knows a lease's number may end it", "73", MODEL, "kv.AccessTest.aLeaseIsOfWhoHasMadeIt")
+                tested(
+                                "whoever knows a lease's number may end it",
+                                "73",
+                                MODEL,
+                                "kv.machine.AccessTest.aLeaseIsOfWhoHasMadeIt")
                         .by(
-                                "kv/Rights.java",
+                                "kv/machine/Authorizer.java",
                                 "owner == null || owner.equals(user)",
                                 "owner == null || !owner.isEmpty()"),
                 tested(
                                 "an idempotency key tells its outcome to whoever asks",
                                 "73",
-                                "kv.AccessTest.nobodyIsToldWhatSomebodyElsesRequestHasDone")
+                                "kv.machine.AccessTest.nobodyIsToldWhatSomebodyElsesRequestHasDone")
                         .by(
-                                "kv/KvStateMachine.java",
+                                "kv/machine/KvStateMachine.java",
                                 "if (denial(by) != null) {\n                    return",
                                 "if (by.command().version() > 3) {\n                    return"),
                 tested(
                                 "a watch goes on when its right is gone",
                                 "74",
-                                "api.AccessContractTest.aWatchEndsWithTheRightToIt")
+                                "api.auth.AccessContractTest.aWatchEndsWithTheRightToIt")
                         .by("watch/WatchLoop.java", "isDenied(watch, access);\n", "access.isOn();\n"));
     }
 }

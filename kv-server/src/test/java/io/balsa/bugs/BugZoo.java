@@ -55,7 +55,7 @@ public final class BugZoo {
                                         "\n                && request.lastLog().isAtLeastAsUpToDateAs(log.last());",
                                         ";"),
                                 new Patch(
-                                        "raft/Role.java",
+                                        "raft/RaftRole.java",
                                         "&& request.lastLog().isAtLeastAsUpToDateAs(raft.log().last())",
                                         "")),
                 simulated("a second vote in a term", "5", "OneVotePerTerm", "ElectionSafety")
@@ -283,7 +283,7 @@ public final class BugZoo {
                                 "if (false) {\n            promise"),
                 scripted("a live leader is disturbed by candidates", "15", "12-a-chain.txt")
                         .by(
-                                new Patch("raft/Role.java", "                && !raft.hasLiveLeader()\n", ""),
+                                new Patch("raft/RaftRole.java", "                && !raft.hasLiveLeader()\n", ""),
                                 new Patch(
                                         "raft/Raft.java",
                                         "!vote.leaderTransfer() && hasLiveLeader()",
@@ -313,9 +313,12 @@ public final class BugZoo {
                                 "a leader that was replaced though it lived is replaced as soon again",
                                 "14",
                                 "32-patience.txt")
-                        .by("raft/Patience.java", "ticksSinceAlarm < calmTicks", "false"),
+                        .by("raft/AdaptiveElectionTimeout.java", "ticksSinceAlarm < calmTicks", "false"),
                 scripted("how long a leader was silent is forgotten", "14", "33-a-gap.txt")
-                        .by("raft/Patience.java", "int gap = Math.max(longestGap, longestGapBefore);", "int gap = 0;"),
+                        .by(
+                                "raft/AdaptiveElectionTimeout.java",
+                                "int gap = Math.max(longestGap, longestGapBefore);",
+                                "int gap = 0;"),
                 simulated("a candidate tries once", "14", "LeaderAfterHealing", "Progress")
                         .within(300)
                         .from(55)
@@ -390,7 +393,7 @@ public final class BugZoo {
         return List.of(
                 simulated("a retry is applied again", "22", "OutcomesFollowTheLog", "Linearizability")
                         .by(
-                                "kv/KvStateMachine.java",
+                                "kv/machine/KvStateMachine.java",
                                 "return idempotency.once(once, bytes, user, this);",
                                 "return once.command().giveTo(this);"),
                 simulated(
@@ -401,7 +404,7 @@ public final class BugZoo {
                                 "NoDivergence",
                                 "OutcomesFollowTheLog")
                         .by(
-                                "kv/IdempotencyTable.java",
+                                "kv/machine/IdempotencyTable.java",
                                 "byte[] counters = records.get(Tables.IDEMPOTENCY_COUNTERS);",
                                 "byte[] counters = null;"),
                 simulated(
@@ -412,7 +415,10 @@ public final class BugZoo {
                                 "ReadsFollowTheLog",
                                 "ReadsAreFresh",
                                 "NoDivergence")
-                        .by("kv/Revision.java", "last = stored == null ? 0 : Tables.number(stored, 0);", "last = 0;"),
+                        .by(
+                                "kv/machine/Revision.java",
+                                "last = stored == null ? 0 : Tables.number(stored, 0);",
+                                "last = 0;"),
                 simulated(
                                 "a server's state depends on what it was asked",
                                 "23",
@@ -421,9 +427,9 @@ public final class BugZoo {
                                 "OutcomesFollowTheLog",
                                 "NoDivergence")
                         .by(
-                                new Patch("kv/Revision.java", "private long last;", "long last;"),
+                                new Patch("kv/machine/Revision.java", "private long last;", "long last;"),
                                 new Patch(
-                                        "kv/KvStateMachine.java",
+                                        "kv/machine/KvStateMachine.java",
                                         "        return query.giveTo(queries);",
                                         "        revision.last += query instanceof Query.Page ? 1 : 0;\n"
                                                 + "        return query.giveTo(queries);")));
@@ -460,14 +466,14 @@ public final class BugZoo {
                                 "new WriteResult.NotApplied(Refusal.NOT_LEADER, leader, term)"),
                 seenByClients("(seen by clients) a retry is applied again", "22")
                         .by(
-                                "kv/KvStateMachine.java",
+                                "kv/machine/KvStateMachine.java",
                                 "return idempotency.once(once, bytes, user, this);",
                                 "return once.command().giveTo(this);"),
                 seenByClients("(seen by clients) a repetition that comes too late is applied again", "22")
                         .within(500)
                         .from(185)
                         .by(
-                                "kv/IdempotencyTable.java",
+                                "kv/machine/IdempotencyTable.java",
                                 "return since < new Attempt(oldest)",
                                 "return 0 > new Attempt(oldest)"),
                 seenByClients("(seen by clients) half of the servers are a majority", "§5.3")

@@ -76,18 +76,21 @@ final class ClientBugs {
                                 "a command starts though its wait was ended by a signal",
                                 "68",
                                 COMMAND_TEST + "whoIsToldToEndWhileItWaitsLeavesTheQueue")
-                        .by("cli/UnderLock.java", "        } catch (CancellationException signalled) {\n", """
+                        .by(
+                                "cli/lease/LockedCommand.java",
+                                "        } catch (CancellationException signalled) {\n",
+                                """
                                         } catch (CancellationException signalled) {
                                             try {
                                                 new ProcessBuilder(command).start().waitFor();
                                             } catch (java.io.IOException impossible) {}
                                         """),
                 tested("a lost lock looks like success", "69", COMMAND_TEST + "commandIsGoneWithTheLock")
-                        .by("cli/LockCommand.java", "orElse(ExitCodes.LOST)", "orElse(ExitCodes.OK)"),
+                        .by("cli/lease/LockCommand.java", "orElse(ExitCodes.LOST)", "orElse(ExitCodes.OK)"),
                 tested(
                                 "a lost lease looks like success",
                                 "69",
-                                "cli.LeaseCommandTest.keepaliveRenewsUntilTheLeaseIsLostAndExitsWithOne")
-                        .by("cli/LeaseCommand.java", "return ExitCodes.NOT_FOUND;", "return ExitCodes.OK;"));
+                                "cli.lease.LeaseCommandTest.keepaliveRenewsUntilTheLeaseIsLostAndExitsWithOne")
+                        .by("cli/lease/LeaseCommand.java", "return ExitCodes.NOT_FOUND;", "return ExitCodes.OK;"));
     }
 }

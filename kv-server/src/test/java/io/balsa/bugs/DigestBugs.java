@@ -18,12 +18,12 @@ final class DigestBugs {
                                 "HashIsTheStates",
                                 "NoDivergence")
                         .by(
-                                "kv/Records.java",
+                                "kv/machine/Records.java",
                                 "        forget(key, before);\n        state.remove(key);",
                                 "        state.remove(key);"),
                 simulated("the hash is not in the checkpoint", "1", "HashIsTheStates")
                         .by(
-                                "kv/Records.java",
+                                "kv/machine/Records.java",
                                 "        state.put(Tables.STATE_HASH, Tables.numbers(index, hash));\n",
                                 ""),
                 simulated(
@@ -31,15 +31,18 @@ final class DigestBugs {
                                 "1",
                                 "HashIsTheStates",
                                 "NoDivergence")
-                        .by("kv/Records.java", "        forget(key, before);\n        hash +=", "        hash +="),
+                        .by(
+                                "kv/machine/Records.java",
+                                "        forget(key, before);\n        hash +=",
+                                "        hash +="),
                 simulated("a snapshot is installed and the old hash kept", "17", "HashIsTheStates", "NoDivergence")
                         .by(
-                                "kv/KvStateMachine.java",
+                                "kv/machine/KvStateMachine.java",
                                 "        records.reload();\n",
                                 "        if (revision.last() == 0) records.reload();\n"),
                 simulated("the leader compares states behind different entries", "41", "NoDivergence")
                         .by(
-                                "raft/Comparisons.java",
+                                "raft/StateComparisons.java",
                                 "if (askedIndex > 0 && digest.index() == askedIndex) {",
                                 "if (askedIndex > 0 && digest.index() > 0) {"),
                 simulated("a server answers for another entry than it was asked for", "41", "NoDivergence")
@@ -47,12 +50,15 @@ final class DigestBugs {
                 simulated("the leader is right, whatever the majority says", "1", "NoDivergence")
                         .within(300)
                         .by(
-                                "raft/Comparisons.java",
+                                "raft/StateComparisons.java",
                                 "Long majority = majority();",
                                 "Long majority = answers.get(raft.self());"),
                 simulated("a leader that is wrong stays", "1", "DivergedAreFound")
                         .within(300)
-                        .by("raft/Comparisons.java", "            raft.digests().agreed(raft.self(), agreed);\n", ""),
+                        .by(
+                                "raft/StateComparisons.java",
+                                "            raft.digests().agreed(raft.self(), agreed);\n",
+                                ""),
                 simulated("a server judges itself by what it said of another entry", "1", "NoDivergence")
                         .by(
                                 "raft/Digests.java",
@@ -60,13 +66,16 @@ final class DigestBugs {
                                 "majority.index() == 0 || answer.index() == 0 ||"),
                 foundByServers("(found by the servers) a server's state depends on what it was asked", "23")
                         .by(
-                                new Patch("kv/Revision.java", "private long last;", "long last;"),
+                                new Patch("kv/machine/Revision.java", "private long last;", "long last;"),
                                 new Patch(
-                                        "kv/KvStateMachine.java",
+                                        "kv/machine/KvStateMachine.java",
                                         "        return query.giveTo(queries);",
                                         "        revision.last += query instanceof Query.Page ? 1 : 0;\n"
                                                 + "        return query.giveTo(queries);")),
                 foundByServers("(found by the servers) a restart forgets the revision", "1")
-                        .by("kv/Revision.java", "last = stored == null ? 0 : Tables.number(stored, 0);", "last = 0;"));
+                        .by(
+                                "kv/machine/Revision.java",
+                                "last = stored == null ? 0 : Tables.number(stored, 0);",
+                                "last = 0;"));
     }
 }

@@ -9,8 +9,8 @@ import java.util.List;
 
 /** What gives a lock to two, or to nobody: a part of {@link BugZoo}. */
 final class LockBugs {
-    private static final String MACHINE = "kv/KvStateMachine.java";
-    private static final String CONTRACT = "api.LockContractTest.";
+    private static final String MACHINE = "kv/machine/KvStateMachine.java";
+    private static final String CONTRACT = "api.lease.LockContractTest.";
 
     private LockBugs() {}
 
@@ -32,13 +32,13 @@ final class LockBugs {
                                 "62",
                                 "OutcomesFollowTheLog",
                                 "ReadsAreCommitted")
-                        .by("kv/LockTable.java", "holds ? moved.until(deadline) : moved", "moved"),
+                        .by("kv/machine/LockTable.java", "holds ? moved.until(deadline) : moved", "moved"),
                 tested(
                                 "whoever died while he waited holds the lock for a whole ttl",
                                 "62",
-                                "kv.LocksTest.whoIsGoneDoesNotHoldTheLockForLongerThanHisOwnTime")
+                                "kv.machine.LocksTest.whoIsGoneDoesNotHoldTheLockForLongerThanHisOwnTime")
                         .by(
-                                "kv/LockTable.java",
+                                "kv/machine/LockTable.java",
                                 "Math.min(next.deadline(), leases.deadline(next.ttlMillis()))",
                                 "leases.deadline(next.ttlMillis())"),
                 simulated(
@@ -48,11 +48,11 @@ final class LockBugs {
                                 "ReadsAreCommitted")
                         .by(
                                 new Patch(
-                                        "kv/LockTable.java",
+                                        "kv/machine/LockTable.java",
                                         "previous == null && !leases.isOver(next)",
                                         "previous == null"),
                                 new Patch(
-                                        "kv/LockTable.java",
+                                        "kv/machine/LockTable.java",
                                         "Math.min(next.deadline(), leases.deadline(next.ttlMillis()))",
                                         "leases.deadline(next.ttlMillis())")),
                 seenByClients(
@@ -62,7 +62,7 @@ final class LockBugs {
                         .from(1400)
                         .by(
                                 new Patch(
-                                        "node/StoreTime.java", "private final KvStateMachine", "final KvStateMachine"),
+                                        "node/LeaseClock.java", "private final KvStateMachine", "final KvStateMachine"),
                                 new Patch(
                                         "node/Proposals.java",
                                         "        int version = CommandCodec.version(command);\n",
@@ -97,7 +97,7 @@ final class LockBugs {
                                         + " : idempotency.once(once, bytes, user, this);"),
                 tested("the fences of a free lock begin anew", "61", CONTRACT + "whoWaitsHoldsTheLockAsSoonAsItIsFree")
                         .by(
-                                "kv/Leases.java",
+                                "kv/machine/Leases.java",
                                 "long id = revision.ofChange();\n        long ttl = acquire",
                                 "long id = holder == 0 ? 1 : revision.ofChange();\n        long ttl = acquire"));
     }

@@ -55,7 +55,10 @@ final class MembershipBugs {
                                                 + "    }\n\n"
                                                 + "    Membership latest() {")),
                 simulated("the state forgets the membership", "11", "MembershipIsTheLogs")
-                        .by("kv/KvStateMachine.java", "        records.put(Tables.MEMBERSHIP, record.array());\n", ""),
+                        .by(
+                                "kv/machine/KvStateMachine.java",
+                                "        records.put(Tables.MEMBERSHIP, record.array());\n",
+                                ""),
                 scripted("the membership's revision is not compared", "11", "17-one-change-at-a-time.txt")
                         .by(CHANGES, "expectedRevision != now.revision()", "false"),
                 scripted("a change may cost the quorum", "11", "17-one-change-at-a-time.txt")

@@ -38,7 +38,7 @@ final class Mutant {
             "io.balsa.leadership.",
             "io.balsa.kv.",
             "io.balsa.watch.",
-            "io.balsa.history.",
+            "io.balsa.linearizability.",
             "io.balsa.sim.");
 
     private static final JavaCompiler COMPILER = ToolProvider.getSystemJavaCompiler();

@@ -160,7 +160,7 @@ final class SnapshotBugs {
                 tested(
                                 "half a backup gets the name of a whole one",
                                 "75",
-                                "cli.BackupCommandTest.whatWasCutOffLeavesNothingBehind")
-                        .by("cli/BackupCommand.java", "records = check(part);", "records = 0;"));
+                                "cli.admin.BackupCommandTest.whatWasCutOffLeavesNothingBehind")
+                        .by("cli/admin/BackupCommand.java", "records = check(part);", "records = 0;"));
     }
 }

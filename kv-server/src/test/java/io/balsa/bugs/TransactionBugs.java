@@ -8,7 +8,7 @@ import java.util.List;
 
 /** What must not happen to who changes several keys at once, or appends. */
 final class TransactionBugs {
-    private static final String TRANSACTIONS = "kv/Transactions.java";
+    private static final String TRANSACTIONS = "kv/machine/Transactions.java";
 
     private TransactionBugs() {}
 
@@ -27,7 +27,10 @@ final class TransactionBugs {
                                 "22",
                                 "AppendedOnce")
                         .from(600)
-                        .by("kv/IdempotencyTable.java", "new Attempt(oldest).outcome().revision();", "Long.MIN_VALUE;"),
+                        .by(
+                                "kv/machine/IdempotencyTable.java",
+                                "new Attempt(oldest).outcome().revision();",
+                                "Long.MIN_VALUE;"),
                 simulated(
                                 "a condition sees what the transaction does first",
                                 "half a transaction",

@@ -7,8 +7,8 @@ import java.util.List;
 
 /** What ends keys too early, too late, or on some servers only: a part of {@link BugZoo}. */
 final class TtlBugs {
-    private static final String TIME = "node/StoreTime.java";
-    private static final String TABLE = "kv/LeaseTable.java";
+    private static final String TIME = "node/LeaseClock.java";
+    private static final String TABLE = "kv/machine/LeaseTable.java";
 
     private TtlBugs() {}
 
@@ -22,7 +22,7 @@ final class TtlBugs {
                 tested(
                                 "a leader counts the time in which it stood still",
                                 "63",
-                                "node.StoreTimeTest.aStalledLeaderEndsNoLeaseThatIsBeingRenewed")
+                                "node.LeaseClockTest.aStalledLeaderEndsNoLeaseThatIsBeingRenewed")
                         .by(TIME, "Math.min(nowNanos - lastTurnNanos, TURN_NANOS_MAX)", "nowNanos - lastTurnNanos"),
                 simulated("a new leader tells first what it had counted before others led", "57", "LeasesLastTheirTtl")
                         .from(590)

@@ -7,10 +7,10 @@ import java.util.List;
 
 /** Mistakes in the rules of command version 5 and in the switch to them: a part of {@link BugZoo}. */
 final class UpgradeBugs {
-    private static final String RULES = "kv/Rules.java";
-    private static final String KEYS = "kv/KeyTable.java";
-    private static final String LIMITS = "kv.KvModelTest.leaseLimitsAreThoseOfTheModelBeforeAndAfterVersion5";
-    private static final String ACCESS = "kv.KvModelTest.whoMayDoWhatIsWhatTheModelSays";
+    private static final String RULES = "kv/machine/VersionRules.java";
+    private static final String KEYS = "kv/machine/KeyTable.java";
+    private static final String LIMITS = "kv.machine.KvModelTest.leaseLimitsAreThoseOfTheModelBeforeAndAfterVersion5";
+    private static final String ACCESS = "kv.machine.KvModelTest.whoMayDoWhatIsWhatTheModelSays";
 
     private UpgradeBugs() {}
 
@@ -26,25 +26,25 @@ final class UpgradeBugs {
                                 "NoDivergence")
                         .by(RULES, "records.get(Tables.CORRECTED_RULES) != null", "false"),
                 tested("a transaction overfills a lease", "a limit", LIMITS)
-                        .by("kv/Transactions.java", "keys.refusalOfAll(draft.changed)", "null"),
+                        .by("kv/machine/Transactions.java", "keys.refusalOfAll(draft.changed)", "null"),
                 tested("a key with a ttl cannot be rewritten at the lease limit", "a limit", LIMITS)
                         .by(KEYS, "present.allKeys() == 1", "false"),
                 tested(
                                 "a lock is renewed without the permission",
                                 "73",
-                                "kv.AccessTest.aLockCannotBeRenewedWithoutThePermissionSinceVersion5")
-                        .by("kv/Rights.java", "may(Role.Right.LOCK, place.name())", "true"),
+                                "kv.machine.AccessTest.aLockCannotBeRenewedWithoutThePermissionSinceVersion5")
+                        .by("kv/machine/Authorizer.java", "may(Role.Right.LOCK, place.name())", "true"),
                 tested(
                                 "only the first key of a lease is authorized",
                                 "73",
-                                "kv.AccessTest.aLeaseNeedsThePermissionForEachOfItsKeysWithoutReadingAll")
+                                "kv.machine.AccessTest.aLeaseNeedsThePermissionForEachOfItsKeysWithoutReadingAll")
                         .by(
-                                "kv/LeaseTable.java",
+                                "kv/machine/LeaseTable.java",
                                 "firstKey(lease.id(), Tables.keysOfLeaseAfter(lease.id(), range))",
                                 "null"),
                 tested("users share idempotency keys", "73", ACCESS)
-                        .by("kv/IdempotencyTable.java", "rules.corrected() ? user : null", "null"),
+                        .by("kv/machine/IdempotencyTable.java", "rules.corrected() ? user : null", "null"),
                 tested("a revoked operator token can be added again", "72", ACCESS)
-                        .by("kv/AccessTable.java", "this::revoke", "this::dropToken"));
+                        .by("kv/machine/AccessTable.java", "this::revoke", "this::dropToken"));
     }
 }

@@ -10,8 +10,8 @@ import java.util.List;
 final class WatchBugs {
     private static final String LOOP = "watch/WatchLoop.java";
     private static final String WATCH = "watch/Watch.java";
-    private static final String LISTINGS = "watch/Listings.java";
-    private static final String REMINDERS = "watch/Reminders.java";
+    private static final String LISTINGS = "watch/InitialListings.java";
+    private static final String REMINDERS = "watch/ProgressNotifier.java";
     private static final String WATCHES_TELL_THE_LOG = "WatchesTellTheLog";
 
     private WatchBugs() {}
@@ -39,12 +39,12 @@ final class WatchBugs {
                                         "watch.announce(node.status().state().revision());")),
                 simulated("a watch goes on from what the log has forgotten", "52", WATCHES_TELL_THE_LOG)
                         .by(
-                                "kv/ChangeReader.java",
+                                "kv/machine/ChangeReader.java",
                                 "while (revision >= log.forgottenRevision()) {",
                                 "while (revision >= 0) {\n            if (revision < log.forgottenRevision()) {\n"
                                         + "                moveTo(log.near(revision));\n                return true;\n            }"),
                 simulated("who has read everything does not notice another state", "52", WATCHES_TELL_THE_LOG)
-                        .by("kv/ChangeLog.java", "written = ((written >> blockShift) + 1) << blockShift;", ""),
+                        .by("kv/machine/ChangeLog.java", "written = ((written >> blockShift) + 1) << blockShift;", ""),
                 simulated("changes are told from the last page of keys on", "53", WATCHES_TELL_THE_LOG)
                         .by(LISTINGS, "if (watch.revision < 0) {", "if (true) {"),
                 tested(

@@ -3,6 +3,7 @@ package io.balsa.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.Main;
+import io.balsa.cli.support.ClientOptions;
 import io.balsa.process.Ports;
 import java.io.IOException;
 import java.time.Duration;

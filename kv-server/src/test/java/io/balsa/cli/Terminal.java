@@ -21,9 +21,9 @@ import org.junit.jupiter.api.extension.ExtensionContext;
 import picocli.CommandLine;
 
 /** Runs {@code balsa} against a scripted server: what goes out, what is printed, and the exit code. */
-final class Terminal implements BeforeEachCallback, AfterEachCallback {
+public final class Terminal implements BeforeEachCallback, AfterEachCallback {
     /** What a server tells of a key, but for its value. */
-    static final String GREETING = "\"key\":\"greeting\",\"version\":3,\"createRevision\":42,\"modRevision\":57";
+    public static final String GREETING = "\"key\":\"greeting\",\"version\":3,\"createRevision\":42,\"modRevision\":57";
 
     private final HttpServer server;
     private volatile int status = 200;
@@ -35,7 +35,7 @@ final class Terminal implements BeforeEachCallback, AfterEachCallback {
     private final ByteArrayOutputStream err = new ByteArrayOutputStream();
     private String typed = "";
 
-    Terminal() {
+    public Terminal() {
         try {
             server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 16);
         } catch (IOException noPort) {
@@ -55,18 +55,18 @@ final class Terminal implements BeforeEachCallback, AfterEachCallback {
     }
 
     /** What every request is answered from now on. */
-    void answer(int newStatus, byte[] body) {
+    public void answer(int newStatus, byte[] body) {
         status = newStatus;
         answer = body;
     }
 
     /** The same for a text. */
-    void answer(int newStatus, String body) {
+    public void answer(int newStatus, String body) {
         status = newStatus;
         answer = body.getBytes(StandardCharsets.UTF_8);
     }
 
-    void problem(int newStatus, String code, String outcome) {
+    public void problem(int newStatus, String code, String outcome) {
         answer(
                 newStatus,
                 "{\"code\":\"" + code + "\",\"detail\":\"why\\nnot\",\"outcome\":\"" + outcome
@@ -74,17 +74,17 @@ final class Terminal implements BeforeEachCallback, AfterEachCallback {
     }
 
     /** One of the next requests is answered this, in the order of the calls, before {@link #answer} holds again. */
-    void answerOnce(String body) {
+    public void answerOnce(String body) {
         first.add(body);
     }
 
     /** What standard input has. */
-    void type(String text) {
+    public void type(String text) {
         typed = text;
     }
 
     /** Returns the exit code. */
-    int run(String... arguments) {
+    public int run(String... arguments) {
         List<String> all = new ArrayList<>(List.of(arguments));
         if (!all.isEmpty() && !all.get(0).equals("nonsense")) {
             all.addAll(List.of("--endpoints", url()));
@@ -96,36 +96,36 @@ final class Terminal implements BeforeEachCallback, AfterEachCallback {
     }
 
     /** To be given all of its arguments. */
-    CommandLine line() {
+    public CommandLine line() {
         return Balsa.commandLine(
                 new ByteArrayInputStream(typed.getBytes(StandardCharsets.UTF_8)),
                 new PrintStream(out, true, StandardCharsets.UTF_8),
                 new PrintStream(err, true, StandardCharsets.UTF_8));
     }
 
-    String url() {
+    public String url() {
         return "http://127.0.0.1:" + server.getAddress().getPort();
     }
 
     /** The requests so far: method, target, body and the headers that matter. */
-    List<String> seen() {
+    public List<String> seen() {
         return seen;
     }
 
-    String out() {
+    public String out() {
         return out.toString(StandardCharsets.UTF_8);
     }
 
-    byte[] outBytes() {
+    public byte[] outBytes() {
         return out.toByteArray();
     }
 
-    String err() {
+    public String err() {
         return err.toString(StandardCharsets.UTF_8);
     }
 
     /** Forgets what was printed. */
-    void clear() {
+    public void clear() {
         out.reset();
         err.reset();
     }

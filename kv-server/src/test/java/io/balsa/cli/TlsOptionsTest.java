@@ -6,6 +6,7 @@ import com.sun.net.httpserver.HttpsConfigurator;
 import com.sun.net.httpserver.HttpsExchange;
 import com.sun.net.httpserver.HttpsParameters;
 import com.sun.net.httpserver.HttpsServer;
+import io.balsa.cli.support.ClientOptions;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.InetAddress;

@@ -19,18 +19,18 @@ public enum Plant {
     NO_FLUSH(
             "commits are not flushed",
             new Patch(
-                    "storage/Environments.java",
+                    "storage/lmdb/Environments.java",
                     ".open(directory.toFile(), MODE, flags);",
                     ".open(directory.toFile(), MODE, java.util.stream.Stream.concat("
                             + "java.util.Arrays.stream(flags), java.util.stream.Stream.of(EnvFlags.MDB_NOSYNC))"
                             + ".toArray(EnvFlags[]::new));"),
-            new Patch("storage/Tail.java", "file.force(false);", "")),
+            new Patch("storage/log/WriteAheadLog.java", "file.force(false);", "")),
     /** Takes a commit that failed for one that succeeded. */
     GOES_ON("a failed commit is ignored", Ignored.COMMIT, Ignored.APPEND, Ignored.CHECKPOINT),
     /** The same of the log's, by a server that does not see its disk fill up; checkpoints wait for room as they should. */
     SEES_NO_END(
             "a full disk is not seen, and a failed commit is ignored",
-            new Patch("storage/Space.java", "shortage = judge(", "shortage = null; judge("),
+            new Patch("storage/DiskSpace.java", "shortage = judge(", "shortage = null; judge("),
             Ignored.COMMIT,
             Ignored.APPEND),
     /** Serves every read from its own state. */
@@ -40,26 +40,26 @@ public enum Plant {
     /** Believes whatever the disk says of a value, and the others' states do not shake it. */
     NO_CHECKSUMS(
             "values are not checked, nor what the others have",
-            new Patch("storage/Segment.java", "if (bytes.getInt(at) != checksum) {", "if (false) {"),
+            new Patch("storage/state/Segment.java", "if (bytes.getInt(at) != checksum) {", "if (false) {"),
             new Patch("node/RaftLoop.java", "Divergence own = raft.digests().own();", "Divergence own = null;")),
     /** Loses updates of whoever looked at several keys. */
     LAST_CONDITION(
             "a transaction looks at its last condition alone",
-            new Patch("kv/Transactions.java", "succeeded &= keys.satisfies(", "succeeded = keys.satisfies("));
+            new Patch("kv/machine/Transactions.java", "succeeded &= keys.satisfies(", "succeeded = keys.satisfies("));
 
     /** A failure that changes nothing. */
     private static final class Ignored {
         static final Patch COMMIT = new Patch(
-                "storage/LogTree.java",
+                "storage/log/LogTree.java",
                 "throw Environments.failed(codec.file(), \"the commit of \" + added.size() + \" entries\", failure);",
                 "");
         static final Patch APPEND = new Patch(
-                "storage/Tail.java",
+                "storage/log/WriteAheadLog.java",
                 "throw failed(path, \"the append of \" + more.size() + \" entries\", failure);",
                 "");
         /** Taken for durable, its records would be missed at once; taken for one that waits for room, it never ends. */
         static final Patch CHECKPOINT = new Patch(
-                "storage/Checkpointer.java", "if (Environments.isFull(tables.file(), failure)) {", "if (true) {");
+                "storage/state/Checkpointer.java", "if (Environments.isFull(tables.file(), failure)) {", "if (true) {");
     }
 
     private static final Path SOURCES = Path.of("src/main/java/io/balsa");

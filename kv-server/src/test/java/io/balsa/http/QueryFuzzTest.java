@@ -46,8 +46,8 @@ final class QueryFuzzTest implements FuzzTest {
 
     @Override
     public void check(byte[] input) {
-        String target = Target.pathOf(new String(input, StandardCharsets.ISO_8859_1));
-        assertThat(Target.pathOf(target)).isEqualTo(target);
+        String target = RequestTarget.pathOf(new String(input, StandardCharsets.ISO_8859_1));
+        assertThat(RequestTarget.pathOf(target)).isEqualTo(target);
         Resource found = routes.find(target);
         try {
             Parameters parameters = Parameters.of(target, target.indexOf('?'), routes);
@@ -72,6 +72,6 @@ final class QueryFuzzTest implements FuzzTest {
         for (byte each : bytes) {
             encoded.append(String.format("%%%02x", each));
         }
-        assertThat(Percent.decode(encoded.toString(), "it")).isEqualTo(bytes);
+        assertThat(PercentDecoder.decode(encoded.toString(), "it")).isEqualTo(bytes);
     }
 }

@@ -6,19 +6,19 @@ import java.util.List;
 import java.util.Random;
 
 /** Commands of a few people who come and go, and of operators who keep changing what those may do. */
-final class RandomCallers {
+public final class RandomCallers {
     private static final String[] NAMES = {"ann", "ben", "operator"};
 
     private final Random random;
     private final RandomCommands commands;
     private Command retried = new LeaseCommand.Grant(1_000);
 
-    RandomCallers(Random random) {
+    public RandomCallers(Random random) {
         this.random = random;
         this.commands = new RandomCommands(random);
     }
 
-    Command next(long revision) {
+    public Command next(long revision) {
         int kind = random.nextInt(20);
         if (kind == 0) {
             return request(revision); // Nobody says who he is.

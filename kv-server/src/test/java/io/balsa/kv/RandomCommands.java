@@ -10,32 +10,32 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** Commands, keys and ranges drawn so that they meet often: few keys, awkward bytes, edges of the permitted lengths. */
-final class RandomCommands {
+public final class RandomCommands {
     private static final byte[] ALPHABET = {0, 1, '/', 'a', 'b', 0x7f, (byte) 0x80, (byte) 0xfe, (byte) 0xff};
 
     private final Random random;
 
-    RandomCommands(Random random) {
+    public RandomCommands(Random random) {
         this.random = random;
     }
 
     /** Prints the seed before anything can fail; {@code -Dbalsa.seed=N} repeats a run. */
-    static long seed(String test) {
+    public static long seed(String test) {
         long seed = Long.getLong("balsa.seed", System.nanoTime());
         System.out.println(test + ": -Dbalsa.seed=" + seed);
         return seed;
     }
 
-    /** @param revision the store's, so that some conditions are met */
-    Command next(long revision) {
+    /** Returns a random command. {@code revision} is the store's, so that some conditions are met. */
+    public Command next(long revision) {
         return switch (random.nextInt(4)) {
             case 0 -> new Command.Once(new IdempotencyKey("id-" + random.nextInt(12)), plain(revision));
             default -> plain(revision);
         };
     }
 
-    /** Few keys on few leases, so that small {@link LeaseLimits} are reached. */
-    Command crowding(long revision) {
+    /** Few keys on few leases, so that small {@code LeaseLimits} are reached. */
+    public Command crowding(long revision) {
         long lease = lease(revision);
         Command put = new Command.Put(Key.of("n" + random.nextInt(6)), value(), Precondition.NONE, false);
         List<TxnOperation> operations = new ArrayList<>();
@@ -179,18 +179,18 @@ final class RandomCommands {
         };
     }
 
-    Key key() {
+    public Key key() {
         return Key.of(bytes(1, Key.BYTES_MAX));
     }
 
-    ByteBuffer value() {
+    public ByteBuffer value() {
         byte[] value = new byte[random.nextInt(20) == 0 ? random.nextInt(3_000) : random.nextInt(6)];
         random.nextBytes(value);
         return ByteBuffer.wrap(value).asReadOnlyBuffer();
     }
 
     /** Prefixes, intervals, open ends, and now and then one that ends before it begins. */
-    KeyRange range() {
+    public KeyRange range() {
         if (random.nextInt(3) == 0) {
             return KeyRange.ofPrefix(bytes(0, Key.BYTES_MAX + 5));
         }
@@ -198,7 +198,7 @@ final class RandomCommands {
     }
 
     /** Every option, at each of its edges. */
-    Query.Page page() {
+    public Query.Page page() {
         byte[] after = random.nextBoolean() ? null : bytes(0, Key.BYTES_MAX + 5);
         byte[] delimiter = random.nextBoolean() ? null : bytes(0, 2);
         if (after != null && delimiter != null && random.nextBoolean()) {
@@ -230,7 +230,7 @@ final class RandomCommands {
         return bytes;
     }
 
-    static byte[] concat(byte[] first, byte[] second) {
+    public static byte[] concat(byte[] first, byte[] second) {
         return ByteBuffer.allocate(first.length + second.length)
                 .put(first)
                 .put(second)
@@ -238,7 +238,7 @@ final class RandomCommands {
     }
 
     /** One character a byte: sorts, searches and compares as the bytes do. */
-    static String latin(byte @Nullable [] bytes) {
+    public static String latin(byte @Nullable [] bytes) {
         return bytes == null ? "(none)" : new String(bytes, StandardCharsets.ISO_8859_1);
     }
 }

@@ -19,8 +19,8 @@ final class ElectionFuzzTest implements FuzzTest {
         return List.of(
                 ElectionCodec.encode(List.of(won, lost)),
                 ElectionCodec.encode(List.of()),
-                JournalQuestion.of(7).encode(),
-                JournalQuestion.latest(5).encode());
+                JournalQuery.of(7).encode(),
+                JournalQuery.latest(5).encode());
     }
 
     @Override
@@ -32,7 +32,7 @@ final class ElectionFuzzTest implements FuzzTest {
             // As promised.
         }
         try {
-            JournalQuestion question = JournalQuestion.decode(input);
+            JournalQuery question = JournalQuery.decode(input);
             assertThat(question.encode()).isEqualTo(input);
             assertThat(question.answer(List.of())).isEmpty();
         } catch (IllegalArgumentException refused) {

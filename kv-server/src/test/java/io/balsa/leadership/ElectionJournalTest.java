@@ -26,8 +26,8 @@ class ElectionJournalTest {
     /** One server's journal under the test's clock. */
     private final class Server {
         final NodeId id;
-        final Gaps pauses = new Gaps();
-        final Gaps commits = new Gaps();
+        final PauseHistory pauses = new PauseHistory();
+        final PauseHistory commits = new PauseHistory();
         final TreeMap<Long, Election> saved = new TreeMap<>();
         ElectionJournal journal;
 
@@ -103,9 +103,9 @@ class ElectionJournalTest {
     private String story(long term, Server... servers) {
         List<Election> known = new ArrayList<>();
         Arrays.stream(servers).forEach(server -> known.addAll(server.journal.elections()));
-        return ElectionStory.byTerm(known).values().stream()
+        return ElectionSummary.byTerm(known).values().stream()
                 .filter(story -> story.term() == term)
-                .map(ElectionStory::sentence)
+                .map(ElectionSummary::sentence)
                 .findAny()
                 .orElseThrow();
     }

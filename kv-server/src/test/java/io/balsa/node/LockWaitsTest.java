@@ -2,13 +2,13 @@ package io.balsa.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.balsa.kv.CommandCodec;
 import io.balsa.kv.Key;
-import io.balsa.kv.KvStateMachine;
 import io.balsa.kv.LeaseCommand;
 import io.balsa.kv.MemoryState;
 import io.balsa.kv.Outcome;
 import io.balsa.kv.QueryResult;
+import io.balsa.kv.codec.CommandCodec;
+import io.balsa.kv.machine.KvStateMachine;
 import io.balsa.raft.Envelope;
 import io.balsa.raft.NodeId;
 import java.nio.ByteBuffer;
@@ -37,7 +37,7 @@ final class LockWaitsTest {
     private final RaftLoop loop = TestLoop.of(
             stateMachine,
             new MemoryLog(),
-            VoterNotes.NONE,
+            VoterRecorder.NONE,
             transport,
             new Observer() {},
             () -> millis * 1_000_000,

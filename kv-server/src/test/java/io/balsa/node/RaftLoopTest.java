@@ -3,14 +3,14 @@ package io.balsa.node;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.kv.Command;
-import io.balsa.kv.CommandCodec;
 import io.balsa.kv.IdempotencyKey;
 import io.balsa.kv.Key;
-import io.balsa.kv.KvStateMachine;
 import io.balsa.kv.MemoryState;
 import io.balsa.kv.Outcome;
 import io.balsa.kv.Precondition;
 import io.balsa.kv.Query;
+import io.balsa.kv.codec.CommandCodec;
+import io.balsa.kv.machine.KvStateMachine;
 import io.balsa.raft.EntryId;
 import io.balsa.raft.Envelope;
 import io.balsa.raft.HardState;
@@ -91,7 +91,7 @@ final class RaftLoopTest {
     /** A change of the voters that is committed without this server has a majority without it, so its old note does no harm. */
     @Test
     void whoVotesIsNotedBesideTheWriteAndBeforeTheAcknowledgement() {
-        VoterNotes notes = new VoterNotes() {
+        VoterRecorder notes = new VoterRecorder() {
             private boolean writing;
 
             @Override

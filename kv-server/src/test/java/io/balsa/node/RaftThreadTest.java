@@ -4,11 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.balsa.kv.Command;
-import io.balsa.kv.CommandCodec;
 import io.balsa.kv.Key;
-import io.balsa.kv.KvStateMachine;
 import io.balsa.kv.MemoryState;
 import io.balsa.kv.Precondition;
+import io.balsa.kv.codec.CommandCodec;
+import io.balsa.kv.machine.KvStateMachine;
 import io.balsa.raft.NodeId;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -166,7 +166,7 @@ final class RaftThreadTest {
     @Test
     void whenTheStoreIsDamagedWhatWaitsIsAnswered() throws InterruptedException {
         startAndLead();
-        log.failure = new DamagedStoreException("a bit has flipped");
+        log.failure = new CorruptStoreException("a bit has flipped");
         assertThat(get(write())).isInstanceOf(WriteResult.Unknown.class);
         assertThat(get(failure)).isSameAs(log.failure);
         CompletableFuture<WriteResult> after = write();

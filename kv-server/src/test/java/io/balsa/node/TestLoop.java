@@ -1,6 +1,6 @@
 package io.balsa.node;
 
-import io.balsa.kv.KvStateMachine;
+import io.balsa.kv.machine.KvStateMachine;
 import io.balsa.raft.HardState;
 import io.balsa.raft.Membership;
 import io.balsa.raft.NodeId;
@@ -15,13 +15,13 @@ final class TestLoop {
     /** Of the server that is the first of the voters. */
     static RaftLoop of(
             KvStateMachine stateMachine, MemoryLog log, Transport transport, Observer observer, NodeId... voters) {
-        return of(stateMachine, log, VoterNotes.NONE, transport, observer, voters);
+        return of(stateMachine, log, VoterRecorder.NONE, transport, observer, voters);
     }
 
     static RaftLoop of(
             KvStateMachine stateMachine,
             MemoryLog log,
-            VoterNotes voterNotes,
+            VoterRecorder voterNotes,
             Transport transport,
             Observer observer,
             NodeId... voters) {
@@ -31,7 +31,7 @@ final class TestLoop {
     static RaftLoop of(
             KvStateMachine stateMachine,
             MemoryLog log,
-            VoterNotes voterNotes,
+            VoterRecorder voterNotes,
             Transport transport,
             Observer observer,
             LongSupplier nanoClock,

@@ -1,6 +1,6 @@
 package io.balsa.sim;
 
-import io.balsa.kv.Reference;
+import io.balsa.kv.machine.Reference;
 import io.balsa.node.Compaction;
 import io.balsa.node.Input;
 import io.balsa.node.Observer;
@@ -8,7 +8,7 @@ import io.balsa.node.RaftLoop;
 import io.balsa.node.Snapshots;
 import io.balsa.node.Timeouts;
 import io.balsa.node.TurnBudget;
-import io.balsa.node.VoterNotes;
+import io.balsa.node.VoterRecorder;
 import io.balsa.raft.Envelope;
 import io.balsa.raft.HardState;
 import io.balsa.raft.LogEntry;
@@ -50,7 +50,7 @@ final class FarServer implements SimulatedDisk.Hooks {
                 disk,
                 Snapshots.NONE,
                 new Compaction(new Compaction.Limits(1_000_000, 1 << 30, 1 << 30, 1_000_000, 0, 1 << 30)),
-                VoterNotes.NONE,
+                VoterRecorder.NONE,
                 envelopes -> envelopes.forEach(network),
                 Observer.NONE,
                 () -> scheduler.nowMicros() * 1_000,

@@ -3,16 +3,16 @@ package io.balsa.sim;
 import static io.balsa.sim.SimulationFailure.unless;
 
 import io.balsa.kv.Command;
-import io.balsa.kv.CommandCodec;
 import io.balsa.kv.Key;
 import io.balsa.kv.KeyRange;
 import io.balsa.kv.KeyValue;
-import io.balsa.kv.KvStateMachine;
 import io.balsa.kv.MalformedCommandException;
 import io.balsa.kv.Query;
 import io.balsa.kv.QueryResult;
 import io.balsa.kv.TxnCondition;
 import io.balsa.kv.TxnOperation;
+import io.balsa.kv.codec.CommandCodec;
+import io.balsa.kv.machine.KvStateMachine;
 import io.balsa.raft.LogEntry;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;

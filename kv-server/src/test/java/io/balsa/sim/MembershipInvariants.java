@@ -2,7 +2,7 @@ package io.balsa.sim;
 
 import static io.balsa.sim.SimulationFailure.unless;
 
-import io.balsa.kv.KvStateMachine;
+import io.balsa.kv.machine.KvStateMachine;
 import io.balsa.raft.EntryId;
 import io.balsa.raft.Membership;
 import io.balsa.raft.NodeId;

@@ -2,7 +2,7 @@ package io.balsa.sim;
 
 import static io.balsa.sim.SimulationFailure.unless;
 
-import io.balsa.kv.StateHash;
+import io.balsa.kv.machine.StateHash;
 import io.balsa.node.NodeStatus;
 import io.balsa.raft.Member;
 import io.balsa.raft.Membership;

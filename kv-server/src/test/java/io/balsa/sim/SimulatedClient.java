@@ -3,7 +3,6 @@ package io.balsa.sim;
 import static io.balsa.sim.SimulationFailure.unless;
 
 import io.balsa.kv.Command;
-import io.balsa.kv.CommandCodec;
 import io.balsa.kv.IdempotencyKey;
 import io.balsa.kv.Key;
 import io.balsa.kv.KeyRange;
@@ -12,6 +11,7 @@ import io.balsa.kv.Outcome;
 import io.balsa.kv.Precondition;
 import io.balsa.kv.Query;
 import io.balsa.kv.QueryResult;
+import io.balsa.kv.codec.CommandCodec;
 import io.balsa.node.Consistency;
 import io.balsa.node.Input;
 import io.balsa.node.ReadResult;

@@ -1,17 +1,17 @@
 package io.balsa.sim;
 
-import io.balsa.kv.KvStateMachine;
 import io.balsa.kv.MemoryState;
-import io.balsa.kv.Reference;
-import io.balsa.kv.StateHash;
+import io.balsa.kv.machine.KvStateMachine;
+import io.balsa.kv.machine.Reference;
+import io.balsa.kv.machine.StateHash;
 import io.balsa.leadership.Election;
 import io.balsa.leadership.ElectionJournal;
-import io.balsa.leadership.Gaps;
+import io.balsa.leadership.PauseHistory;
 import io.balsa.node.Compaction;
-import io.balsa.node.DamagedStoreException;
+import io.balsa.node.CorruptStoreException;
 import io.balsa.node.Input;
 import io.balsa.node.RaftLoop;
-import io.balsa.node.VoterNotes;
+import io.balsa.node.VoterRecorder;
 import io.balsa.raft.EntryId;
 import io.balsa.raft.Envelope;
 import io.balsa.raft.HardState;
@@ -81,7 +81,7 @@ final class SimulatedServer implements SimulatedDisk.Hooks {
     private final Simulation world;
     private final SplittableRandom random;
     private final long tickMicros;
-    private final Gaps pauses = new Gaps();
+    private final PauseHistory pauses = new PauseHistory();
     private final TreeMap<Long, Election> savedElections = new TreeMap<>();
     private MemoryState memory = new MemoryState();
     private EntryId installed = EntryId.NONE;
@@ -166,7 +166,7 @@ final class SimulatedServer implements SimulatedDisk.Hooks {
                 () -> world.scheduler.nowMicros() * 1_000,
                 () -> world.scheduler.nowMicros() / 1_000,
                 pauses,
-                new Gaps(),
+                new PauseHistory(),
                 (election, amended) -> savedElections.put(election.number(), election));
         RaftLoop loop = new RaftLoop(
                 raft,
@@ -174,7 +174,7 @@ final class SimulatedServer implements SimulatedDisk.Hooks {
                 disk,
                 snapshots,
                 new Compaction(world.faults.compaction),
-                VoterNotes.NONE,
+                VoterRecorder.NONE,
                 new UpgradedTransport(this::send, world.scheduler, world.seed),
                 new SimulatedObserver(world, this, journal, watched),
                 this::clockNanos,
@@ -422,7 +422,7 @@ final class SimulatedServer implements SimulatedDisk.Hooks {
                 world.checks.turnEnded(this, running, false);
                 crash("amid a write");
                 return;
-            } catch (DamagedStoreException found) {
+            } catch (CorruptStoreException found) {
                 world.checks.turnEnded(this, running, false);
                 crash(String.valueOf(found.getMessage()));
                 world.divergences.setAside(this, String.valueOf(found.getMessage()));

@@ -1,8 +1,8 @@
 package io.balsa.sim;
 
 import io.balsa.kv.MemoryState;
-import io.balsa.kv.Reference;
 import io.balsa.kv.State;
+import io.balsa.kv.machine.Reference;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 

@@ -2,11 +2,11 @@ package io.balsa.sim;
 
 import static io.balsa.sim.SimulationFailure.unless;
 
-import io.balsa.history.History;
-import io.balsa.history.LinearizabilityChecker;
 import io.balsa.kv.Command;
 import io.balsa.kv.Credential;
 import io.balsa.kv.Key;
+import io.balsa.linearizability.History;
+import io.balsa.linearizability.LinearizabilityChecker;
 import io.balsa.node.TurnBudget;
 import io.balsa.raft.Envelope;
 import io.balsa.raft.LogEntry;

@@ -1,6 +1,6 @@
 package io.balsa.sim;
 
-import io.balsa.kv.CommandCodec;
+import io.balsa.kv.codec.CommandCodec;
 import io.balsa.node.Transport;
 import io.balsa.raft.Envelope;
 import io.balsa.raft.NodeId;

@@ -1,12 +1,12 @@
 package io.balsa.sim;
 
 import io.balsa.kv.ChangeListener;
-import io.balsa.kv.KvStateMachine;
+import io.balsa.kv.machine.KvStateMachine;
 import io.balsa.watch.JudgedWatcher;
 import io.balsa.watch.MachineNode;
 import io.balsa.watch.Selection;
-import io.balsa.watch.Told;
 import io.balsa.watch.Watch;
+import io.balsa.watch.WatchEvent;
 import io.balsa.watch.WatchLoop;
 import io.balsa.watch.Watcher;
 import io.balsa.watch.Watches;
@@ -162,7 +162,7 @@ final class WatchedServer {
         }
 
         @Override
-        public void changed(Told change, boolean more) {
+        public void changed(WatchEvent change, boolean more) {
             world.count("change told to a watch");
             unlessWrong(() -> watcher.changed(change, more));
         }

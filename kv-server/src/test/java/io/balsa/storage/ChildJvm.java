@@ -9,16 +9,16 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** A test's second process, for what would end the first one: a kill, or damage that crashes the JVM. */
-final class ChildJvm {
+public final class ChildJvm {
     private ChildJvm() {}
 
     /** Starts {@code main} with this JVM's class path; its errors go where the test's go. */
-    static Process start(Class<?> main, List<String> args) throws IOException {
+    public static Process start(Class<?> main, List<String> args) throws IOException {
         return start(List.of(), main, args);
     }
 
     /** The same, as a child of a command that ends with the command to run. */
-    static Process start(List<String> prefix, Class<?> main, List<String> args) throws IOException {
+    public static Process start(List<String> prefix, Class<?> main, List<String> args) throws IOException {
         List<String> command = new ArrayList<>(prefix);
         command.addAll(List.of(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
@@ -39,7 +39,7 @@ final class ChildJvm {
                 .start();
     }
 
-    static BufferedReader lines(Process process) {
+    public static BufferedReader lines(Process process) {
         return process.inputReader(StandardCharsets.UTF_8);
     }
 }

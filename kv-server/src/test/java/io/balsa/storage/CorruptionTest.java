@@ -7,6 +7,10 @@ import io.balsa.node.StorageException;
 import io.balsa.raft.HardState;
 import io.balsa.raft.LogEntry;
 import io.balsa.raft.NodeId;
+import io.balsa.storage.log.CommitObserver;
+import io.balsa.storage.log.LmdbLog;
+import io.balsa.storage.log.StorageContract;
+import io.balsa.storage.log.WriteAheadLog;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -177,7 +181,7 @@ final class CorruptionTest {
         byte[] bytes = content.clone();
         bytes[at] ^= (byte) (1 << bit);
         Files.write(copy.resolve("data.mdb"), bytes);
-        Tail.create(copy.resolve("tail"), OPTIONS.tailBytes()).close();
+        WriteAheadLog.create(copy.resolve("tail"), OPTIONS.tailBytes()).close();
         return copy;
     }
 

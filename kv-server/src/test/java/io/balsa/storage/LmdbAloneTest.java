@@ -2,6 +2,8 @@ package io.balsa.storage;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.storage.lmdb.Environments;
+import io.balsa.storage.lmdb.TreeWalk;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;

@@ -1,5 +1,7 @@
 package io.balsa.storage;
 
+import io.balsa.storage.lmdb.Environments;
+import io.balsa.storage.lmdb.TreeWalk;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;

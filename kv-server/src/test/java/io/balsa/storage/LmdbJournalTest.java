@@ -6,6 +6,7 @@ import io.balsa.leadership.Election;
 import io.balsa.leadership.ElectionJournal;
 import io.balsa.raft.NodeId;
 import io.balsa.raft.Vote;
+import io.balsa.storage.datadir.DataDirectory;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;

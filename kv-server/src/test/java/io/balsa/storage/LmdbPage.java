@@ -1,5 +1,7 @@
 package io.balsa.storage;
 
+import io.balsa.storage.datadir.DataDirectory;
+import io.balsa.storage.lmdb.Environments;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
@@ -8,8 +10,8 @@ import java.nio.file.Path;
 import org.lmdbjava.Env;
 
 /** A page of the files that LMDB makes on this system: 4 KiB on most. */
-final class LmdbPage {
-    static final int BYTES = bytes();
+public final class LmdbPage {
+    public static final int BYTES = bytes();
 
     private static final long MAP_BYTES = 1 << 20;
 

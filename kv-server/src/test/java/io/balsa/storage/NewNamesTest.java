@@ -4,6 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.raft.Membership;
 import io.balsa.raft.NodeId;
+import io.balsa.storage.datadir.DataDirectory;
+import io.balsa.storage.log.CommitObserver;
+import io.balsa.storage.log.LmdbLog;
+import io.balsa.storage.state.CheckpointObserver;
+import io.balsa.storage.state.LmdbState;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;

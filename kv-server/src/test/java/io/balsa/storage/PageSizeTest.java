@@ -4,10 +4,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import io.balsa.node.DamagedStoreException;
+import io.balsa.node.CorruptStoreException;
 import io.balsa.node.StorageException;
 import io.balsa.raft.LogEntry;
 import io.balsa.raft.NodeId;
+import io.balsa.storage.datadir.DataDirectory;
+import io.balsa.storage.log.CommitObserver;
+import io.balsa.storage.log.LmdbLog;
+import io.balsa.storage.state.CheckpointObserver;
+import io.balsa.storage.state.LmdbState;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
@@ -165,7 +170,7 @@ final class PageSizeTest {
         Files.write(file, changed.array());
         assertThatThrownBy(() -> use(directory, 2))
                 .isInstanceOf(StorageException.class)
-                .isNotInstanceOf(DamagedStoreException.class)
+                .isNotInstanceOf(CorruptStoreException.class)
                 .hasMessageContaining(file + " " + message);
         Files.write(file, content);
     }

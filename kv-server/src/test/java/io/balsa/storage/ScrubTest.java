@@ -3,12 +3,19 @@ package io.balsa.storage;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.balsa.node.DamagedStoreException;
+import io.balsa.node.CorruptStoreException;
 import io.balsa.node.StorageException;
 import io.balsa.raft.EntryId;
 import io.balsa.raft.HardState;
 import io.balsa.raft.LogEntry;
 import io.balsa.raft.NodeId;
+import io.balsa.storage.lmdb.Environments;
+import io.balsa.storage.log.CommitObserver;
+import io.balsa.storage.log.LmdbLog;
+import io.balsa.storage.log.StorageContract;
+import io.balsa.storage.state.LmdbState;
+import io.balsa.storage.state.StateLayout;
+import io.balsa.storage.state.StoredState;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -195,7 +202,7 @@ final class ScrubTest {
                     file.putLong(at, child);
                     Files.write(state.resolve("data.mdb"), file.array());
                     assertThatThrownBy(() -> Scrub.state(state))
-                            .isInstanceOf(DamagedStoreException.class)
+                            .isInstanceOf(CorruptStoreException.class)
                             .hasMessageContaining("page " + child + " is damaged: it is in use and among the free");
                     file.putLong(at, found);
                     put++;
@@ -238,7 +245,7 @@ final class ScrubTest {
                 Files.write(state.resolve("data.mdb"), damaged);
                 assertThatThrownBy(() -> Scrub.state(state))
                         .as("byte %d is now %d", at, damaged[at])
-                        .isInstanceOf(DamagedStoreException.class);
+                        .isInstanceOf(CorruptStoreException.class);
             }
         }
         Files.write(state.resolve("data.mdb"), content);
@@ -246,12 +253,12 @@ final class ScrubTest {
     }
 
     private void putInstalled() {
-        Tables tables = new Tables(state.resolve(StoredState.FILE));
+        StateLayout tables = new StateLayout(state.resolve(StoredState.FILE));
         try (Env<ByteBuffer> env = Environments.open(state, MAP_BYTES, MAP_BYTES)) {
             Dbi<ByteBuffer> dbi = env.openDbi((byte[]) null, new DbiFlags[0]);
             try (Txn<ByteBuffer> txn = env.txnWrite()) {
                 tables.writeInstalled(
-                        dbi.reserve(txn, tables.installedKey(), Tables.installedSize()), new EntryId(4, 1));
+                        dbi.reserve(txn, tables.installedKey(), StateLayout.installedSize()), new EntryId(4, 1));
                 txn.commit();
             }
         }
@@ -281,7 +288,7 @@ final class ScrubTest {
         Files.write(file, content);
         assertThatThrownBy(() -> Scrub.state(state))
                 .as("byte %d of page %d", at % PAGE, at / PAGE)
-                .isInstanceOf(DamagedStoreException.class)
+                .isInstanceOf(CorruptStoreException.class)
                 .hasMessageContaining(message);
         content[at] ^= 1;
         Files.write(file, content);
@@ -313,7 +320,7 @@ final class ScrubTest {
                     Files.write(copy.resolve("data.mdb"), damaged);
                     whole.add(copy.toString());
                 }
-            } catch (DamagedStoreException found) {
+            } catch (CorruptStoreException found) {
                 refused++;
             }
         }

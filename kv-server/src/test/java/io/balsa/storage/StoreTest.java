@@ -9,6 +9,8 @@ import io.balsa.raft.LogEntry;
 import io.balsa.raft.Member;
 import io.balsa.raft.Membership;
 import io.balsa.raft.NodeId;
+import io.balsa.storage.datadir.DataDirectory;
+import io.balsa.storage.datadir.KnownMembers;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -22,7 +24,7 @@ final class StoreTest {
     private static final NodeId SELF = new NodeId(1);
     private static final List<NodeId> THREE = List.of(SELF, new NodeId(2), new NodeId(3));
     private static final Store.Config CONFIG =
-            new Store.Config(true, new Store.MapBytes(1 << 28, 1 << 28), new Space.Limits(1 << 28, 0), 1 << 20);
+            new Store.Config(true, new Store.MapBytes(1 << 28, 1 << 28), new DiskSpace.Limits(1 << 28, 0), 1 << 20);
 
     @TempDir
     Path directory;

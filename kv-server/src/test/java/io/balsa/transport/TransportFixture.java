@@ -5,7 +5,7 @@ import static org.awaitility.Awaitility.await;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.AppenderBase;
-import io.balsa.node.Shortage;
+import io.balsa.node.SpaceShortage;
 import io.balsa.process.Ports;
 import io.balsa.raft.Envelope;
 import io.balsa.raft.Message;
@@ -59,7 +59,7 @@ abstract class TransportFixture {
         final Queue<Greeting> met = new ConcurrentLinkedQueue<>();
         final int port;
 
-        volatile @Nullable Shortage shortage;
+        volatile @Nullable SpaceShortage shortage;
         volatile UnaryOperator<byte[]> answers = question -> question;
 
         Server(NodeId id, String clusterId) throws IOException {
@@ -106,7 +106,7 @@ abstract class TransportFixture {
         }
 
         @Override
-        public @Nullable Shortage shortage() {
+        public @Nullable SpaceShortage shortage() {
             return shortage;
         }
 

@@ -102,7 +102,7 @@ public final class JudgedWatcher implements Watcher {
     }
 
     @Override
-    public void changed(Told told, boolean more) {
+    public void changed(WatchEvent told, boolean more) {
         Change change = told.change();
         unless(credit > 0 || listing, "%s was told to a client that takes nothing", change);
         events++;

@@ -2,10 +2,10 @@ package io.balsa.benchmarks.elections;
 
 import io.balsa.kv.ChangeListener;
 import io.balsa.kv.Command;
-import io.balsa.kv.CommandCodec;
+import io.balsa.kv.codec.CommandCodec;
 import io.balsa.kv.Holder;
 import io.balsa.kv.Key;
-import io.balsa.kv.KvStateMachine;
+import io.balsa.kv.machine.KvStateMachine;
 import io.balsa.kv.Query;
 import io.balsa.kv.QueryResult;
 import io.balsa.node.Compaction;
@@ -17,7 +17,7 @@ import io.balsa.node.ReadResult;
 import io.balsa.node.Snapshots;
 import io.balsa.node.Timeouts;
 import io.balsa.node.TurnBudget;
-import io.balsa.node.VoterNotes;
+import io.balsa.node.VoterRecorder;
 import io.balsa.node.WriteResult;
 import io.balsa.raft.Envelope;
 import io.balsa.raft.Membership;
@@ -102,7 +102,7 @@ final class StoreServer {
                 disk.log(),
                 Snapshots.NONE,
                 new Compaction(KEEP_ALL),
-                VoterNotes.NONE,
+                VoterRecorder.NONE,
                 this::send,
                 new Observer() {
                     @Override

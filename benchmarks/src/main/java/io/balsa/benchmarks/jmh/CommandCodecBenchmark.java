@@ -1,7 +1,7 @@
 package io.balsa.benchmarks.jmh;
 
 import io.balsa.kv.Command;
-import io.balsa.kv.CommandCodec;
+import io.balsa.kv.codec.CommandCodec;
 import io.balsa.kv.MalformedCommandException;
 import java.nio.ByteBuffer;
 import java.util.concurrent.TimeUnit;

@@ -1,19 +1,19 @@
 package io.balsa.benchmarks.jmh;
 
 import io.balsa.api.Api;
-import io.balsa.api.Journals;
-import io.balsa.api.LeaderTransfer;
-import io.balsa.api.MemberProbe;
-import io.balsa.api.OtherServers;
+import io.balsa.api.cluster.ElectionJournals;
+import io.balsa.api.cluster.LeaderTransfer;
+import io.balsa.api.cluster.MemberProbe;
+import io.balsa.api.cluster.RemoteServers;
 import io.balsa.benchmarks.load.Keys;
 import io.balsa.http.HttpConfig;
 import io.balsa.http.HttpServer;
 import io.balsa.leadership.Election;
-import io.balsa.leadership.JournalQuestion;
+import io.balsa.leadership.JournalQuery;
 import io.balsa.metrics.Metrics;
 import io.balsa.metrics.StoreSizes;
 import io.balsa.node.Node;
-import io.balsa.node.Room;
+import io.balsa.node.SpaceStatus;
 import io.balsa.raft.NodeId;
 import io.balsa.watch.Watches;
 import io.vertx.core.Vertx;
@@ -55,22 +55,22 @@ public class HttpBenchmark {
 
     private @Nullable Vertx vertx;
     private @Nullable Metrics metrics;
-    private static final Journals NO_JOURNALS = new Journals() {
+    private static final ElectionJournals NO_JOURNALS = new ElectionJournals() {
         @Override
         public List<Election> own() {
             return List.of();
         }
 
         @Override
-        public void ask(NodeId peer, JournalQuestion question, Consumer<Journals.Answer> reply) {
-            reply.accept(new Journals.Answer.Unreachable("alone"));
+        public void ask(NodeId peer, JournalQuery question, Consumer<ElectionJournals.Answer> reply) {
+            reply.accept(new ElectionJournals.Answer.Unreachable("alone"));
         }
     };
 
-    private static final OtherServers NO_OTHERS = new OtherServers() {
+    private static final RemoteServers NO_OTHERS = new RemoteServers() {
         @Override
-        public void ask(NodeId server, Consumer<OtherServers.Answer> reply) {
-            reply.accept(new OtherServers.Answer.Unreachable("alone"));
+        public void ask(NodeId server, Consumer<RemoteServers.Answer> reply) {
+            reply.accept(new RemoteServers.Answer.Unreachable("alone"));
         }
 
         @Override
@@ -102,7 +102,7 @@ public class HttpBenchmark {
                 new Api(
                         new Api.Cluster("benchmark", node, id -> null, () -> null),
                         new Api.Local("", false, () -> null),
-                        new Api.Store(() -> new StoreSizes(0, 0, 0, 0, 1 << 30, 0), Room.PLENTY),
+                        new Api.Store(() -> new StoreSizes(0, 0, 0, 0, 1 << 30, 0), SpaceStatus.PLENTY),
                         (target, timeoutMillis, reply) -> reply.accept(new LeaderTransfer.Answer.NoTarget("alone")),
                         (id, address, timeoutMillis, reply) -> reply.accept(new MemberProbe.Answer.Unusable("alone")),
                         () -> 0,

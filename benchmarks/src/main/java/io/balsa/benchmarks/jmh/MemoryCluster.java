@@ -1,6 +1,6 @@
 package io.balsa.benchmarks.jmh;
 
-import io.balsa.kv.KvStateMachine;
+import io.balsa.kv.machine.KvStateMachine;
 import io.balsa.node.Compaction;
 import io.balsa.node.Input;
 import io.balsa.node.Observer;
@@ -8,7 +8,7 @@ import io.balsa.node.RaftLoop;
 import io.balsa.node.Snapshots;
 import io.balsa.node.Timeouts;
 import io.balsa.node.TurnBudget;
-import io.balsa.node.VoterNotes;
+import io.balsa.node.VoterRecorder;
 import io.balsa.node.WriteResult;
 import io.balsa.raft.Envelope;
 import io.balsa.raft.HardState;
@@ -58,7 +58,7 @@ final class MemoryCluster {
                     Snapshots.NONE,
                     new Compaction(new Compaction.Limits(
                             Long.MAX_VALUE, Long.MAX_VALUE, Long.MAX_VALUE, Long.MAX_VALUE, 0, Long.MAX_VALUE)),
-                    VoterNotes.NONE,
+                    VoterRecorder.NONE,
                     this::send,
                     Observer.NONE,
                     System::nanoTime,

@@ -3,7 +3,7 @@ package io.balsa.benchmarks.jmh;
 import io.balsa.benchmarks.load.Keys;
 import io.balsa.benchmarks.load.Values;
 import io.balsa.kv.Command;
-import io.balsa.kv.CommandCodec;
+import io.balsa.kv.codec.CommandCodec;
 import io.balsa.kv.Key;
 import io.balsa.kv.Precondition;
 import io.balsa.raft.LogEntry;

@@ -1,10 +1,10 @@
 package io.balsa.cli.bench;
 
 import com.sun.management.OperatingSystemMXBean;
-import io.balsa.cli.ClientOptions;
-import io.balsa.cli.ExitCodes;
-import io.balsa.cli.Interruption;
-import io.balsa.cli.load.Corner;
+import io.balsa.cli.load.ScratchKeyspace;
+import io.balsa.cli.support.ClientOptions;
+import io.balsa.cli.support.ExitCodes;
+import io.balsa.cli.support.Interruption;
 import io.balsa.client.BalsaClient;
 import io.balsa.client.BalsaException;
 import io.balsa.client.ClusterStatus;
@@ -102,13 +102,13 @@ public final class BenchCommand implements Callable<Integer> {
         within("--rate", rate, 0, RATE_MAX);
         Interruption interruption = Interruption.listen();
         try (BalsaClient client = options.open()) {
-            Corner corner = Corner.take(client, "balsa-bench", sure);
-            Traffic traffic = new Traffic(options, corner, workload, valueBytes, clients);
+            ScratchKeyspace keyspace = ScratchKeyspace.take(client, "balsa-bench", sure);
+            Traffic traffic = new Traffic(options, keyspace, workload, valueBytes, clients);
             Report report = null;
             try (traffic) {
-                report = measure(client, corner, traffic, interruption);
+                report = measure(client, keyspace, traffic, interruption);
             } finally {
-                corner.remove(traffic.hasUnknown()).ifPresent(this::complain);
+                keyspace.remove(traffic.hasUnknown()).ifPresent(this::complain);
             }
             if (report != null) {
                 report.write(Objects.requireNonNull(spec).commandLine().getOut(), json || options.json());
@@ -126,7 +126,8 @@ public final class BenchCommand implements Callable<Integer> {
     }
 
     /** Null when it was interrupted before there was anything to tell. */
-    private @Nullable Report measure(BalsaClient client, Corner corner, Traffic traffic, Interruption interruption)
+    private @Nullable Report measure(
+            BalsaClient client, ScratchKeyspace keyspace, Traffic traffic, Interruption interruption)
             throws InterruptedException {
         ClusterStatus cluster = cluster(client);
         traffic.fill();
@@ -142,7 +143,7 @@ public final class BenchCommand implements Callable<Integer> {
             double cpu = machine.getCpuLoad();
             Steps alone = interruption.hasCome()
                     ? null
-                    : Steps.measure(options.builder(), cluster, corner.name("alone"), traffic.value());
+                    : Steps.measure(options.builder(), cluster, keyspace.name("alone"), traffic.value());
             return new Report(workload, clients, valueBytes, rate, nanos, traffic.tallies(), cluster, alone, cpu);
         }
     }

@@ -1,8 +1,8 @@
 package io.balsa.cli.bench;
 
 import com.fasterxml.jackson.core.JsonGenerator;
-import io.balsa.cli.Json;
-import io.balsa.cli.Table;
+import io.balsa.cli.support.Json;
+import io.balsa.cli.support.Table;
 import io.balsa.client.ClusterStatus;
 import java.io.IOException;
 import java.io.PrintWriter;

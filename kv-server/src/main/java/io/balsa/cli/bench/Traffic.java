@@ -1,7 +1,7 @@
 package io.balsa.cli.bench;
 
-import io.balsa.cli.ClientOptions;
-import io.balsa.cli.load.Corner;
+import io.balsa.cli.load.ScratchKeyspace;
+import io.balsa.cli.support.ClientOptions;
 import io.balsa.client.BalsaClient;
 import io.balsa.client.Held;
 import java.time.Duration;
@@ -21,24 +21,24 @@ final class Traffic implements Load.Operations, AutoCloseable {
     private static final Duration LOCK_WAIT = Duration.ofSeconds(10);
 
     private final BalsaClient client;
-    private final Corner corner;
+    private final ScratchKeyspace keyspace;
     private final Workload workload;
     private final String[] keys;
     private final String value;
     private volatile Map<Workload.Kind, Tally> tallies = Map.of();
     private volatile boolean hasUnknown;
 
-    Traffic(ClientOptions options, Corner corner, Workload workload, int valueBytes, int clients) {
+    Traffic(ClientOptions options, ScratchKeyspace keyspace, Workload workload, int valueBytes, int clients) {
         // What begins the next operation does not block, so it may run where the answer came.
         this.client = options.builder()
                 .callbackExecutor(Runnable::run)
                 .inFlightMax(Math.max(10_000, 4 * clients))
                 .build();
-        this.corner = corner;
+        this.keyspace = keyspace;
         this.workload = workload;
         this.keys = new String[Math.min(KEYS, KEYS_BYTES_MAX / valueBytes)];
         for (int i = 0; i < keys.length; i++) {
-            keys[i] = corner.name("k" + i);
+            keys[i] = keyspace.name("k" + i);
         }
         this.value = printable(valueBytes);
         forget();
@@ -92,7 +92,7 @@ final class Traffic implements Load.Operations, AutoCloseable {
             case PUT -> client.putAsync(key, value);
             case GET -> client.getAsync(key);
             case LOCK ->
-                client.lock(corner.name("lock" + number))
+                client.lock(keyspace.name("lock" + number))
                         .acquireAsync(LOCK_WAIT)
                         .thenAccept(Held::close);
         };

@@ -1,6 +1,6 @@
 package io.balsa.cli.cert;
 
-import io.balsa.cli.Typed;
+import io.balsa.cli.support.RawArguments;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
@@ -61,7 +61,7 @@ public final class CertCommand implements Callable<Integer> {
             names = "--dir",
             paramLabel = "DIR",
             defaultValue = "certs",
-            converter = Typed.Directory.class,
+            converter = RawArguments.Directory.class,
             description = "Where the files are. Default: ${DEFAULT-VALUE}")
     private Path directory = Path.of("certs");
 
@@ -169,14 +169,14 @@ public final class CertCommand implements Callable<Integer> {
 
     /** All of them or, if one cannot be made, none. */
     private void make(List<Subject> missing, PemDirectory files, @Nullable X509Certificate present) throws IOException {
-        Map<String, Issued> made = new LinkedHashMap<>();
+        Map<String, IssuedCertificate> made = new LinkedHashMap<>();
         try (Keytool keytool = new Keytool()) {
-            Issued authority;
+            IssuedCertificate authority;
             if (present == null) {
                 authority = keytool.makeAuthority(authorityDays);
                 made.put(AUTHORITY, authority);
             } else {
-                authority = new Issued(present, files.readKey(AUTHORITY, present));
+                authority = new IssuedCertificate(present, files.readKey(AUTHORITY, present));
                 keytool.useAuthority(authority);
             }
             X509Certificate signer = authority.certificate();
@@ -189,7 +189,7 @@ public final class CertCommand implements Callable<Integer> {
                 made.put(subject.name(), keytool.make(subject, (int) Math.min(days, left)));
             }
         }
-        for (Map.Entry<String, Issued> each : made.entrySet()) {
+        for (Map.Entry<String, IssuedCertificate> each : made.entrySet()) {
             files.write(each.getKey(), each.getValue());
         }
     }

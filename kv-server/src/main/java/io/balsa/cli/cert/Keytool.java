@@ -46,13 +46,13 @@ final class Keytool implements AutoCloseable {
     }
 
     /** A new authority, by which later certificates are signed. */
-    Issued makeAuthority(int days) throws IOException {
+    IssuedCertificate makeAuthority(int days) throws IOException {
         return make(
                 AUTHORITY, "Balsa CA", days, List.of("bc:c=ca:true,pathlen:0", "ku:c=keyCertSign,cRLSign"), List.of());
     }
 
     /** By this one later certificates are signed. */
-    void useAuthority(Issued authority) throws IOException {
+    void useAuthority(IssuedCertificate authority) throws IOException {
         try {
             KeyStore keys = KeyStore.getInstance("PKCS12");
             keys.load(null, null);
@@ -67,12 +67,12 @@ final class Keytool implements AutoCloseable {
     }
 
     /** A new key, and a certificate that the authority signs. */
-    Issued make(Subject subject, int days) throws IOException {
+    IssuedCertificate make(Subject subject, int days) throws IOException {
         return make("for-" + subject.name(), subject.name(), days, subject.extensions(), List.of("-signer", AUTHORITY));
     }
 
-    private Issued make(String alias, String commonName, int days, List<String> extensions, List<String> more)
-            throws IOException {
+    private IssuedCertificate make(
+            String alias, String commonName, int days, List<String> extensions, List<String> more) throws IOException {
         List<String> command = new ArrayList<>(List.of(program.toString()));
         command.addAll(JVM);
         command.addAll(List.of("-genkeypair", "-alias", alias, "-dname", "CN=" + commonName));
@@ -105,12 +105,13 @@ final class Keytool implements AutoCloseable {
         }
     }
 
-    private Issued read(String alias) throws IOException {
+    private IssuedCertificate read(String alias) throws IOException {
         try (InputStream in = Files.newInputStream(store)) {
             KeyStore keys = KeyStore.getInstance("PKCS12");
             keys.load(in, password.toCharArray());
-            return new Issued((X509Certificate) Objects.requireNonNull(keys.getCertificate(alias), alias), (PrivateKey)
-                    Objects.requireNonNull(keys.getKey(alias, password.toCharArray()), alias));
+            return new IssuedCertificate(
+                    (X509Certificate) Objects.requireNonNull(keys.getCertificate(alias), alias),
+                    (PrivateKey) Objects.requireNonNull(keys.getKey(alias, password.toCharArray()), alias));
         } catch (GeneralSecurityException unreadable) {
             throw new IOException("keytool has written what cannot be read: " + unreadable.getMessage(), unreadable);
         }

@@ -65,7 +65,7 @@ final class PemDirectory {
     }
 
     /** Replaces each file atomically, keeping its owner, group and mode. If either cannot be prepared, both stay as they are. */
-    void write(String name, Issued issued) throws IOException {
+    void write(String name, IssuedCertificate issued) throws IOException {
         Files.createDirectories(
                 directory, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
         try {

@@ -1,7 +1,7 @@
 package io.balsa.cli.cluster;
 
-import io.balsa.cli.ClientOptions;
-import io.balsa.cli.ExitCodes;
+import io.balsa.cli.support.ClientOptions;
+import io.balsa.cli.support.ExitCodes;
 import io.balsa.health.JsonObject;
 import java.io.IOException;
 import java.io.InputStream;
@@ -35,7 +35,7 @@ final class ServerQuery {
     private final int timeoutMillis;
 
     ServerQuery(ClientOptions options) throws IOException {
-        tls = Credentials.sockets(options.authorities(), options.certificate(), options.key());
+        tls = ClientTls.sockets(options.authorities(), options.certificate(), options.key());
         token = options.token();
         timeoutMillis = (int) options.timeout().toMillis();
     }

@@ -1,7 +1,7 @@
 package io.balsa.cli.cluster;
 
-import io.balsa.cli.ClientOptions;
 import io.balsa.cli.cluster.Survey.Server;
+import io.balsa.cli.support.ClientOptions;
 import io.balsa.health.ClusterHealth;
 import io.balsa.health.JsonObject;
 import java.io.IOException;

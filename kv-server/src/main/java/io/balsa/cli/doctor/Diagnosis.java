@@ -1,8 +1,8 @@
 package io.balsa.cli.doctor;
 
 import com.fasterxml.jackson.core.JsonGenerator;
-import io.balsa.cli.Table;
 import io.balsa.cli.cluster.HealthOutput;
+import io.balsa.cli.support.Table;
 import io.balsa.health.ClusterHealth;
 import io.balsa.health.Finding;
 import java.io.IOException;

@@ -1,12 +1,12 @@
 package io.balsa.cli.doctor;
 
-import io.balsa.cli.BackupShelf;
-import io.balsa.cli.ClientOptions;
-import io.balsa.cli.ExitCodes;
-import io.balsa.cli.Json;
-import io.balsa.cli.Typed;
+import io.balsa.cli.admin.BackupDirectory;
 import io.balsa.cli.cluster.Survey;
 import io.balsa.cli.cluster.Surveyor;
+import io.balsa.cli.support.ClientOptions;
+import io.balsa.cli.support.ExitCodes;
+import io.balsa.cli.support.Json;
+import io.balsa.cli.support.RawArguments;
 import io.balsa.health.ClusterHealth.MemberState;
 import io.balsa.health.Finding;
 import java.io.IOException;
@@ -104,7 +104,7 @@ public abstract class Doctor implements Callable<Integer> {
             cluster(diagnosis);
         }
         if (backups != null) {
-            backups(Typed.file(backups), diagnosis);
+            backups(RawArguments.file(backups), diagnosis);
         }
         PrintWriter out = spec.commandLine().getOut();
         if (json || options.json()) {
@@ -122,9 +122,9 @@ public abstract class Doctor implements Callable<Integer> {
 
     private void machine(Diagnosis diagnosis) throws IOException {
         if (config == null && serverOptions.isEmpty()) {
-            Path directory = Typed.file(Objects.requireNonNull(dataDirectory));
-            new HostExam(Path.of("/"), RunningServer.process(directory)).run(diagnosis);
-            new DiskExam(directory, SILENCE_MILLIS, MIN_FREE_BYTES).run(diagnosis);
+            Path directory = RawArguments.file(Objects.requireNonNull(dataDirectory));
+            new HostCheck(Path.of("/"), RunningServer.process(directory)).run(diagnosis);
+            new DiskCheck(directory, SILENCE_MILLIS, MIN_FREE_BYTES).run(diagnosis);
             return;
         }
         List<String> arguments = new ArrayList<>(serverOptions);
@@ -140,20 +140,20 @@ public abstract class Doctor implements Callable<Integer> {
         diagnosis.fact("server", plan.id() + (isRunning ? ", running as process " + process : ", not running"));
         plan.notes().forEach(diagnosis::fact);
         plan.findings().forEach(found -> diagnosis.finding(found.name(), found.where(), found.what(), found.mend()));
-        new HostExam(Path.of("/"), process).run(diagnosis);
-        new DiskExam(plan.dataDirectory(), plan.silenceMillis(), plan.minFreeBytes()).run(diagnosis);
-        new AddressExam(plan, InetAddress::getAllByName).run(diagnosis);
+        new HostCheck(Path.of("/"), process).run(diagnosis);
+        new DiskCheck(plan.dataDirectory(), plan.silenceMillis(), plan.minFreeBytes()).run(diagnosis);
+        new NetworkCheck(plan, InetAddress::getAllByName).run(diagnosis);
     }
 
     private void cluster(Diagnosis diagnosis) throws IOException, InterruptedException {
         Surveyor surveyor = Surveyor.ofAllMembers(options);
         // It takes the leader a few seconds to confirm that a member has stopped.
         Survey survey = surveyor.surveyUntil(round -> !round.health().members().containsValue(MemberState.UNKNOWN));
-        new ClusterExam(survey, surveyor::access, diagnosis).run();
+        new ClusterCheck(survey, surveyor::access, diagnosis).run();
     }
 
     private static void backups(Path directory, Diagnosis diagnosis) throws IOException {
-        Optional<Instant> newest = new BackupShelf(directory).newest();
+        Optional<Instant> newest = new BackupDirectory(directory).newest();
         newest.ifPresent(time -> diagnosis.fact("last backup", time.toString()));
         if (newest.isEmpty() || newest.get().isBefore(Instant.now().minus(BACKUP_AGE_MAX))) {
             diagnosis.finding(

@@ -1,4 +1,4 @@
-/** What commands have in common that put load on a cluster: {@link io.balsa.cli.load.Corner}, the keys of their own that they leave no trace of. */
+/** What commands have in common that put load on a cluster: {@link io.balsa.cli.load.ScratchKeyspace}, the keys of their own that they leave no trace of. */
 @NullMarked
 package io.balsa.cli.load;
 

@@ -3,7 +3,7 @@ package io.balsa.cli.supervisor;
 import static jnr.constants.platform.Signal.SIGINT;
 import static jnr.constants.platform.Signal.SIGTERM;
 
-import io.balsa.cli.ExitCodes;
+import io.balsa.cli.support.ExitCodes;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

@@ -11,7 +11,7 @@ import static jnr.constants.platform.Signal.SIGTTIN;
 import static jnr.constants.platform.Signal.SIGTTOU;
 import static jnr.constants.platform.Signal.SIGWINCH;
 
-import io.balsa.cli.ExitCodes;
+import io.balsa.cli.support.ExitCodes;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;

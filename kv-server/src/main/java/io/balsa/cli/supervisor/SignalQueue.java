@@ -8,7 +8,7 @@ import static jnr.constants.platform.Signal.SIGTERM;
 import static jnr.constants.platform.Signal.SIGUSR1;
 import static jnr.constants.platform.Signal.SIGUSR2;
 
-import io.balsa.cli.Signals;
+import io.balsa.cli.support.Signals;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;

@@ -1,6 +1,6 @@
 package io.balsa.cli.supervisor;
 
-import io.balsa.cli.ExitCodes;
+import io.balsa.cli.support.ExitCodes;
 import java.io.IOException;
 import java.lang.ref.Reference;
 import java.util.List;

@@ -1,6 +1,6 @@
 package io.balsa.cli.verify;
 
-import io.balsa.cli.load.Corner;
+import io.balsa.cli.load.ScratchKeyspace;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
@@ -14,13 +14,13 @@ final class Keys {
     private static final int OPERATIONS = 400;
 
     /** Of all runs together: so many keys are removed in one step. */
-    static final int OPERATIONS_MAX = (Corner.KEYS_MAX / AT_A_TIME - 1) * OPERATIONS;
+    static final int OPERATIONS_MAX = (ScratchKeyspace.KEYS_MAX / AT_A_TIME - 1) * OPERATIONS;
 
-    private final Corner corner;
+    private final ScratchKeyspace keyspace;
     private final AtomicInteger used = new AtomicInteger();
 
-    Keys(Corner corner) {
-        this.corner = corner;
+    Keys(ScratchKeyspace keyspace) {
+        this.keyspace = keyspace;
     }
 
     /** The key for the next operation. */
@@ -29,7 +29,7 @@ final class Keys {
     }
 
     private String name(int round, int number) {
-        return corner.name("r" + round + "/k" + number);
+        return keyspace.name("r" + round + "/k" + number);
     }
 
     /** Every key that was in use. */

@@ -25,11 +25,11 @@ final class LockClient {
 
     private final int number;
     private final BalsaClient client;
-    private final Queue<Hold> holds;
+    private final Queue<LockHold> holds;
     private final Progress progress;
     private final SplittableRandom random;
 
-    LockClient(int number, BalsaClient client, Queue<Hold> holds, Progress progress, SplittableRandom random) {
+    LockClient(int number, BalsaClient client, Queue<LockHold> holds, Progress progress, SplittableRandom random) {
         this.number = number;
         this.client = client;
         this.holds = holds;
@@ -56,7 +56,7 @@ final class LockClient {
                 TimeUnit.MILLISECONDS.sleep(LATE_MILLIS);
                 write(lock, held.fence(), writes);
             }
-            holds.add(new Hold(
+            holds.add(new LockHold(
                     number, lock, held.fence(), askedNanos, gotNanos, wasAlive ? gaveNanos : gotNanos, writes));
             progress.did(Progress.Kind.LOCK);
         } catch (BalsaException failed) {

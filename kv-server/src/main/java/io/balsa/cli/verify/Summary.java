@@ -1,7 +1,7 @@
 package io.balsa.cli.verify;
 
 import com.fasterxml.jackson.core.JsonGenerator;
-import io.balsa.cli.Json;
+import io.balsa.cli.support.Json;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -10,7 +10,7 @@ import java.util.Map;
 import java.util.concurrent.atomic.LongAdder;
 
 /** What is told of a run, for people and for programs. */
-record Summary(Judgement judgement, Progress progress, Disturbances disturbances) {
+record Summary(VerifyResult judgement, Progress progress, FaultInjector disturbances) {
     String text() {
         StringBuilder text = new StringBuilder(
                 switch (judgement.verdict()) {
@@ -34,7 +34,7 @@ record Summary(Judgement judgement, Progress progress, Disturbances disturbances
         disturbances
                 .troubles()
                 .forEach(trouble -> text.append("trouble    ").append(trouble).append('\n'));
-        if (judgement.verdict() == Judgement.Verdict.NO_VIOLATION) {
+        if (judgement.verdict() == VerifyResult.Verdict.NO_VIOLATION) {
             text.append(
                     "\nThis is no proof: another load, or faults that did not happen here, may show what this run did not.\n");
         }

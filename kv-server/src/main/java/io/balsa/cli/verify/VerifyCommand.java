@@ -1,11 +1,11 @@
 package io.balsa.cli.verify;
 
-import io.balsa.cli.ClientOptions;
-import io.balsa.cli.ExitCodes;
-import io.balsa.cli.Interruption;
-import io.balsa.cli.Json;
-import io.balsa.cli.Typed;
-import io.balsa.cli.load.Corner;
+import io.balsa.cli.load.ScratchKeyspace;
+import io.balsa.cli.support.ClientOptions;
+import io.balsa.cli.support.ExitCodes;
+import io.balsa.cli.support.Interruption;
+import io.balsa.cli.support.Json;
+import io.balsa.cli.support.RawArguments;
 import io.balsa.client.BalsaClient;
 import io.balsa.client.ClusterStatus;
 import io.balsa.client.Consistency;
@@ -132,18 +132,18 @@ public final class VerifyCommand implements Callable<Integer> {
             throw new IllegalArgumentException(
                     "reads with --consistency stale may be old, so nothing can be wrong with them");
         }
-        Evidence wanted = report == null ? null : new Evidence(Typed.file(report));
+        ResultFiles wanted = report == null ? null : new ResultFiles(RawArguments.file(report));
         if (wanted != null) {
             wanted.create();
         }
         Interruption interruption = Interruption.listen();
         try (BalsaClient client = options.open()) {
             List<ClusterStatus.Member> members = client.cluster().members();
-            Corner corner = Corner.take(client, "balsa-verify", sure);
-            Disturbances disturbances = new Disturbances(
+            ScratchKeyspace keyspace = ScratchKeyspace.take(client, "balsa-verify", sure);
+            FaultInjector disturbances = new FaultInjector(
                     client, members, hook == null ? null : new Hook(hook, options.environment()), actions);
             List<String> urls = disturbances.reachableUrls();
-            Trial trial = new Trial(corner, interruption, rate, seconds);
+            VerifyWorkload trial = new VerifyWorkload(keyspace, interruption, rate, seconds);
             try (trial) {
                 trial.start(options, urls, clients);
                 // However short the run is, it has some.
@@ -151,7 +151,7 @@ public final class VerifyCommand implements Callable<Integer> {
                 disturbances.run(every.compareTo(often) < 0 ? every : often, trial.endNanos(), interruption);
                 trial.finish();
             } finally {
-                corner.remove(trial.progress().hasUnknown()).ifPresent(this::complain);
+                keyspace.remove(trial.progress().hasUnknown()).ifPresent(this::complain);
             }
             return interruption.hasCome() ? interruption.exitCode(0) : judge(trial, disturbances, wanted);
         }
@@ -163,14 +163,15 @@ public final class VerifyCommand implements Callable<Integer> {
         }
     }
 
-    private int judge(Trial trial, Disturbances disturbances, @Nullable Evidence wanted) throws IOException {
-        Judgement judgement = Judgement.of(trial.history(), trial.holds(), trial.progress(), disturbances);
+    private int judge(VerifyWorkload trial, FaultInjector disturbances, @Nullable ResultFiles wanted)
+            throws IOException {
+        VerifyResult judgement = VerifyResult.of(trial.history(), trial.holds(), trial.progress(), disturbances);
         Summary summary = new Summary(judgement, trial.progress(), disturbances);
         String directory = report;
-        Evidence evidence = wanted;
-        if (evidence == null && judgement.verdict() != Judgement.Verdict.NO_VIOLATION) {
+        ResultFiles evidence = wanted;
+        if (evidence == null && judgement.verdict() != VerifyResult.Verdict.NO_VIOLATION) {
             directory = DIRECTORY.format(Instant.now());
-            evidence = new Evidence(Typed.file(directory));
+            evidence = new ResultFiles(RawArguments.file(directory));
             evidence.create();
         }
         if (evidence != null) {

@@ -1,0 +1,162 @@
+package io.balsa.api.admin;
+
+import static io.balsa.api.support.CommonParameters.TIMEOUT;
+
+import io.balsa.api.support.CommonParameters;
+import io.balsa.api.support.Problems;
+import io.balsa.api.support.Responses;
+import io.balsa.backup.BackupHead;
+import io.balsa.http.Exchange;
+import io.balsa.http.Headers;
+import io.balsa.http.Problem;
+import io.balsa.http.ResponseStream;
+import io.balsa.http.Routes;
+import io.balsa.http.Service;
+import io.balsa.kv.Query;
+import io.balsa.kv.QueryResult;
+import io.balsa.kv.Role;
+import io.balsa.metrics.SnapshotMeters;
+import io.balsa.node.Consistency;
+import io.balsa.node.NodeStatus;
+import io.balsa.node.ReadResult;
+import java.nio.ByteBuffer;
+import java.time.Instant;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * {@code /v1/snapshot}: a backup of everything, from any server. All that was acknowledged before the request is in it: a linearizable read
+ * tells how far that is, and the answer waits for a checkpoint that has it.
+ */
+public final class BackupService implements Service {
+    /** A server makes a checkpoint after 5 s at most, if its disk can. */
+    private static final long WAIT_NANOS_MAX = TimeUnit.SECONDS.toNanos(30);
+
+    private static final int LOOK_MILLIS = 20;
+    private static final ByteBuffer END = ByteBuffer.allocate(Integer.BYTES);
+
+    private final Responses responses;
+    private final Backups backups;
+    private final Supplier<String> clusterId;
+    private final SnapshotMeters meters;
+
+    public BackupService(Responses responses, Backups backups, Supplier<String> clusterId, SnapshotMeters meters) {
+        this.responses = responses;
+        this.backups = backups;
+        this.clusterId = clusterId;
+        this.meters = meters;
+    }
+
+    @Override
+    public void register(Routes routes) {
+        routes.get("/v1/snapshot", exchange -> begin(exchange, routes))
+                .parameters(TIMEOUT)
+                .audited();
+    }
+
+    private void begin(Exchange exchange, Routes routes) {
+        exchange.delegate();
+        long deadline = System.nanoTime() + WAIT_NANOS_MAX;
+        // Authentication may have been turned on since the request was admitted.
+        responses
+                .node(exchange)
+                .read(
+                        new Query.May(Role.OfCluster.BACKUP),
+                        Consistency.LINEARIZABLE,
+                        CommonParameters.timeoutMillis(exchange.parameters()),
+                        exchange.then(result -> {
+                            if (result instanceof ReadResult.Refused refused) {
+                                responses.refused(exchange, refused.reason(), refused.leader(), refused.term());
+                            } else if (((ReadResult.Served) result).result() instanceof QueryResult.Denied denied) {
+                                responses.denied(exchange, denied.known());
+                            } else {
+                                // The status may be a tick old; the next one knows what the read has seen.
+                                routes.after(LOOK_MILLIS, () -> await(exchange, routes, appliedIndex(), deadline));
+                            }
+                        }));
+    }
+
+    private long appliedIndex() {
+        return responses.node.status().state().appliedIndex();
+    }
+
+    private void await(Exchange exchange, Routes routes, long index, long deadline) {
+        NodeStatus status = responses.node.status();
+        if (status.state().snapshotIndex() >= index) {
+            exchange.aside(() -> new Opened(backups.open()), opened -> send(exchange, opened.reading()));
+        } else if (System.nanoTime() - deadline > 0) {
+            exchange.send(Problems.notDurable());
+        } else {
+            routes.after(LOOK_MILLIS, () -> await(exchange, routes, index, deadline));
+        }
+    }
+
+    /** What a worker thread has opened. */
+    private record Opened(Backups.@Nullable Reading reading) {}
+
+    private void send(Exchange exchange, Backups.@Nullable Reading reading) {
+        if (reading == null) {
+            exchange.send(Problem.busy("this server is making another backup", 1, 2));
+            return;
+        }
+        exchange.concerns("all data at index " + reading.index());
+        exchange.stream(200, Headers.OCTETS, new Sending(exchange, reading));
+    }
+
+    /** One backup on its way: a chunk is read while the client takes more, and never two. Owned by the event loop. */
+    private final class Sending implements ResponseStream.Source {
+        private final Exchange exchange;
+        private final Backups.Reading reading;
+        private boolean begun;
+        private boolean reads;
+        private boolean over;
+
+        Sending(Exchange exchange, Backups.Reading reading) {
+            this.exchange = exchange;
+            this.reading = reading;
+        }
+
+        @Override
+        public void proceed(ResponseStream stream) {
+            if (!begun) {
+                begun = true;
+                stream.write(new BackupHead(clusterId.get(), reading.index(), Instant.now()).line());
+            }
+            if (!reads) {
+                reads = true;
+                exchange.aside(() -> new Chunk(reading.next()), chunk -> took(stream, chunk.data()));
+            }
+        }
+
+        private void took(ResponseStream stream, @Nullable ByteBuffer chunk) {
+            reads = false;
+            if (over) {
+                reading.close();
+            } else if (chunk == null) {
+                stream.write(END.duplicate());
+                stream.end();
+                meters.backedUp(Instant.now());
+            } else {
+                stream.write(ByteBuffer.allocate(Integer.BYTES)
+                        .putInt(chunk.remaining())
+                        .flip());
+                stream.write(chunk);
+                if (stream.isWritable()) {
+                    proceed(stream);
+                }
+            }
+        }
+
+        @Override
+        public void closed() {
+            over = true;
+            if (!reads) {
+                reading.close();
+            }
+        }
+    }
+
+    /** What a worker thread has read. */
+    private record Chunk(@Nullable ByteBuffer data) {}
+}

@@ -1,0 +1,31 @@
+package io.balsa.api.admin;
+
+import io.balsa.http.Headers;
+import io.balsa.http.Routes;
+import io.balsa.http.Service;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.ByteBuffer;
+
+/** {@code /openapi.yaml}: the contract of all services. */
+public final class OpenApiService implements Service {
+    private static final String PATH = "/openapi.yaml";
+    private static final CharSequence YAML = Headers.of("application/yaml");
+
+    @Override
+    public void register(Routes routes) {
+        byte[] document = document();
+        routes.get(PATH, exchange -> exchange.send(200, YAML, ByteBuffer.wrap(document)));
+    }
+
+    private static byte[] document() {
+        try (InputStream stream = OpenApiService.class.getResourceAsStream(PATH)) {
+            if (stream == null) {
+                throw new IllegalStateException(PATH + " is not on the class path");
+            }
+            return stream.readAllBytes();
+        } catch (IOException unreadable) {
+            throw new IllegalStateException(unreadable);
+        }
+    }
+}

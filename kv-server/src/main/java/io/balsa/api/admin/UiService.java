@@ -1,0 +1,122 @@
+package io.balsa.api.admin;
+
+import io.balsa.api.support.Conditions;
+import io.balsa.http.Exchange;
+import io.balsa.http.Headers;
+import io.balsa.http.Problem;
+import io.balsa.http.Refused;
+import io.balsa.http.Routes;
+import io.balsa.http.Service;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.ByteBuffer;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.HashMap;
+import java.util.HexFormat;
+import java.util.Map;
+import java.util.Objects;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/** {@code /ui/}: the dashboard. Its files are read when a browser first asks for them. */
+public final class UiService implements Service {
+    private static final String FILES = "/ui/{file}";
+    private static final String START = "index.html";
+    private static final Pattern NAME = Pattern.compile("[a-z][a-z0-9-]{0,40}\\.(html|css|js|svg)");
+
+    private static final Map<String, CharSequence> TYPES = Map.of(
+            "html", Headers.of("text/html; charset=utf-8"),
+            "css", Headers.of("text/css; charset=utf-8"),
+            "js", Headers.of("text/javascript; charset=utf-8"),
+            "svg", Headers.of("image/svg+xml"));
+
+    /**
+     * A page runs these scripts alone, talks to its own server alone, and is shown in no other one. Trusted types keep even a mistake in
+     * a script from making HTML of a text.
+     */
+    private static final Map<CharSequence, CharSequence> GUARDS = Map.of(
+            Headers.of("Content-Security-Policy"),
+            Headers.of("default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self'; connect-src 'self';"
+                    + " base-uri 'none'; form-action 'none'; frame-ancestors 'none';"
+                    + " require-trusted-types-for 'script'; trusted-types 'none'"),
+            Headers.of("X-Content-Type-Options"),
+            Headers.of("nosniff"),
+            Headers.of("X-Frame-Options"),
+            Headers.of("DENY"),
+            Headers.of("Referrer-Policy"),
+            Headers.of("no-referrer"),
+            Headers.of("Cross-Origin-Resource-Policy"),
+            Headers.of("same-origin"));
+
+    /** A file as it is sent. */
+    private record File(String tag, CharSequence type, ByteBuffer content) {}
+
+    private final Map<String, File> read = new HashMap<>();
+
+    @Override
+    public void register(Routes routes) {
+        routes.get("/ui", UiService::start);
+        routes.get(FILES, this::serve);
+    }
+
+    /** The files' names in the page are relative, and so is this: a proxy may serve it below another path. */
+    private static void start(Exchange exchange) {
+        exchange.header(Headers.LOCATION, "ui/");
+        exchange.send(308, Headers.TEXT, "the dashboard is at /ui/\n");
+    }
+
+    private void serve(Exchange exchange) {
+        String asked = exchange.rawVariable();
+        String name = asked.isEmpty() ? START : asked;
+        if (!NAME.matcher(name).matches()) {
+            throw notThere();
+        }
+        Conditions.check(exchange.head());
+        File known = read.get(name);
+        if (known != null) {
+            send(exchange, known);
+            return;
+        }
+        exchange.aside(() -> new Found(read(name)), found -> {
+            File file = found.file();
+            if (file == null) {
+                throw notThere();
+            }
+            read.put(name, file);
+            send(exchange, file);
+        });
+    }
+
+    /** @param file null: there is none of that name */
+    private record Found(@Nullable File file) {}
+
+    private static Refused notThere() {
+        return new Refused(Problem.of(Problem.NOT_FOUND, "the dashboard has no such file; it begins at /ui/"));
+    }
+
+    private static void send(Exchange exchange, File file) {
+        GUARDS.forEach(exchange::header);
+        exchange.header(Headers.ETAG, file.tag());
+        if (Conditions.has(exchange.head().ifNoneMatch(), file.tag())) {
+            exchange.sendNotModified();
+        } else {
+            exchange.send(200, file.type(), file.content().duplicate());
+        }
+    }
+
+    private static @Nullable File read(String name) {
+        try (InputStream stream = UiService.class.getResourceAsStream("/ui/" + name)) {
+            if (stream == null) {
+                return null;
+            }
+            byte[] content = stream.readAllBytes();
+            byte[] hash = MessageDigest.getInstance("SHA-256").digest(content);
+            String tag = '"' + HexFormat.of().formatHex(hash, 0, 12) + '"';
+            CharSequence type = Objects.requireNonNull(TYPES.get(name.substring(name.lastIndexOf('.') + 1)));
+            return new File(tag, type, ByteBuffer.wrap(content));
+        } catch (IOException | NoSuchAlgorithmException impossible) {
+            throw new IllegalStateException(impossible);
+        }
+    }
+}

@@ -1,0 +1,365 @@
+package io.balsa.api.auth;
+
+import static io.balsa.api.support.CommonParameters.CONSISTENCY;
+import static io.balsa.api.support.CommonParameters.TIMEOUT;
+
+import io.balsa.api.support.ClusterAuthorizer;
+import io.balsa.api.support.Conditions;
+import io.balsa.api.support.Problems;
+import io.balsa.api.support.Read;
+import io.balsa.api.support.Responses;
+import io.balsa.api.support.Tokens;
+import io.balsa.api.support.Write;
+import io.balsa.http.Exchange;
+import io.balsa.http.JsonBody;
+import io.balsa.http.JsonBuffer;
+import io.balsa.http.Limits;
+import io.balsa.http.Problem;
+import io.balsa.http.Refused;
+import io.balsa.http.Routes;
+import io.balsa.http.Service;
+import io.balsa.kv.Access;
+import io.balsa.kv.AccessCommand;
+import io.balsa.kv.Credential;
+import io.balsa.kv.Outcome;
+import io.balsa.kv.Query;
+import io.balsa.kv.QueryResult;
+import io.balsa.kv.Role;
+import io.balsa.kv.TokenDetails;
+import java.util.ArrayList;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+
+/** {@code /v1/access}, roles, users and tokens: who may do what. A token is told once, to who asks for it; only its hash is kept. */
+public final class AccessService implements Service {
+    private static final String ACCESS = "/v1/access";
+    private static final String ROLE = "/v1/roles/{name}";
+    private static final String USER = "/v1/users/{name}";
+
+    private final Responses responses;
+    private final ClusterAuthorizer authorizer;
+
+    public AccessService(Responses responses, ClusterAuthorizer authorizer) {
+        this.responses = responses;
+        this.authorizer = authorizer;
+    }
+
+    @Override
+    public void register(Routes routes) {
+        routes.get(ACCESS, this::show);
+        routes.put(ACCESS, this::turn).parameters(TIMEOUT).takesBody().audited().redirectsEarly(responses::redirects);
+        routes.get("/v1/roles", exchange -> list(exchange, this::roles)).parameters(CONSISTENCY, TIMEOUT);
+        routes.get(ROLE, this::role).parameters(CONSISTENCY, TIMEOUT);
+        routes.put(ROLE, this::putRole)
+                .parameters(TIMEOUT)
+                .takesBody()
+                .audited()
+                .redirectsEarly(responses::redirects);
+        routes.delete(ROLE, exchange -> delete(exchange, new AccessCommand.DeleteRole(name(exchange))))
+                .parameters(TIMEOUT)
+                .audited()
+                .redirectsEarly(responses::redirects);
+        routes.get("/v1/users", exchange -> list(exchange, this::users)).parameters(CONSISTENCY, TIMEOUT);
+        routes.get(USER, this::user).parameters(CONSISTENCY, TIMEOUT);
+        routes.put(USER, this::putUser)
+                .parameters(TIMEOUT)
+                .takesBody()
+                .audited()
+                .redirectsEarly(responses::redirects);
+        routes.delete(USER, exchange -> delete(exchange, new AccessCommand.DeleteUser(name(exchange))))
+                .parameters(TIMEOUT)
+                .audited()
+                .redirectsEarly(responses::redirects);
+        routes.get(USER + "/tokens", this::listTokens).parameters(CONSISTENCY, TIMEOUT);
+        routes.post(USER + "/tokens", this::newToken)
+                .takesBody()
+                .parameters(TIMEOUT)
+                .audited()
+                .redirectsEarly(responses::redirects);
+        routes.delete("/v1/tokens/{id}", exchange -> delete(exchange, new AccessCommand.DeleteToken(token(exchange))))
+                .parameters(TIMEOUT)
+                .audited()
+                .redirectsEarly(responses::redirects);
+    }
+
+    /** Throws {@link Refused} for what no user or role is called. */
+    private static String name(Exchange exchange) {
+        String name = exchange.rawVariable();
+        if (!Role.isName(name)) {
+            throw new Refused(Problem.badRequest("a user or role is named by 1 to " + Role.NAME_BYTES_MAX
+                    + " letters, digits, dots, hyphens, underscores and @"));
+        }
+        exchange.concerns(name);
+        return name;
+    }
+
+    private static long token(Exchange exchange) {
+        String id = exchange.rawVariable();
+        if (!id.matches("[0-9a-f]{16}")) {
+            throw new Refused(Problem.badRequest("a token's id has 16 hexadecimal digits, as its user shows it"));
+        }
+        exchange.concerns(id);
+        return HexFormat.fromHexDigitsToLong(id);
+    }
+
+    /** Whether access is limited, and who this is. */
+    private void show(Exchange exchange) {
+        Access access = responses.node.access();
+        String user = access.userOf(responses.callers.credential(exchange));
+        JsonBuffer json = exchange.json();
+        json.beginObject();
+        json.field("enabled", access.isOn());
+        json.nullable("user", user);
+        names(json, "roles", user == null ? List.of() : access.users().getOrDefault(user, List.of()));
+        RoleJson.rights(json, access.rolesOf(responses.callers.credential(exchange)));
+        json.endObject();
+        exchange.send(200, json);
+    }
+
+    private static void names(JsonBuffer json, String name, List<String> names) {
+        json.beginArray(name);
+        names.forEach(json::textElement);
+        json.endArray();
+    }
+
+    private void turn(Exchange exchange) {
+        exchange.readBody(Limits.REQUEST_BYTES_MAX, "a request", body -> {
+            JsonBody json = JsonBody.read(body, "like {\"enabled\":true}", "enabled");
+            if (!json.has("enabled")) {
+                throw json.bad();
+            }
+            boolean on = json.flag("enabled", false);
+            exchange.concerns(on ? "on" : "off");
+            String token = Tokens.draw();
+            TokenDetails details = new TokenDetails("access on", System.currentTimeMillis(), TokenDetails.NEVER);
+            AccessCommand command = on
+                    ? new AccessCommand.Switch(true, Tokens.credential(token), details)
+                    : new AccessCommand.Switch(false, Credential.NOBODY);
+            write(
+                    exchange,
+                    command,
+                    command.withoutDetails(),
+                    result -> turned(exchange, on, on && result == Outcome.AccessChanged.Result.REPLACED ? token : ""));
+        });
+    }
+
+    private static void turned(Exchange exchange, boolean on, String token) {
+        if (!token.isEmpty()) {
+            exchange.concerns("on, operator token " + Tokens.id(Tokens.credential(token)));
+        }
+        JsonBuffer json = exchange.json();
+        json.beginObject();
+        json.field("enabled", on);
+        if (!token.isEmpty()) {
+            json.field("user", Role.OPERATOR);
+            json.field("token", token);
+        }
+        json.endObject();
+        exchange.send(200, json);
+    }
+
+    private void newToken(Exchange exchange) {
+        String user = name(exchange);
+        exchange.readBody(
+                Limits.REQUEST_BYTES_MAX,
+                "a request",
+                body -> newToken(exchange, user, TokenJson.read(body, System.currentTimeMillis())));
+    }
+
+    private void newToken(Exchange exchange, String user, TokenDetails details) {
+        String token = Tokens.draw();
+        Credential credential = Tokens.credential(token);
+        // Set before the write: the token may be created even if the outcome is unknown.
+        exchange.concerns(user + " token " + Tokens.id(credential));
+        AccessCommand command = new AccessCommand.PutToken(credential, user, details);
+        // In a rolling upgrade the creation date may be left out, but nothing that the client asked for.
+        boolean isPlain = details.label().isEmpty() && details.expiresMillis() == TokenDetails.NEVER;
+        write(exchange, command, isPlain ? command.withoutDetails() : command, result -> {
+            JsonBuffer json = exchange.json();
+            json.beginObject();
+            json.field("id", Tokens.id(credential));
+            json.field("token", token);
+            json.endObject();
+            exchange.send(201, json);
+        });
+    }
+
+    private void listTokens(Exchange exchange) {
+        String user = name(exchange);
+        list(exchange, (json, access) -> {
+            if (!access.users().containsKey(user)) {
+                throw new Refused(Problems.userNotFound(user));
+            }
+            TokenJson.items(json, access, user);
+        });
+    }
+
+    private void putRole(Exchange exchange) {
+        String name = name(exchange);
+        exchange.readBody(Limits.REQUEST_BYTES_MAX, "a request", body -> {
+            Role role = RoleJson.role(name, body);
+            write(exchange, new AccessCommand.PutRole(role), result -> send(exchange, status(result), role));
+        });
+    }
+
+    private static int status(Outcome.AccessChanged.Result result) {
+        return result == Outcome.AccessChanged.Result.CREATED ? 201 : 200;
+    }
+
+    private static void send(Exchange exchange, int status, Role role) {
+        JsonBuffer json = exchange.json();
+        json.beginObject();
+        RoleJson.fields(json, role);
+        json.endObject();
+        exchange.send(status, json);
+    }
+
+    private void putUser(Exchange exchange) {
+        String name = name(exchange);
+        exchange.readBody(Limits.REQUEST_BYTES_MAX, "a request", body -> {
+            List<String> roles = RoleJson.roles(body);
+            AccessCommand command;
+            try {
+                command = new AccessCommand.PutUser(name, roles);
+            } catch (IllegalArgumentException beyondLimits) {
+                throw new Refused(Problem.badRequest(String.valueOf(beyondLimits.getMessage())));
+            }
+            write(exchange, command, result -> {
+                JsonBuffer json = exchange.json();
+                json.beginObject();
+                user(json, responses.node.access(), name, roles);
+                json.endObject();
+                exchange.send(status(result), json);
+            });
+        });
+    }
+
+    private void delete(Exchange exchange, AccessCommand command) {
+        exchange.admit();
+        write(exchange, command, result -> {
+            JsonBuffer json = exchange.json();
+            json.beginObject();
+            json.field("deleted", result == Outcome.AccessChanged.Result.DELETED ? 1 : 0);
+            json.endObject();
+            exchange.send(200, json);
+        });
+    }
+
+    /** @param done called when it is so now */
+    private void write(Exchange exchange, AccessCommand command, Consumer<Outcome.AccessChanged.Result> done) {
+        write(exchange, command, command, done);
+    }
+
+    private void write(
+            Exchange exchange,
+            AccessCommand command,
+            AccessCommand fallback,
+            Consumer<Outcome.AccessChanged.Result> done) {
+        if (exchange.head().idempotencyKey() != null) {
+            throw new Refused(Problem.badRequest("an Idempotency-Key is for writes of keys, leases and locks"));
+        }
+        authorizer.operates(
+                exchange,
+                () -> Write.startWithFallback(responses, exchange, command, fallback, outcome -> {
+                    Outcome.AccessChanged.Result result = ((Outcome.AccessChanged) outcome).result();
+                    Problem problem = Problems.of(result);
+                    if (problem == null) {
+                        done.accept(result);
+                    } else {
+                        exchange.send(problem);
+                    }
+                }));
+    }
+
+    /** Writes the items of a list. */
+    private interface Items {
+        void write(JsonBuffer json, Access access);
+    }
+
+    private void read(Exchange exchange, Consumer<Access> found) {
+        Conditions.check(exchange.head());
+        Read.start(
+                responses,
+                exchange,
+                new Query.AccessNow(),
+                (asked, query, result) -> found.accept(((QueryResult.AccessNow) result).access()));
+    }
+
+    private void list(Exchange exchange, Items items) {
+        read(exchange, access -> {
+            JsonBuffer json = exchange.json();
+            json.beginObject();
+            json.beginArray("items");
+            items.write(json, access);
+            json.endArray();
+            json.endObject();
+            exchange.send(200, json);
+        });
+    }
+
+    private void roles(JsonBuffer json, Access access) {
+        new TreeMap<>(access.roles()).values().forEach(role -> {
+            json.beginObject();
+            RoleJson.fields(json, role);
+            json.endObject();
+        });
+    }
+
+    private void users(JsonBuffer json, Access access) {
+        Map<String, List<String>> tokens = tokens(access);
+        new TreeMap<>(access.users()).forEach((name, roles) -> {
+            json.beginObject();
+            user(json, name, roles, tokens.getOrDefault(name, List.of()));
+            json.endObject();
+        });
+    }
+
+    /** The ids of each user's. */
+    private static Map<String, List<String>> tokens(Access access) {
+        Map<String, List<String>> tokens = new TreeMap<>();
+        access.tokens()
+                .forEach((token, stored) -> tokens.computeIfAbsent(stored.user(), first -> new ArrayList<>())
+                        .add(Tokens.id(token)));
+        tokens.values().forEach(ids -> ids.sort(null));
+        return tokens;
+    }
+
+    private static void user(JsonBuffer json, Access access, String name, List<String> roles) {
+        user(json, name, roles, tokens(access).getOrDefault(name, List.of()));
+    }
+
+    private static void user(JsonBuffer json, String name, List<String> roles, List<String> tokens) {
+        json.field("name", name);
+        names(json, "roles", roles);
+        names(json, "tokens", tokens);
+    }
+
+    private void role(Exchange exchange) {
+        String name = name(exchange);
+        read(exchange, access -> {
+            Role role = access.roles().get(name);
+            if (role == null) {
+                throw new Refused(Problems.roleNotFound(name));
+            }
+            send(exchange, 200, role);
+        });
+    }
+
+    private void user(Exchange exchange) {
+        String name = name(exchange);
+        read(exchange, access -> {
+            List<String> roles = access.users().get(name);
+            if (roles == null) {
+                throw new Refused(Problems.userNotFound(name));
+            }
+            JsonBuffer json = exchange.json();
+            json.beginObject();
+            user(json, access, name, roles);
+            json.endObject();
+            exchange.send(200, json);
+        });
+    }
+}

@@ -1,0 +1,218 @@
+package io.balsa.api.auth;
+
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.core.JsonToken;
+import com.fasterxml.jackson.core.StreamReadConstraints;
+import com.fasterxml.jackson.core.StreamReadFeature;
+import io.balsa.http.JsonBuffer;
+import io.balsa.http.JsonText;
+import io.balsa.http.Problem;
+import io.balsa.http.Refused;
+import io.balsa.json.SyntaxErrors;
+import io.balsa.kv.Role;
+import java.io.CharConversionException;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+
+/**
+ * The bodies of requests about roles and users, whose members are lists. All that is not understood is refused: a right that is
+ * misspelt must not be one that is missing.
+ */
+final class RoleJson {
+    private static final String ROLE_LIKE =
+            "{\"grants\":[{\"prefix\":\"app/\",\"rights\":[\"read\",\"write\",\"lock\",\"watch\"]}],\"cluster\":\"view\"}";
+    private static final String USER_LIKE = "{\"roles\":[\"app\"]}";
+    private static final JsonFactory JSON = JsonFactory.builder()
+            .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
+            .streamReadConstraints(
+                    StreamReadConstraints.builder().maxNestingDepth(8).build())
+            .build();
+
+    private final JsonParser json;
+    private final String like;
+
+    private RoleJson(JsonParser json, String like) {
+        this.json = json;
+        this.like = like;
+    }
+
+    private interface Reading<T> {
+        T read(RoleJson json) throws IOException;
+    }
+
+    /** Throws {@link Refused} for what is no role. */
+    static Role role(String name, ByteBuffer body) {
+        return read(body, ROLE_LIKE, json -> json.role(name));
+    }
+
+    /** The roles of a user. Throws {@link Refused}. */
+    static List<String> roles(ByteBuffer body) {
+        return read(body, USER_LIKE, RoleJson::user);
+    }
+
+    private static <T> T read(ByteBuffer body, String like, Reading<T> reading) {
+        try (JsonParser parser = JsonText.parser(JSON, body)) {
+            RoleJson json = new RoleJson(parser, like);
+            json.expect(JsonToken.START_OBJECT);
+            T read = reading.read(json);
+            if (parser.nextToken() != null) {
+                throw json.bad();
+            }
+            return read;
+        } catch (JsonProcessingException notJson) {
+            throw new Refused(Problem.badRequest("the body is not JSON: " + SyntaxErrors.describe(notJson)));
+        } catch (CharConversionException notText) {
+            throw new Refused(Problem.badRequest("the body is not UTF-8"));
+        } catch (IllegalArgumentException beyondLimits) {
+            throw new Refused(Problem.badRequest(String.valueOf(beyondLimits.getMessage())));
+        } catch (IOException impossible) {
+            throw new IllegalStateException(impossible);
+        }
+    }
+
+    private Role role(String name) throws IOException {
+        List<Role.Grant> grants = new ArrayList<>();
+        Role.OfCluster cluster = Role.OfCluster.NOTHING;
+        while (json.nextToken() == JsonToken.FIELD_NAME) {
+            switch (json.currentName()) {
+                case "grants" -> {
+                    expect(JsonToken.START_ARRAY);
+                    while (json.nextToken() != JsonToken.END_ARRAY) {
+                        grants.add(grant());
+                    }
+                }
+                case "cluster" -> cluster = cluster();
+                default -> throw bad();
+            }
+        }
+        return new Role(name, grants, cluster);
+    }
+
+    private Role.OfCluster cluster() throws IOException {
+        if (json.nextToken() == JsonToken.VALUE_NULL) {
+            return Role.OfCluster.NOTHING;
+        }
+        return switch (text()) {
+            case "view" -> Role.OfCluster.VIEW;
+            case "backup" -> Role.OfCluster.BACKUP;
+            case "operate" -> Role.OfCluster.OPERATE;
+            default -> throw bad();
+        };
+    }
+
+    private Role.Grant grant() throws IOException {
+        if (json.currentToken() != JsonToken.START_OBJECT) {
+            throw bad();
+        }
+        String prefix = null;
+        int rights = 0;
+        while (json.nextToken() == JsonToken.FIELD_NAME) {
+            switch (json.currentName()) {
+                case "prefix" -> {
+                    json.nextToken();
+                    prefix = text();
+                }
+                case "rights" -> {
+                    for (String right : texts()) {
+                        rights |= right(right).bit;
+                    }
+                }
+                default -> throw bad();
+            }
+        }
+        if (prefix == null) {
+            throw bad(); // Left out by mistake it would be all keys.
+        }
+        return new Role.Grant(prefix.getBytes(StandardCharsets.UTF_8), rights);
+    }
+
+    private Role.Right right(String name) {
+        for (Role.Right right : Role.Right.values()) {
+            if (name(right).equals(name)) {
+                return right;
+            }
+        }
+        throw bad();
+    }
+
+    private static String name(Enum<?> right) {
+        return right.name().toLowerCase(Locale.ROOT);
+    }
+
+    private List<String> user() throws IOException {
+        List<String> roles = null;
+        while (json.nextToken() == JsonToken.FIELD_NAME) {
+            if (!json.currentName().equals("roles")) {
+                throw bad();
+            }
+            roles = texts();
+        }
+        if (roles == null) {
+            throw bad();
+        }
+        return roles;
+    }
+
+    private List<String> texts() throws IOException {
+        expect(JsonToken.START_ARRAY);
+        List<String> texts = new ArrayList<>();
+        while (json.nextToken() != JsonToken.END_ARRAY) {
+            texts.add(text());
+        }
+        return texts;
+    }
+
+    private String text() throws IOException {
+        if (json.currentToken() != JsonToken.VALUE_STRING) {
+            throw bad();
+        }
+        return json.getText();
+    }
+
+    private void expect(JsonToken token) throws IOException {
+        if (json.nextToken() != token) {
+            throw bad();
+        }
+    }
+
+    private Refused bad() {
+        return new Refused(Problem.badRequest("the body is like " + like));
+    }
+
+    /** Writes the members of a role. */
+    static void fields(JsonBuffer json, Role role) {
+        json.field("name", role.name());
+        rights(json, List.of(role));
+    }
+
+    /** Writes what all of {@code roles} together allow. */
+    static void rights(JsonBuffer json, List<Role> roles) {
+        Role.OfCluster cluster = Role.OfCluster.NOTHING;
+        json.beginArray("grants");
+        for (Role role : roles) {
+            role.grants().forEach(grant -> grant(json, grant));
+            cluster = role.cluster().compareTo(cluster) > 0 ? role.cluster() : cluster;
+        }
+        json.endArray();
+        json.nullable("cluster", cluster == Role.OfCluster.NOTHING ? null : name(cluster));
+    }
+
+    private static void grant(JsonBuffer json, Role.Grant grant) {
+        json.beginObject();
+        json.textField("prefix", grant.keys().start());
+        json.beginArray("rights");
+        for (Role.Right right : Role.Right.values()) {
+            if ((grant.rights() & right.bit) != 0) {
+                json.textElement(name(right));
+            }
+        }
+        json.endArray();
+        json.endObject();
+    }
+}

@@ -1,0 +1,146 @@
+package io.balsa.api.batch;
+
+import io.balsa.api.support.Problems;
+import io.balsa.http.Exchange;
+import io.balsa.http.Problem;
+import io.balsa.kv.KeyValue;
+import io.balsa.kv.Query;
+import io.balsa.kv.QueryResult;
+import io.balsa.kv.codec.CommandCodec;
+import io.balsa.node.Consistency;
+import io.balsa.node.Node;
+import io.balsa.node.OptionalRead;
+import io.balsa.node.ReadResult;
+import io.balsa.node.Refusal;
+import io.balsa.node.WriteResult;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The operations of one request on their way through the node: each is a proposal or a read of its own. All of them
+ * enter the node's inbox in one go, so as a rule they share one turn and one commit. Started by the event loop; the
+ * reply that is the last one sends the request back to its event loop, on the Raft thread.
+ */
+final class Batch implements Runnable {
+    private final Exchange exchange;
+    private final Consumer<Batch> answer;
+    private final List<BatchOperation> operations;
+    /** Operations without an answer, and one for the loop that starts them. */
+    private final AtomicInteger pending = new AtomicInteger(1);
+    /** Keys and values that were read. Written on the Raft thread, and published through {@link #pending}. */
+    private int answerBytes;
+
+    /** Why the remaining reads are skipped; null while there is room. */
+    private volatile @Nullable Problem full;
+
+    /** @param answer is called on the event loop, once every operation has its result */
+    Batch(Exchange exchange, List<BatchOperation> operations, Consumer<Batch> answer) {
+        this.exchange = exchange;
+        this.answer = answer;
+        this.operations = operations;
+    }
+
+    Exchange exchange() {
+        return exchange;
+    }
+
+    List<BatchOperation> operations() {
+        return operations;
+    }
+
+    void start(Node node, Consistency consistency, long timeoutMillis, long since) {
+        for (BatchOperation operation : operations) {
+            if (operation.command != null) {
+                pending.incrementAndGet();
+                start(node, operation, operation.command, timeoutMillis, since);
+            } else if (operation.key != null) {
+                pending.incrementAndGet();
+                Query query = new Query.Get(operation.key);
+                node.read(query, consistency, timeoutMillis, new Get(operation));
+            }
+        }
+        ended();
+    }
+
+    private void start(Node node, BatchOperation operation, ByteBuffer command, long timeoutMillis, long since) {
+        if (since >= 0 && CommandCodec.idempotencyKey(command) != null) {
+            node.writeOnce(command, since, timeoutMillis, result -> written(operation, result));
+        } else {
+            node.write(command, timeoutMillis, result -> written(operation, result));
+        }
+    }
+
+    private void written(BatchOperation operation, WriteResult result) {
+        operation.writeResult = result;
+        ended();
+    }
+
+    /** Once the response is full, further values are not even read. */
+    private final class Get implements OptionalRead {
+        private final BatchOperation operation;
+
+        Get(BatchOperation operation) {
+            this.operation = operation;
+        }
+
+        @Override
+        public boolean isNeeded() {
+            return full == null;
+        }
+
+        @Override
+        public void accept(ReadResult result) {
+            if (full == null
+                    && result instanceof ReadResult.Served served
+                    && served.result() instanceof QueryResult.One one
+                    && one.keyValue() != null) {
+                collect(one.keyValue());
+            }
+            operation.problem = full;
+            operation.readResult = operation.problem == null ? result : null;
+            ended();
+        }
+    }
+
+    private void collect(KeyValue found) {
+        int bytes = found.key().length() + found.value().remaining();
+        if (answerBytes > 0 && answerBytes + bytes > BatchService.ANSWER_BYTES_MAX) {
+            full = Problems.batchFull(BatchService.ANSWER_BYTES_MAX);
+        } else if (exchange.memory().tryCollect(bytes)) {
+            answerBytes += bytes;
+        } else {
+            full = exchange.memory().busy();
+        }
+    }
+
+    @Override
+    public void run() {
+        exchange.memory().releaseCollected(answerBytes);
+        answer.accept(this);
+    }
+
+    private void ended() {
+        if (pending.decrementAndGet() == 0) {
+            exchange.resume(this, answerBytes);
+        }
+    }
+
+    /** What the node said when it refused every write because another server leads; null when it did anything else. */
+    WriteResult.@Nullable NotApplied elsewhere() {
+        WriteResult.NotApplied elsewhere = null;
+        for (BatchOperation operation : operations) {
+            if (operation.isWrite()) {
+                if (!(operation.writeResult instanceof WriteResult.NotApplied refused)
+                        || refused.reason() != Refusal.NOT_LEADER
+                        || refused.leader() == null) {
+                    return null;
+                }
+                elsewhere = refused;
+            }
+        }
+        return elsewhere;
+    }
+}

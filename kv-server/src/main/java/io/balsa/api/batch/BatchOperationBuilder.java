@@ -1,0 +1,297 @@
+package io.balsa.api.batch;
+
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonToken;
+import io.balsa.api.keys.KeyService;
+import io.balsa.api.support.FencingTokens;
+import io.balsa.api.support.LeaseParameters;
+import io.balsa.api.support.Write;
+import io.balsa.http.Problem;
+import io.balsa.http.Refused;
+import io.balsa.http.Utf8;
+import io.balsa.kv.Command;
+import io.balsa.kv.IdempotencyKey;
+import io.balsa.kv.Key;
+import io.balsa.kv.LeaseCommand;
+import io.balsa.kv.Precondition;
+import io.balsa.kv.codec.CommandCodec;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.Base64;
+import java.util.EnumSet;
+import java.util.Locale;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One operation of a batch while its members come, in any order; used again for the next one. Text goes from the
+ * parser's characters to bytes without a String between. Owned by one event loop.
+ */
+final class BatchOperationBuilder {
+    /** What an operation may say. */
+    enum Member {
+        OP("op"),
+        KEY("key"),
+        VALUE("value"),
+        ENCODING("encoding"),
+        IF_MATCH("ifMatch"),
+        IF_NONE_MATCH("ifNoneMatch"),
+        TTL("ttl"),
+        LEASE("lease"),
+        FENCE("fence"),
+        IDEMPOTENCY_KEY("idempotencyKey");
+
+        final String text;
+
+        Member(String text) {
+            this.text = text;
+        }
+
+        /** Null when there is none of that name. */
+        static @Nullable Member named(String name) {
+            return switch (name) {
+                case "op" -> OP;
+                case "key" -> KEY;
+                case "value" -> VALUE;
+                case "encoding" -> ENCODING;
+                case "ifMatch" -> IF_MATCH;
+                case "ifNoneMatch" -> IF_NONE_MATCH;
+                case "ttl" -> TTL;
+                case "lease" -> LEASE;
+                case "fence" -> FENCE;
+                case "idempotencyKey" -> IDEMPOTENCY_KEY;
+                default -> null;
+            };
+        }
+    }
+
+    /** What is asked for, and with which members beside {@code op}. */
+    @SuppressWarnings("ImmutableEnumChecker") // Its set is never changed.
+    private enum Op {
+        PUT(EnumSet.of(
+                Member.OP,
+                Member.KEY,
+                Member.VALUE,
+                Member.ENCODING,
+                Member.IF_MATCH,
+                Member.IF_NONE_MATCH,
+                Member.TTL,
+                Member.LEASE,
+                Member.FENCE,
+                Member.IDEMPOTENCY_KEY)),
+        GET(EnumSet.of(Member.OP, Member.KEY, Member.IF_MATCH, Member.IF_NONE_MATCH)),
+        DELETE(EnumSet.of(Member.OP, Member.KEY, Member.IF_MATCH, Member.FENCE, Member.IDEMPOTENCY_KEY)),
+        KEEPALIVE(EnumSet.of(Member.OP, Member.LEASE));
+
+        final Set<Member> members;
+
+        Op(Set<Member> members) {
+            this.members = members;
+        }
+    }
+
+    private static final byte[] NOTHING = new byte[0];
+
+    private final Set<Member> seen = EnumSet.noneOf(Member.class);
+    private Op op = Op.GET;
+    /** Null: the text is not Unicode. So with the next two. */
+    private byte @Nullable [] key = NOTHING;
+
+    private byte @Nullable [] value = NOTHING;
+    private byte @Nullable [] idempotencyKey = NOTHING;
+    private String ttl = "";
+    private String fence = "";
+    private long lease;
+    private boolean base64;
+    private @Nullable Precondition ifMatch;
+    private @Nullable Precondition ifNoneMatch;
+    /** A condition named a revision that no key can have. */
+    private boolean impossibleRevision;
+
+    void clear() {
+        seen.clear();
+        base64 = false;
+        ifMatch = null;
+        ifNoneMatch = null;
+        impossibleRevision = false;
+    }
+
+    /** False when the operation has this member already. */
+    boolean isNew(Member member) {
+        return seen.add(member);
+    }
+
+    /** Reads the value on which the parser stands; what is wrong with it ("is …"), or null. */
+    @Nullable
+    String read(Member member, JsonParser json) throws IOException {
+        JsonToken token = json.currentToken();
+        if (member == Member.IF_MATCH) {
+            ifMatch = condition(json);
+            return ifMatch == null ? "is a modRevision (a number) or \"*\"" : null;
+        }
+        if (member == Member.IF_NONE_MATCH) {
+            ifNoneMatch = condition(json);
+            return ifNoneMatch == null ? "is a modRevision (a number) or \"*\"" : null;
+        }
+        if (member == Member.LEASE) {
+            boolean isNumber = token == JsonToken.VALUE_NUMBER_INT;
+            lease = isNumber ? json.getLongValue() : 0;
+            return lease > 0 ? null : "is the number of a lease";
+        }
+        if (token != JsonToken.VALUE_STRING) {
+            return "is a string";
+        }
+        switch (member) {
+            case KEY -> key = text(json);
+            case VALUE -> value = text(json);
+            case IDEMPOTENCY_KEY -> idempotencyKey = text(json);
+            case TTL -> ttl = json.getText();
+            case FENCE -> fence = json.getText();
+            case ENCODING -> {
+                base64 = json.getText().equals("base64");
+                return base64 || json.getText().equals("utf8") ? null : "is \"utf8\" or \"base64\"";
+            }
+            default -> {
+                Op named = named(json.getText());
+                op = named == null ? op : named;
+                return named == null ? "is \"put\", \"get\", \"delete\" or \"keepalive\"" : null;
+            }
+        }
+        return null;
+    }
+
+    private static @Nullable Op named(String text) {
+        return switch (text) {
+            case "put" -> Op.PUT;
+            case "get" -> Op.GET;
+            case "delete" -> Op.DELETE;
+            case "keepalive" -> Op.KEEPALIVE;
+            default -> null;
+        };
+    }
+
+    private static byte @Nullable [] text(JsonParser json) throws IOException {
+        return Utf8.encode(json.getTextCharacters(), json.getTextOffset(), json.getTextLength());
+    }
+
+    private @Nullable Precondition condition(JsonParser json) throws IOException {
+        if (json.currentToken() == JsonToken.VALUE_NUMBER_INT) {
+            long revision = json.getLongValue();
+            impossibleRevision |= revision <= 0;
+            return revision <= 0 ? Precondition.NONE : new Precondition.ModRevision(revision);
+        }
+        boolean any =
+                json.currentToken() == JsonToken.VALUE_STRING && json.getText().equals("*");
+        return any ? Precondition.PRESENT : null;
+    }
+
+    /** What is wrong with the shape of the whole; null when nothing is. */
+    @Nullable
+    String complaint() {
+        boolean aboutKey = op != Op.KEEPALIVE;
+        if (!seen.contains(Member.OP) || !seen.contains(aboutKey ? Member.KEY : Member.LEASE)) {
+            return aboutKey ? "an operation has 'op' and 'key'" : "a keepalive has a 'lease'";
+        }
+        if (op == Op.PUT && !seen.contains(Member.VALUE)) {
+            return "a put has a 'value'";
+        }
+        for (Member member : seen) {
+            if (!op.members.contains(member)) {
+                return "a " + op.name().toLowerCase(Locale.ROOT) + " has no '" + member.text + "'";
+            }
+        }
+        return null;
+    }
+
+    /** The operation, or one that is refused when it asks for what it may not have. */
+    BatchOperation toOperation() {
+        try {
+            return operation();
+        } catch (Refused refused) {
+            return BatchOperation.refused(refused.problem());
+        }
+    }
+
+    private BatchOperation operation() {
+        if (op == Op.KEEPALIVE) {
+            return BatchOperation.write(null, CommandCodec.encode(new LeaseCommand.KeepAlive(lease, 0)), true, 0);
+        }
+        Key checked = KeyService.key(unicode(key, "the key"));
+        if (impossibleRevision) {
+            throw bad("a modRevision in ifMatch or ifNoneMatch is positive; ifNoneMatch \"*\" of a put creates only");
+        }
+        Precondition condition = ifMatch == null ? Precondition.NONE : ifMatch;
+        if (op == Op.GET) {
+            return BatchOperation.read(checked, condition, ifNoneMatch);
+        }
+        if (op == Op.DELETE) {
+            return write(checked, new Command.Delete(checked, condition, false), condition);
+        }
+        Precondition ofPut = ifNoneMatch == null ? condition : ofCreate();
+        return write(checked, attached(new Command.Put(checked, ByteBuffer.wrap(bytes()), ofPut, false)), ofPut);
+    }
+
+    private Command attached(Command.Put put) {
+        boolean hasLease = seen.contains(Member.LEASE);
+        if (!seen.contains(Member.TTL)) {
+            return hasLease ? new Command.Attached(lease, 0, put) : put;
+        }
+        if (hasLease) {
+            throw bad("a key has a ttl of its own or the lease of others, not both");
+        }
+        return new Command.Attached(0, LeaseParameters.ttlMillis(ttl), put);
+    }
+
+    private Precondition ofCreate() {
+        if (ifMatch != null) {
+            throw bad("ifMatch and ifNoneMatch contradict each other; send one of them");
+        }
+        if (ifNoneMatch != Precondition.PRESENT) {
+            throw bad("ifNoneMatch of a write is \"*\" (create only)");
+        }
+        return Precondition.ABSENT;
+    }
+
+    private byte[] bytes() {
+        byte[] text = unicode(value, "the value");
+        byte[] bytes = text;
+        if (base64) {
+            try {
+                bytes = Base64.getDecoder().decode(text);
+            } catch (IllegalArgumentException malformed) {
+                throw bad("the value is not base64: " + malformed.getMessage());
+            }
+        }
+        if (bytes.length > KeyService.VALUE_BYTES_MAX) {
+            throw new Refused(Problem.tooLarge("a value", KeyService.VALUE_BYTES_MAX, bytes.length));
+        }
+        return bytes;
+    }
+
+    private BatchOperation write(Key checked, Command command, Precondition condition) {
+        boolean named = seen.contains(Member.IDEMPOTENCY_KEY);
+        Command guarded = seen.contains(Member.FENCE) ? FencingTokens.guard(fence, command) : command;
+        Command once = named ? new Command.Once(id(), guarded) : guarded;
+        long attached = seen.contains(Member.TTL) ? BatchOperation.OWN_LEASE : seen.contains(Member.LEASE) ? lease : 0;
+        return BatchOperation.write(
+                checked, CommandCodec.encode(once), named || Write.isRepeatable(condition), attached);
+    }
+
+    private IdempotencyKey id() {
+        byte[] bytes = unicode(idempotencyKey, "the idempotencyKey");
+        Write.checkIdempotencyKey(bytes.length);
+        return new IdempotencyKey(new String(bytes, StandardCharsets.UTF_8));
+    }
+
+    private static byte[] unicode(byte @Nullable [] text, String what) {
+        if (text == null) {
+            throw bad(what + " is not Unicode: half of a surrogate pair is missing");
+        }
+        return text;
+    }
+
+    private static Refused bad(String detail) {
+        return new Refused(Problem.badRequest(detail));
+    }
+}

@@ -1,0 +1,205 @@
+package io.balsa.api.batch;
+
+import static io.balsa.api.support.CommonParameters.CONSISTENCY;
+import static io.balsa.api.support.CommonParameters.TIMEOUT;
+
+import io.balsa.api.lease.LeaseService;
+import io.balsa.api.support.CommonParameters;
+import io.balsa.api.support.Denials;
+import io.balsa.api.support.KeyJson;
+import io.balsa.api.support.Problems;
+import io.balsa.api.support.Responses;
+import io.balsa.http.Exchange;
+import io.balsa.http.JsonBuffer;
+import io.balsa.http.Limits;
+import io.balsa.http.Problem;
+import io.balsa.http.Refused;
+import io.balsa.http.RequestHead;
+import io.balsa.http.Route;
+import io.balsa.http.Routes;
+import io.balsa.http.Service;
+import io.balsa.kv.KeyValue;
+import io.balsa.kv.Outcome;
+import io.balsa.kv.QueryResult;
+import io.balsa.node.Consistency;
+import io.balsa.node.NodeStatus;
+import io.balsa.node.ReadResult;
+import io.balsa.node.Refusal;
+import io.balsa.node.WriteResult;
+import io.balsa.raft.NodeId;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * {@code /v1/batch}: independent operations in one request, each with the answer that it would have had by itself. A
+ * batch is 200 once it was understood, and redirected when it has writes and another server leads.
+ */
+public final class BatchService implements Service {
+    public static final int OPERATIONS_MAX = 1_024;
+    public static final int BYTES_MAX = Limits.REQUEST_BYTES_MAX;
+    /** Keys and values that the reads of one batch answer with; further ones are to be asked for again. */
+    public static final int ANSWER_BYTES_MAX = 2 << 20;
+
+    private static final int RETRY_AFTER_SECONDS = 1;
+
+    private final Responses responses;
+    private final Consumer<Batch> ending = this::ended;
+
+    public BatchService(Responses responses) {
+        this.responses = responses;
+    }
+
+    @Override
+    public void register(Routes routes) {
+        routes.post("/v1/batch", this::begin)
+                .parameters(CONSISTENCY, TIMEOUT, Route.FORWARD)
+                .takesBody()
+                .writes();
+    }
+
+    private void begin(Exchange exchange) {
+        RequestHead head = exchange.head();
+        if (head.ifMatch() != null || head.ifNoneMatch() != null || head.idempotencyKey() != null) {
+            throw new Refused(Problem.badRequest(
+                    "If-Match, If-None-Match and Idempotency-Key belong to one operation; say ifMatch, ifNoneMatch and"
+                            + " idempotencyKey there"));
+        }
+        exchange.readBody(BYTES_MAX, "a batch", body -> start(exchange, body));
+    }
+
+    private void start(Exchange exchange, ByteBuffer body) {
+        long timeoutMillis = CommonParameters.timeoutMillis(exchange.parameters());
+        Consistency consistency = CommonParameters.consistency(exchange.parameters());
+        List<BatchOperation> operations = BatchReader.read(body);
+        int more = Math.max(0, operations.size() - 1);
+        if (operations.stream().allMatch(BatchOperation::isRenewal)) {
+            exchange.admitMoreRenewals(more);
+        } else {
+            exchange.admitMoreRequests(more);
+        }
+        if (operations.stream().noneMatch(BatchOperation::isWrite)) {
+            exchange.markReadOnly();
+        }
+        exchange.delegate();
+        new Batch(exchange, operations, ending)
+                .start(
+                        responses.node(exchange),
+                        consistency,
+                        timeoutMillis,
+                        exchange.head().idempotencySince());
+    }
+
+    /** Every operation has its result. */
+    private void ended(Batch batch) {
+        Exchange exchange = batch.exchange();
+        WriteResult.NotApplied elsewhere = batch.elsewhere();
+        if (elsewhere != null && responses.url(elsewhere.leader()) != null) {
+            responses.refused(exchange, elsewhere.reason(), elsewhere.leader(), elsewhere.term());
+            return;
+        }
+        JsonBuffer json = exchange.json();
+        json.beginObject();
+        json.beginArray("results");
+        long revision = -1;
+        Consistency consistency = null;
+        for (BatchOperation operation : batch.operations()) {
+            json.beginObject();
+            revision = Math.max(revision, result(exchange, json, operation));
+            json.endObject();
+            if (operation.readResult instanceof ReadResult.Served served && consistency != Consistency.LEASE) {
+                consistency = served.consistency(); // Of reads in several turns some may have found no lease.
+            }
+        }
+        json.endArray();
+        json.endObject();
+        NodeStatus status = responses.node.status();
+        responses.raftHeaders(exchange, status.leader(), status.term());
+        if (revision >= 0) {
+            responses.revisionHeader(exchange, revision);
+        }
+        if (consistency != null) {
+            responses.consistencyHeader(exchange, consistency);
+        }
+        exchange.send(200, json);
+    }
+
+    /** Writes one result; the store's revision that it shows, or -1. */
+    private long result(Exchange exchange, JsonBuffer json, BatchOperation operation) {
+        if (operation.problem != null) {
+            problem(json, operation.problem);
+        } else if (operation.writeResult instanceof WriteResult.Applied applied) {
+            if (applied.outcome() instanceof Outcome.Denied denied) {
+                problem(json, responses.deniedInPart(exchange, Denials.targetOf(operation), denied.known()));
+            } else {
+                outcome(json, operation, applied.outcome());
+            }
+            return applied.outcome().revision();
+        } else if (operation.writeResult instanceof WriteResult.NotApplied refused) {
+            refused(exchange, json, refused.reason(), refused.leader());
+        } else if (operation.writeResult instanceof WriteResult.Unknown unknown) {
+            problem(json, Problems.of(unknown.reason(), unknown.leader(), operation.repeatable));
+        } else if (operation.readResult instanceof ReadResult.Served served
+                && served.result() instanceof QueryResult.Denied denied) {
+            problem(json, responses.deniedInPart(exchange, Denials.targetOf(operation), denied.known()));
+        } else if (operation.readResult instanceof ReadResult.Served served) {
+            found(json, operation, ((QueryResult.One) served.result()).keyValue());
+            return served.result().revision();
+        } else if (operation.readResult instanceof ReadResult.Refused refused) {
+            refused(exchange, json, refused.reason(), refused.leader());
+        }
+        return -1;
+    }
+
+    private static void outcome(JsonBuffer json, BatchOperation operation, Outcome outcome) {
+        Problem problem = Problems.of(outcome);
+        if (problem != null) {
+            problem(json, problem);
+        } else if (outcome instanceof Outcome.Written written) {
+            json.field("status", written.created() ? 201 : 200);
+            KeyJson.fields(json, Objects.requireNonNull(operation.key), written);
+            if (operation.lease != 0) {
+                boolean isOwn = operation.lease == BatchOperation.OWN_LEASE;
+                json.field("lease", isOwn ? written.modRevision() : operation.lease);
+            }
+        } else if (outcome instanceof Outcome.Granted granted) {
+            json.field("status", 200);
+            LeaseService.fields(json, granted);
+        } else if (outcome instanceof Outcome.Deleted deleted) {
+            json.field("status", 200);
+            KeyJson.fields(json, deleted);
+        }
+    }
+
+    private static void found(JsonBuffer json, BatchOperation operation, @Nullable KeyValue found) {
+        if (found == null) {
+            problem(json, Problems.keyNotFound(Objects.requireNonNull(operation.key)));
+        } else if (!operation.condition.holds(found.modRevision())) {
+            problem(json, Problems.preconditionFailed(found.modRevision()));
+        } else if (operation.known != null && operation.known.holds(found.modRevision())) {
+            json.field("status", 304);
+        } else {
+            json.field("status", 200);
+            KeyJson.fields(json, found, true);
+        }
+    }
+
+    private void refused(Exchange exchange, JsonBuffer json, Refusal reason, @Nullable NodeId leader) {
+        Problem problem = responses.problem(reason, leader);
+        problem(json, problem);
+        String location = responses.location(exchange, problem, leader);
+        if (location != null) {
+            json.field("location", location);
+        }
+    }
+
+    /** What is a header of a single answer is a field here. */
+    private static void problem(JsonBuffer json, Problem problem) {
+        problem.fieldsTo(json);
+        if (problem.code().retryAfter()) {
+            json.field("retryAfter", RETRY_AFTER_SECONDS);
+        }
+    }
+}

@@ -1,0 +1,196 @@
+package io.balsa.api.cluster;
+
+import static io.balsa.api.support.CommonParameters.LIMIT;
+
+import io.balsa.api.support.Responses;
+import io.balsa.http.Accept;
+import io.balsa.http.Exchange;
+import io.balsa.http.Headers;
+import io.balsa.http.JsonBuffer;
+import io.balsa.http.Parameter;
+import io.balsa.http.Problem;
+import io.balsa.http.Refused;
+import io.balsa.http.Routes;
+import io.balsa.http.Service;
+import io.balsa.leadership.Election;
+import io.balsa.leadership.ElectionCodec;
+import io.balsa.leadership.ElectionSummary;
+import io.balsa.leadership.JournalQuery;
+import io.balsa.node.NodeStatus;
+import io.balsa.raft.NodeId;
+import io.balsa.raft.Vote;
+import java.nio.ByteBuffer;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+
+/** {@code /v1/cluster/elections}: the journal of elections, as this server and those that it can reach know it. */
+public final class ElectionService implements Service {
+    private static final String ELECTIONS = "/v1/cluster/elections";
+    /** Only what this server knows. */
+    private static final Parameter LOCAL = new Parameter("local");
+
+    private static final int LIST_DEFAULT = 20;
+    private static final int LIST_MAX = 1_000;
+
+    /** Of one event loop. Each of them asks every other server. */
+    private static final int AT_ONCE_MAX = 8;
+
+    private final Responses responses;
+    private final ElectionJournals journals;
+    private int underWay;
+
+    public ElectionService(Responses responses, ElectionJournals journals) {
+        this.responses = responses;
+        this.journals = journals;
+    }
+
+    @Override
+    public void register(Routes routes) {
+        routes.get(ELECTIONS, this::list).parameters(LIMIT, LOCAL);
+        routes.get(ELECTIONS + "/{term}", this::one).parameters(LOCAL);
+    }
+
+    /** The last elections, the latest first. */
+    private void list(Exchange exchange) {
+        int limit = exchange.parameters().positive(LIMIT, LIST_DEFAULT, LIST_MAX);
+        gather(exchange, JournalQuery.latest(limit), (json, stories) -> {
+            json.beginArray("elections");
+            stories.values().stream().limit(limit).forEach(story -> {
+                json.beginObject();
+                summary(json, story);
+                json.endObject();
+            });
+            json.endArray();
+        });
+    }
+
+    /** One term's election, with what each server knows. */
+    private void one(Exchange exchange) {
+        long term = termOf(exchange.rawVariable());
+        gather(exchange, JournalQuery.of(term), (json, stories) -> {
+            ElectionSummary story = stories.get(term);
+            if (story == null) {
+                throw new Refused(Problem.of(
+                        Problem.NOT_FOUND,
+                        "no server that can be reached knows of an election of term " + term
+                                + "; each keeps the last 1,000"));
+            }
+            summary(json, story);
+            json.beginArray("nodes");
+            story.parts().forEach(part -> part(json, part));
+            json.endArray();
+        });
+    }
+
+    private static long termOf(String term) {
+        if (!term.matches("[0-9]{1,18}")) {
+            throw new Refused(Problem.badRequest("a term is a number, not '" + term + "'"));
+        }
+        return Long.parseLong(term);
+    }
+
+    private interface Content {
+        void write(JsonBuffer json, NavigableMap<Long, ElectionSummary> stories);
+    }
+
+    private void gather(Exchange exchange, JournalQuery question, Content content) {
+        List<Election> own = question.answer(journals.own());
+        NodeStatus status = responses.node.status();
+        boolean local = exchange.parameters().flag(LOCAL);
+        exchange.dependsOnAccept();
+        if (local && Accept.prefersBytes(exchange.head().accept())) { // So servers of older versions ask.
+            responses.raftHeaders(exchange, status.leader(), status.term());
+            exchange.send(200, Headers.OCTETS, ByteBuffer.wrap(ElectionCodec.encode(own)));
+            return;
+        }
+        if (underWay >= AT_ONCE_MAX) {
+            throw new Refused(Problem.busy("too many requests for elections are under way", AT_ONCE_MAX, underWay));
+        }
+        List<NodeId> others = status.members().stream()
+                .map(NodeStatus.Member::id)
+                .filter(id -> !local && !id.equals(status.id()))
+                .toList();
+        underWay++;
+        exchange.delegate();
+        JournalCollector round = new JournalCollector(own, others.size());
+        round.ask(
+                journals,
+                others,
+                question,
+                () -> exchange.resume(() -> {
+                    underWay--;
+                    answer(exchange, status, round.elections(), round.unreachable(), content);
+                }));
+    }
+
+    private void answer(
+            Exchange exchange,
+            NodeStatus status,
+            List<Election> known,
+            Map<NodeId, String> unreachable,
+            Content content) {
+        responses.raftHeaders(exchange, status.leader(), status.term());
+        JsonBuffer json = exchange.json();
+        json.beginObject();
+        content.write(json, ElectionSummary.byTerm(known));
+        json.beginArray("unreachable");
+        for (Map.Entry<NodeId, String> peer : unreachable.entrySet()) {
+            json.beginObject();
+            json.field("node", peer.getKey().toString());
+            json.field("reason", peer.getValue());
+            json.endObject();
+        }
+        json.endArray();
+        json.endObject();
+        exchange.send(200, json);
+    }
+
+    private static void summary(JsonBuffer json, ElectionSummary story) {
+        json.field("term", story.term());
+        json.field("at", Instant.ofEpochMilli(story.atMillis()).toString());
+        json.field("trigger", story.trigger().word());
+        json.nullable("leader", story.leader());
+        json.nullable("previousLeader", story.previousLeader());
+        millis(json, "durationMillis", story.durationMillis());
+        millis(json, "leaderlessMillis", story.leaderlessMillis());
+        json.field("explanation", story.sentence());
+    }
+
+    private static void part(JsonBuffer json, Election part) {
+        json.beginObject();
+        json.field("node", part.node().toString());
+        json.field("at", Instant.ofEpochMilli(part.atMillis()).toString());
+        json.field("trigger", part.trigger().word());
+        json.field("outcome", part.outcome());
+        json.nullable("leader", part.leader());
+        json.nullable("previousLeader", part.previousLeader());
+        millis(json, "heartbeatAgeMillis", part.heartbeatAgeMillis());
+        millis(json, "pauseMillis", part.pauseMillis());
+        millis(json, "commitMillis", part.commitMillis());
+        millis(json, "durationMillis", part.durationMillis());
+        millis(json, "leaderlessMillis", part.leaderlessMillis());
+        json.field("earlierAttempts", part.attempts());
+        json.beginArray("votes");
+        for (Vote vote : part.votes()) {
+            json.beginObject();
+            json.field("candidate", vote.candidate().toString());
+            json.field("voter", vote.voter().toString());
+            json.field("preVote", vote.preVote());
+            json.field("granted", vote.verdict() == Vote.Verdict.GRANTED);
+            json.field("reason", vote.verdict().toString());
+            json.endObject();
+        }
+        json.endArray();
+        json.endObject();
+    }
+
+    private static void millis(JsonBuffer json, String name, long millis) {
+        if (millis < 0) {
+            json.nullField(name);
+        } else {
+            json.field(name, millis);
+        }
+    }
+}

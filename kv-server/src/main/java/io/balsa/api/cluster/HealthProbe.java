@@ -1,0 +1,113 @@
+package io.balsa.api.cluster;
+
+import io.balsa.api.cluster.RemoteServers.Answer;
+import io.balsa.health.ClusterHealth;
+import io.balsa.health.HealthCheck;
+import io.balsa.health.JsonObject;
+import io.balsa.health.Observations;
+import io.balsa.http.Exchange;
+import io.balsa.node.Node;
+import io.balsa.node.NodeStatus;
+import io.balsa.raft.Member;
+import io.balsa.raft.NodeId;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Collects the reports of all members for a {@link HealthCheck}. Concurrent requests share one round of queries, so the load on the other
+ * servers does not grow with the number of clients. Confined to one event loop.
+ */
+public final class HealthProbe {
+    /** Released clients wait only one second for {@code /v1/cluster}. */
+    private static final long WAIT_MILLIS = 500;
+
+    private final Node node;
+    private final RemoteServers others;
+    private final ServerJson own;
+    private final LongSupplier lastTurnAgeMillis;
+    private @Nullable Round latest;
+
+    public HealthProbe(Node node, RemoteServers others, ServerJson own, LongSupplier lastTurnAgeMillis) {
+        this.node = node;
+        this.others = others;
+        this.own = own;
+        this.lastTurnAgeMillis = lastTurnAgeMillis;
+    }
+
+    /** Calls {@code next} on the event loop, with the status whose membership was checked. */
+    void check(Exchange exchange, BiConsumer<NodeStatus, ClusterHealth> next) {
+        Round round = latest == null || latest.ended.isDone() ? new Round() : latest;
+        latest = round;
+        exchange.delegate();
+        var unused = round.ended.thenRun(() -> exchange.resume(() -> {
+            NodeStatus status = node.status();
+            next.accept(status, HealthCheck.of(round.observations(status), Instant.now()));
+        }));
+    }
+
+    private Answer ownReport() {
+        long ageMillis = lastTurnAgeMillis.getAsLong();
+        return ageMillis > ProbeService.TURN_AGE_MILLIS_MAX
+                ? new Answer.Unreachable("its Raft thread has been stuck for " + ageMillis / 1_000 + " s")
+                : new Answer.Told(own.report());
+    }
+
+    private final class Round {
+        private final Map<NodeId, CompletableFuture<Answer>> pending = new HashMap<>();
+        private final Map<String, Observations.Report> reports = new HashMap<>();
+        private final Map<String, String> failures = new HashMap<>();
+        private final CompletableFuture<Void> ended;
+        private boolean isCollected;
+
+        Round() {
+            NodeStatus status = node.status();
+            Answer late = new Answer.Unreachable("timed out after " + WAIT_MILLIS + " ms");
+            for (Member member : status.membership().members()) {
+                if (!member.id().equals(status.id())) {
+                    CompletableFuture<Answer> answer = new CompletableFuture<>();
+                    pending.put(member.id(), answer.completeOnTimeout(late, WAIT_MILLIS, TimeUnit.MILLISECONDS));
+                    others.ask(member.id(), answer::complete);
+                }
+            }
+            ended = CompletableFuture.allOf(pending.values().toArray(CompletableFuture<?>[]::new));
+        }
+
+        Observations observations(NodeStatus status) {
+            if (!isCollected) {
+                isCollected = true;
+                pending.forEach((id, answer) -> collect(id, answer.join()));
+                collect(status.id(), ownReport());
+            }
+            List<Observations.Member> members = status.membership().members().stream()
+                    .map(member -> new Observations.Member(
+                            member.id().toString(),
+                            member.isVoter(),
+                            member.standing() == Member.Standing.JOINING,
+                            member.directoryId(),
+                            member.address()))
+                    .toList();
+            return new Observations(status.id().toString(), members, reports, failures);
+        }
+
+        private void collect(NodeId id, Answer answer) {
+            if (answer instanceof Answer.Unreachable unreachable) {
+                failures.put(id.toString(), unreachable.reason());
+                return;
+            }
+            JsonObject report = JsonObject.parse(((Answer.Told) answer).json());
+            if (report.has("status")) {
+                reports.put(
+                        id.toString(), new Observations.Report(report.object("status"), report.objects("followers")));
+            } else {
+                failures.put(id.toString(), "its report is malformed");
+            }
+        }
+    }
+}

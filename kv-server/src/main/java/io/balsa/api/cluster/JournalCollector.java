@@ -1,0 +1,59 @@
+package io.balsa.api.cluster;
+
+import io.balsa.leadership.Election;
+import io.balsa.leadership.JournalQuery;
+import io.balsa.raft.NodeId;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+
+/** One question to all other servers at once. Each answers on a thread of its own; read it when the last one has. */
+final class JournalCollector {
+    private final List<Election> elections;
+    private final Map<NodeId, String> unreachable = new TreeMap<>();
+    private int pending;
+
+    /** @param own what this server knows itself */
+    JournalCollector(List<Election> own, int peers) {
+        this.elections = new ArrayList<>(own);
+        this.pending = peers + 1;
+    }
+
+    /** @param ended called once, on any thread */
+    void ask(ElectionJournals journals, List<NodeId> peers, JournalQuery question, Runnable ended) {
+        for (NodeId peer : peers) {
+            journals.ask(peer, question, answer -> {
+                if (take(peer, answer)) {
+                    ended.run();
+                }
+            });
+        }
+        if (isLast()) {
+            ended.run();
+        }
+    }
+
+    private synchronized boolean take(NodeId peer, ElectionJournals.Answer answer) {
+        if (answer instanceof ElectionJournals.Answer.Known known) {
+            elections.addAll(known.elections());
+        } else if (answer instanceof ElectionJournals.Answer.Unreachable failed) {
+            unreachable.put(peer, failed.reason());
+        }
+        return isLast();
+    }
+
+    private synchronized boolean isLast() {
+        pending--;
+        return pending == 0;
+    }
+
+    synchronized List<Election> elections() {
+        return elections;
+    }
+
+    /** Who did not answer, and why. */
+    synchronized Map<NodeId, String> unreachable() {
+        return unreachable;
+    }
+}

@@ -1,0 +1,88 @@
+package io.balsa.api.cluster;
+
+import static io.balsa.api.support.CommonParameters.TIMEOUT;
+
+import io.balsa.api.support.ClusterAuthorizer;
+import io.balsa.api.support.CommonParameters;
+import io.balsa.api.support.Problems;
+import io.balsa.api.support.Responses;
+import io.balsa.http.Exchange;
+import io.balsa.http.JsonBody;
+import io.balsa.http.JsonBuffer;
+import io.balsa.http.Limits;
+import io.balsa.http.Problem;
+import io.balsa.http.Routes;
+import io.balsa.http.Service;
+import io.balsa.raft.NodeId;
+import java.nio.ByteBuffer;
+import org.jspecify.annotations.Nullable;
+
+/** {@code /v1/cluster/leader}: moves leadership to another server. */
+public final class LeaderService implements Service {
+    private final Responses responses;
+    private final LeaderTransfer leaderTransfer;
+    private final ClusterAuthorizer authorizer;
+
+    public LeaderService(Responses responses, LeaderTransfer leaderTransfer, ClusterAuthorizer authorizer) {
+        this.authorizer = authorizer;
+        this.responses = responses;
+        this.leaderTransfer = leaderTransfer;
+    }
+
+    @Override
+    public void register(Routes routes) {
+        routes.post("/v1/cluster/leader", this::transfer)
+                .parameters(TIMEOUT)
+                .takesBody()
+                .audited()
+                .redirectsEarly(responses::redirects);
+    }
+
+    private void transfer(Exchange exchange) {
+        exchange.readBody(Limits.REQUEST_BYTES_MAX, "a request", body -> {
+            NodeId target = target(body);
+            if (target != null) {
+                exchange.concerns(target.toString());
+            }
+            long timeoutMillis = CommonParameters.timeoutMillis(exchange.parameters());
+            exchange.delegate();
+            LeaderTransfer transfer =
+                    Responses.forwards(exchange) ? responses.others.forwardingTransfer() : leaderTransfer;
+            authorizer.operates(
+                    exchange,
+                    () -> transfer.transfer(
+                            target, timeoutMillis, exchange.then(answer -> transferred(exchange, answer))));
+        });
+    }
+
+    /** The body is empty, or names the server that shall lead. */
+    private static @Nullable NodeId target(ByteBuffer body) {
+        if (!body.hasRemaining()) {
+            return null;
+        }
+        String target = JsonBody.read(body, "empty or like {\"target\":\"n2\"}", "target")
+                .text("target");
+        return target == null ? null : MemberService.nodeId(target);
+    }
+
+    private void transferred(Exchange exchange, LeaderTransfer.Answer answer) {
+        if (answer instanceof LeaderTransfer.Answer.Done done) {
+            responses.raftHeaders(exchange, done.leader(), done.term());
+            JsonBuffer json = exchange.json();
+            json.beginObject();
+            json.field("leader", done.leader().toString());
+            json.nullable("leaderUrl", responses.url(done.leader()));
+            json.field("term", done.term());
+            json.field("failureTolerance", responses.node.status().membership().failureTolerance());
+            json.endObject();
+            exchange.send(200, json);
+        } else if (answer instanceof LeaderTransfer.Answer.Refused refused) {
+            responses.refused(exchange, refused.reason(), refused.leader(), refused.term());
+        } else if (answer instanceof LeaderTransfer.Answer.NoTarget none) {
+            exchange.send(Problem.badRequest(none.reason()));
+        } else if (answer instanceof LeaderTransfer.Answer.TimedOut late) {
+            responses.raftHeaders(exchange, late.leader(), late.term());
+            exchange.send(Problems.transferTimedOut(late.leader()));
+        }
+    }
+}

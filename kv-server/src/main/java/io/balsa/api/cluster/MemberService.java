@@ -1,0 +1,285 @@
+package io.balsa.api.cluster;
+
+import static io.balsa.api.support.CommonParameters.TIMEOUT;
+
+import io.balsa.api.Api;
+import io.balsa.api.support.ClusterAuthorizer;
+import io.balsa.api.support.CommonParameters;
+import io.balsa.api.support.Conditions;
+import io.balsa.api.support.EntityTags;
+import io.balsa.api.support.Problems;
+import io.balsa.api.support.Responses;
+import io.balsa.health.ClusterHealth;
+import io.balsa.health.Finding;
+import io.balsa.http.Exchange;
+import io.balsa.http.Headers;
+import io.balsa.http.JsonBody;
+import io.balsa.http.JsonBuffer;
+import io.balsa.http.Limits;
+import io.balsa.http.Problem;
+import io.balsa.http.Refused;
+import io.balsa.http.Routes;
+import io.balsa.http.Service;
+import io.balsa.node.ChangeResult;
+import io.balsa.node.Node;
+import io.balsa.node.NodeStatus;
+import io.balsa.node.Refusal;
+import io.balsa.raft.Member;
+import io.balsa.raft.Membership;
+import io.balsa.raft.MembershipChange;
+import io.balsa.raft.NodeId;
+import io.balsa.raft.Proposal;
+import java.nio.ByteBuffer;
+import java.util.Objects;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** {@code /v1/cluster} and its {@code members}: who belongs to the cluster, and how operators change that. */
+public final class MemberService implements Service {
+    private static final String MEMBERS = "/v1/cluster/members";
+
+    /** A server that is up answers at once. */
+    private static final long PROBE_MILLIS_MAX = 3_000;
+
+    private final Responses responses;
+    private final Supplier<String> clusterId;
+    private final MemberProbe memberProbe;
+    private final ClusterAuthorizer authorizer;
+    private final HealthProbe healthProbe;
+
+    public MemberService(
+            Responses responses,
+            Api.Cluster cluster,
+            MemberProbe memberProbe,
+            ClusterAuthorizer authorizer,
+            HealthProbe healthProbe) {
+        this.healthProbe = healthProbe;
+        this.authorizer = authorizer;
+        this.responses = responses;
+        this.clusterId = cluster::id;
+        this.memberProbe = memberProbe;
+    }
+
+    @Override
+    public void register(Routes routes) {
+        routes.get("/v1/cluster", this::show);
+        routes.post(MEMBERS, this::add)
+                .parameters(TIMEOUT)
+                .takesBody()
+                .audited()
+                .redirectsEarly(responses::redirects);
+        routes.delete(MEMBERS + "/{id}", exchange -> change(exchange, new MembershipChange.Remove(member(exchange))))
+                .parameters(TIMEOUT)
+                .audited()
+                .redirectsEarly(responses::redirects);
+        routes.post(
+                        MEMBERS + "/{id}/promote",
+                        exchange -> change(exchange, new MembershipChange.Promote(member(exchange))))
+                .parameters(TIMEOUT)
+                .audited()
+                .redirectsEarly(responses::redirects);
+    }
+
+    /** Sends the members as this server knows them, and their health. */
+    private void show(Exchange exchange) {
+        healthProbe.check(exchange, (status, health) -> {
+            responses.raftHeaders(exchange, status.leader(), status.term());
+            show(exchange, 200, status, status.membership(), health);
+        });
+    }
+
+    private void show(
+            Exchange exchange,
+            int httpStatus,
+            NodeStatus status,
+            Membership membership,
+            @Nullable ClusterHealth health) {
+        exchange.header(Headers.ETAG, EntityTags.ofJson(membership.revision()));
+        JsonBuffer json = exchange.json();
+        json.beginObject();
+        json.field("clusterId", clusterId.get());
+        responses.leaderFields(json, status);
+        json.field("term", status.term());
+        json.field("membershipRevision", membership.revision());
+        json.field("failureTolerance", membership.failureTolerance());
+        json.beginArray("members");
+        for (Member member : membership.members()) {
+            member(json, status, member, health);
+        }
+        json.endArray();
+        if (health != null) {
+            health(json, health);
+        }
+        json.endObject();
+        exchange.send(httpStatus, json);
+    }
+
+    private static void health(JsonBuffer json, ClusterHealth health) {
+        json.field("health", health.verdict().label());
+        json.field("currentFailureTolerance", health.currentFailureTolerance());
+        json.field("healthSummary", health.summary());
+        json.beginArray("findings");
+        for (Finding finding : health.findings()) {
+            json.beginObject();
+            json.field("name", finding.name());
+            json.field("where", finding.where());
+            json.field("what", finding.what());
+            json.field("mend", finding.mend());
+            json.endObject();
+        }
+        json.endArray();
+    }
+
+    private void member(JsonBuffer json, NodeStatus status, Member member, @Nullable ClusterHealth health) {
+        json.beginObject();
+        json.field("id", member.id().toString());
+        json.field("role", member.isVoter() ? "voter" : "learner");
+        json.field("autoPromote", member.standing() == Member.Standing.JOINING);
+        json.nullable("raftAddress", member.address().isEmpty() ? null : member.address());
+        json.nullable("httpUrl", responses.url(member.id()));
+        json.nullable("dataDirectoryId", member.directoryId().isEmpty() ? null : member.directoryId());
+        json.field("isLeader", member.id().equals(status.leader()));
+        for (NodeStatus.Member progress : status.members()) {
+            if (status.isLeader() && progress.id().equals(member.id())) {
+                json.field("matchIndex", progress.matchIndex());
+                json.field("lag", Math.max(0, status.log().lastIndex() - progress.matchIndex()));
+                json.field("sinceContactMillis", progress.sinceContactMillis());
+            }
+        }
+        if (health != null) {
+            json.field("health", health.stateOf(member.id().toString()).label());
+        }
+        json.endObject();
+    }
+
+    private void add(Exchange exchange) {
+        exchange.readBody(Limits.REQUEST_BYTES_MAX, "a request", body -> add(exchange, body));
+    }
+
+    private void add(Exchange exchange, ByteBuffer body) {
+        Draft draft = Draft.of(body);
+        exchange.concerns(draft.id() + "=" + draft.address());
+        authorizer.operates(exchange, () -> add(exchange, draft));
+    }
+
+    private void add(Exchange exchange, Draft draft) {
+        long revision = expectedRevision(exchange);
+        long timeoutMillis = CommonParameters.timeoutMillis(exchange.parameters());
+        NodeStatus status = responses.node.status();
+        if (!status.isLeader() && (status.leader() == null || !Responses.forwards(exchange))) {
+            Refusal reason = status.leader() == null ? Refusal.NO_LEADER : Refusal.NOT_LEADER;
+            responses.refused(exchange, reason, status.leader(), status.term());
+            return;
+        }
+        if (status.membership().contains(draft.id())) {
+            responses.raftHeaders(exchange, status.leader(), status.term());
+            exchange.send(Problem.of(Problems.MEMBER_EXISTS, draft.id() + " is a member already"));
+            return;
+        }
+        exchange.delegate();
+        Node node = responses.node(exchange);
+        Consumer<ChangeResult> changed = exchange.then(result -> changed(exchange, 201, result));
+        memberProbe.probe(draft.id(), draft.address(), Math.min(timeoutMillis, PROBE_MILLIS_MAX), found -> {
+            if (found instanceof MemberProbe.Answer.Found server) {
+                MembershipChange change = new MembershipChange.Add(draft.learner(server.directoryId()));
+                node.change(change, revision, timeoutMillis, changed);
+            } else {
+                exchange.resume(() -> unusable(exchange, ((MemberProbe.Answer.Unusable) found).reason()));
+            }
+        });
+    }
+
+    private void unusable(Exchange exchange, String reason) {
+        NodeStatus status = responses.node.status();
+        responses.raftHeaders(exchange, status.leader(), status.term());
+        exchange.send(Problem.of(Problems.MEMBER_UNUSABLE, reason + "; nothing was changed"));
+    }
+
+    private void change(Exchange exchange, MembershipChange change) {
+        long revision = expectedRevision(exchange);
+        exchange.admit();
+        exchange.delegate();
+        long timeoutMillis = CommonParameters.timeoutMillis(exchange.parameters());
+        authorizer.operates(
+                exchange,
+                () -> responses
+                        .node(exchange)
+                        .change(
+                                change,
+                                revision,
+                                timeoutMillis,
+                                exchange.then(result -> changed(exchange, 200, result))));
+    }
+
+    private long expectedRevision(Exchange exchange) {
+        return Conditions.membershipRevision(
+                exchange.head().ifMatch(), responses.node.status().membership().revision());
+    }
+
+    private static NodeId member(Exchange exchange) {
+        NodeId member = nodeId(exchange.rawVariable());
+        exchange.concerns(member.toString());
+        return member;
+    }
+
+    /** Throws {@link Refused} for what is no id of a server. */
+    static NodeId nodeId(String text) {
+        try {
+            return NodeId.parse(text);
+        } catch (IllegalArgumentException notAnId) {
+            throw new Refused(Problem.badRequest(Objects.requireNonNullElse(notAnId.getMessage(), "not a node id")));
+        }
+    }
+
+    private void changed(Exchange exchange, int httpStatus, ChangeResult result) {
+        if (result instanceof ChangeResult.Changed changed) {
+            responses.raftHeaders(exchange, changed.leader(), changed.term());
+            show(exchange, httpStatus, responses.node.status(), changed.membership(), null);
+        } else if (result instanceof ChangeResult.Rejected rejected) {
+            responses.raftHeaders(exchange, rejected.leader(), rejected.term());
+            exchange.send(problem(rejected.proposal()));
+        } else if (result instanceof ChangeResult.NotApplied refused) {
+            responses.refused(exchange, refused.reason(), refused.leader(), refused.term());
+        } else if (result instanceof ChangeResult.Unknown unknown) {
+            responses.raftHeaders(exchange, unknown.leader(), unknown.term());
+            exchange.send(Problems.of(unknown.reason(), unknown.leader(), false));
+        }
+    }
+
+    private static Problem problem(Proposal.Rejected rejected) {
+        String detail = rejected.detail() + "; nothing was changed";
+        return switch (rejected.reason()) {
+            case REVISION_MISMATCH -> Problems.preconditionFailed(detail, rejected.revision());
+            case NOT_READY, CHANGE_IN_PROGRESS ->
+                Problem.of(Problems.CHANGE_IN_PROGRESS, detail).thatMayPass();
+            case NO_SUCH_MEMBER -> Problem.of(Problems.MEMBER_NOT_FOUND, detail);
+            case ALREADY_A_MEMBER -> Problem.of(Problems.MEMBER_EXISTS, detail);
+            case TOO_MANY_MEMBERS ->
+                Problem.of(Problems.TOO_MANY_MEMBERS, detail).with("limit", Membership.MEMBERS_MAX);
+            case WOULD_COST_THE_QUORUM -> Problem.of(Problems.QUORUM_AT_RISK, detail);
+            case NOT_CAUGHT_UP -> Problem.of(Problems.NOT_CAUGHT_UP, detail);
+        };
+    }
+
+    /** What {@code POST /v1/cluster/members} asks for. */
+    private record Draft(NodeId id, String address, boolean promote) {
+        private static final String LIKE = "like {\"id\":\"n4\",\"raftAddress\":\"10.0.0.4:9081\"},"
+                + " with \"promote\":false for a server that shall stay a learner";
+
+        static Draft of(ByteBuffer body) {
+            JsonBody json = JsonBody.read(body, LIKE, "id", "raftAddress", "promote");
+            NodeId id = nodeId(json.requiredText("id"));
+            String address = json.requiredText("raftAddress");
+            if (!address.matches("[\\x21-\\x7e]{1,255}:[1-9][0-9]{0,4}")) {
+                throw json.bad();
+            }
+            return new Draft(id, address, json.flag("promote", true));
+        }
+
+        Member learner(String directoryId) {
+            Member.Standing standing = promote ? Member.Standing.JOINING : Member.Standing.LEARNER;
+            return new Member(id, standing, directoryId, address);
+        }
+    }
+}

@@ -1,0 +1,78 @@
+package io.balsa.api.cluster;
+
+import io.balsa.http.Exchange;
+import io.balsa.http.Headers;
+import io.balsa.http.Parameter;
+import io.balsa.http.Routes;
+import io.balsa.http.Service;
+import io.balsa.node.Node;
+import io.balsa.node.NodeStatus;
+import io.balsa.raft.Member;
+import java.util.function.LongSupplier;
+
+/** {@code /livez} and {@code /readyz}: whether to restart this server, and whether to send it traffic. */
+public final class ProbeService implements Service {
+    /** A server whose Raft thread has been busy with one turn for this long is stuck, say on its disk. */
+    static final long TURN_AGE_MILLIS_MAX = 10_000;
+    /** A server that is this many entries behind what it knows to be committed should get no traffic. */
+    private static final long UNAPPLIED_ENTRIES_MAX = 10_000;
+
+    private static final Parameter VERBOSE = new Parameter("verbose");
+
+    private final Node node;
+    private final String directoryId;
+    private final LongSupplier lastTurnAgeMillis;
+
+    public ProbeService(Node node, String directoryId, LongSupplier lastTurnAgeMillis) {
+        this.directoryId = directoryId;
+        this.node = node;
+        this.lastTurnAgeMillis = lastTurnAgeMillis;
+    }
+
+    @Override
+    public void register(Routes routes) {
+        routes.get("/livez", this::livez).servedWhileStopping();
+        routes.get("/readyz", this::readyz).parameters(VERBOSE);
+    }
+
+    private void livez(Exchange exchange) {
+        long ageMillis = lastTurnAgeMillis.getAsLong();
+        boolean lives = ageMillis <= TURN_AGE_MILLIS_MAX;
+        answer(exchange, lives, lives ? "ok\n" : "stuck: the last turn ended " + ageMillis + " ms ago\n");
+    }
+
+    private void readyz(Exchange exchange) {
+        boolean verbose = exchange.parameters().flag(VERBOSE);
+        NodeStatus status = node.status();
+        long ageMillis = lastTurnAgeMillis.getAsLong();
+        long unapplied = status.log().commitIndex() - status.state().appliedIndex();
+        boolean serves = ageMillis <= TURN_AGE_MILLIS_MAX;
+        boolean hasLeader = status.leader() != null;
+        boolean caughtUp = unapplied <= UNAPPLIED_ENTRIES_MAX;
+        boolean hasJoined = hasJoined(status);
+        boolean ready = serves && hasLeader && caughtUp && hasJoined;
+        StringBuilder text = new StringBuilder();
+        if (verbose) {
+            check(text, serves, "the last turn ended " + ageMillis + " ms ago");
+            check(text, hasLeader, hasLeader ? status.leader() + " leads in term " + status.term() : "no leader");
+            check(text, caughtUp, unapplied + " committed entries are not applied yet");
+            check(text, hasJoined, hasJoined ? "it has joined the cluster" : "it has not finished joining the cluster");
+        }
+        text.append(ready ? "ready\n" : "not ready\n");
+        answer(exchange, ready, text.toString());
+    }
+
+    /** A wiped server follows the leader at once, but a rolling restart must wait until its vote counts again. */
+    private boolean hasJoined(NodeStatus status) {
+        Member own = status.membership().member(status.id());
+        return own != null && own.directoryId().equals(directoryId) && own.standing() != Member.Standing.JOINING;
+    }
+
+    private static void check(StringBuilder text, boolean passed, String what) {
+        text.append(passed ? "[+] " : "[-] ").append(what).append('\n');
+    }
+
+    private static void answer(Exchange exchange, boolean good, String text) {
+        exchange.send(good ? 200 : 503, Headers.TEXT, text);
+    }
+}

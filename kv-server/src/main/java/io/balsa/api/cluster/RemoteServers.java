@@ -1,0 +1,27 @@
+package io.balsa.api.cluster;
+
+import io.balsa.node.Node;
+import io.balsa.raft.NodeId;
+import java.util.function.Consumer;
+
+/** The servers beside this one, for what clients ask that only they know or can do. Thread-safe; never blocks. */
+public interface RemoteServers {
+    /** Has {@code server} tell of itself, as {@code Api.report} does; calls {@code reply} once, on any thread. */
+    void ask(NodeId server, Consumer<Answer> reply);
+
+    /** Returns this server's node, wrapped so that it forwards to the leader what only the leader can execute. */
+    Node forwardingNode();
+
+    /** Returns the equivalent for leadership transfers. */
+    LeaderTransfer forwardingTransfer();
+
+    /** What came of asking. */
+    sealed interface Answer {
+        /** The server answered, with {@code json}: an object, to be passed on as it is. */
+        @SuppressWarnings("ArrayRecordComponent") // Never compared.
+        record Told(byte[] json) implements Answer {}
+
+        /** {@code reason} is for people. */
+        record Unreachable(String reason) implements Answer {}
+    }
+}

@@ -1,0 +1,117 @@
+package io.balsa.api.cluster;
+
+import io.balsa.api.Api;
+import io.balsa.http.JsonBuffer;
+import io.balsa.kv.Access;
+import io.balsa.metrics.Metrics;
+import io.balsa.metrics.RequestMeters;
+import io.balsa.metrics.StoreSizes;
+import io.balsa.node.NodeStatus;
+import java.lang.management.ManagementFactory;
+import java.util.List;
+import java.util.Objects;
+
+/** What this server tells of itself, as JSON. Thread-safe. */
+public final class ServerJson {
+    private final Api.Cluster cluster;
+    private final Api.Local local;
+    private final Api.Store store;
+    private final Metrics metrics;
+    private final String version;
+
+    public ServerJson(Api.Cluster cluster, Api.Local local, Api.Store store, Metrics metrics, String version) {
+        this.cluster = cluster;
+        this.local = local;
+        this.store = store;
+        this.metrics = metrics;
+        this.version = version;
+    }
+
+    /** The members of {@code /v1/status}. */
+    void status(JsonBuffer json, NodeStatus status) {
+        StoreSizes sizes = store.sizes().get();
+        json.field("id", status.id().toString());
+        json.field("role", status.role());
+        json.nullable("leader", status.leader());
+        json.nullable(
+                "leaderUrl", status.leader() == null ? null : cluster.httpUrl().apply(status.leader()));
+        json.beginArray("memberUrls");
+        status.members().stream()
+                .map(member -> cluster.httpUrl().apply(member.id()))
+                .filter(Objects::nonNull)
+                .forEach(json::textElement);
+        json.endArray();
+        json.field("term", status.term());
+        json.field("revision", status.state().revision());
+        json.field("firstLogIndex", status.log().firstIndex());
+        json.field("snapshotIndex", status.state().snapshotIndex());
+        json.field("lastLogIndex", status.log().lastIndex());
+        json.field("commitIndex", status.log().commitIndex());
+        json.field("lastApplied", status.state().appliedIndex());
+        json.field("writesPending", status.pending().writes());
+        json.field("readsPending", status.pending().reads());
+        json.field("unappliedBytes", status.pending().unappliedBytes());
+        json.field("leaderChanges", status.leadership().changes());
+        json.field("readLeases", status.readLease().enabled());
+        json.field("holdsLease", status.readLease().held());
+        json.field("comparedIndex", status.comparisons().equalIndex());
+        json.field("logBytes", sizes.logBytes());
+        json.field("stateBytes", sizes.stateBytes());
+        json.field("writable", store.room().shortage() == null);
+        json.field("setAsideStores", sizes.setAsideStores());
+        json.field("setAsideBytes", sizes.setAsideBytes());
+        json.field("version", version);
+        json.field("clusterId", cluster.id());
+        json.field("uptimeSeconds", ManagementFactory.getRuntimeMXBean().getUptime() / 1000);
+        json.field("dataDirectoryId", local.directoryId());
+        json.field("commandVersion", status.membership().commandVersion());
+        json.field("authentication", authentication());
+        json.nullable("certificateExpiresAt", local.certificateExpiry().get());
+    }
+
+    private String authentication() {
+        Access access = cluster.node().access();
+        if (access.isOn()) {
+            return "on";
+        }
+        return access.isTurnedOff() && local.hasAuthSetting() ? "turned_off" : "off";
+    }
+
+    /** An element of {@code /v1/cluster/servers}. */
+    public byte[] report() {
+        NodeStatus status = cluster.node().status();
+        JsonBuffer json = new JsonBuffer();
+        json.beginObject();
+        json.beginObject("status");
+        status(json, status);
+        json.endObject();
+        json.field("roomBytes", store.sizes().get().roomBytes());
+        json.field(
+                "quotaFreeBytes",
+                Math.max(0, store.quotaBytes() - store.sizes().get().quotaUsedBytes()));
+        json.beginArray("followers");
+        for (NodeStatus.Member member : status.members()) {
+            if (status.isLeader() && !member.id().equals(status.id())) {
+                json.beginObject();
+                json.field("id", member.id().toString());
+                json.field("lag", Math.max(0, status.log().lastIndex() - member.matchIndex()));
+                json.field("sinceContactMillis", member.sinceContactMillis());
+                json.endObject();
+            }
+        }
+        json.endArray();
+        json.beginObject("operations");
+        numbers(json, "upToMicros", RequestMeters.boundsMicros());
+        numbers(json, "writes", metrics.requests().writes());
+        numbers(json, "reads", metrics.requests().reads());
+        json.endObject();
+        json.endObject();
+        return json.between("", "").array();
+    }
+
+    private static void numbers(JsonBuffer json, String name, List<Long> numbers) {
+        json.beginArray(name);
+        numbers.forEach(json::element);
+        json.endArray();
+    }
+}

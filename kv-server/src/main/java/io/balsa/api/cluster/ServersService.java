@@ -1,0 +1,104 @@
+package io.balsa.api.cluster;
+
+import io.balsa.api.support.Responses;
+import io.balsa.http.Exchange;
+import io.balsa.http.JsonBuffer;
+import io.balsa.http.Problem;
+import io.balsa.http.Refused;
+import io.balsa.http.Routes;
+import io.balsa.http.Service;
+import io.balsa.node.NodeStatus;
+import io.balsa.raft.NodeId;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+
+/** {@code /v1/cluster/servers}: what all servers tell of themselves, from any of them. */
+public final class ServersService implements Service {
+    /** Of one event loop. Each of them asks every other server. */
+    private static final int AT_ONCE_MAX = 8;
+
+    private final Responses responses;
+    private final RemoteServers others;
+    private final ServerJson own;
+    private int underWay;
+
+    public ServersService(Responses responses, RemoteServers others, ServerJson own) {
+        this.responses = responses;
+        this.others = others;
+        this.own = own;
+    }
+
+    @Override
+    public void register(Routes routes) {
+        routes.get("/v1/cluster/servers", this::list);
+    }
+
+    private void list(Exchange exchange) {
+        if (underWay >= AT_ONCE_MAX) {
+            throw new Refused(Problem.busy("too many requests for all servers are under way", AT_ONCE_MAX, underWay));
+        }
+        NodeStatus status = responses.node.status();
+        List<NodeId> asked = status.members().stream()
+                .map(NodeStatus.Member::id)
+                .filter(id -> !id.equals(status.id()))
+                .toList();
+        Round round = new Round(1 + asked.size());
+        underWay++;
+        exchange.delegate();
+        Runnable ended = () -> exchange.resume(() -> {
+            underWay--;
+            answer(exchange, status, round);
+        });
+        for (NodeId server : asked) {
+            others.ask(server, answer -> round.take(server, answer, ended));
+        }
+        round.take(status.id(), new RemoteServers.Answer.Told(own.report()), ended);
+    }
+
+    private void answer(Exchange exchange, NodeStatus status, Round round) {
+        responses.raftHeaders(exchange, status.leader(), status.term());
+        JsonBuffer json = exchange.json();
+        json.beginObject();
+        json.beginArray("servers");
+        round.told.values().forEach(json::element);
+        json.endArray();
+        json.beginArray("unreachable");
+        round.unreachable.forEach((server, reason) -> {
+            json.beginObject();
+            json.field("node", server.toString());
+            json.field("reason", reason);
+            json.endObject();
+        });
+        json.endArray();
+        json.endObject();
+        exchange.send(200, json);
+    }
+
+    /** What has come so far. Each server answers on a thread of its own; read it when the last one has. */
+    private static final class Round {
+        final Map<NodeId, byte[]> told = new TreeMap<>();
+        final Map<NodeId, String> unreachable = new TreeMap<>();
+        private final int asked;
+
+        Round(int asked) {
+            this.asked = asked;
+        }
+
+        /** @param ended called with the last one */
+        void take(NodeId server, RemoteServers.Answer answer, Runnable ended) {
+            if (isLast(server, answer)) {
+                ended.run();
+            }
+        }
+
+        private synchronized boolean isLast(NodeId server, RemoteServers.Answer answer) {
+            if (answer instanceof RemoteServers.Answer.Told report) {
+                told.put(server, report.json());
+            } else if (answer instanceof RemoteServers.Answer.Unreachable silent) {
+                unreachable.put(server, silent.reason());
+            }
+            return told.size() + unreachable.size() == asked;
+        }
+    }
+}

@@ -1,0 +1,52 @@
+package io.balsa.api.cluster;
+
+import io.balsa.api.Api;
+import io.balsa.api.support.Responses;
+import io.balsa.http.Exchange;
+import io.balsa.http.JsonBuffer;
+import io.balsa.http.Routes;
+import io.balsa.http.Service;
+import io.balsa.node.NodeStatus;
+import java.util.function.Supplier;
+
+/** {@code /v1/status} and {@code /version}: how this server is, and what it runs. */
+public final class StatusService implements Service {
+    private final Responses responses;
+    private final ServerJson own;
+    private final Supplier<String> clusterId;
+    private final String version;
+
+    public StatusService(Responses responses, ServerJson own, Api.Cluster cluster, String version) {
+        this.responses = responses;
+        this.own = own;
+        this.clusterId = cluster::id;
+        this.version = version;
+    }
+
+    @Override
+    public void register(Routes routes) {
+        routes.get("/v1/status", this::status);
+        routes.get("/version", this::version);
+    }
+
+    private void status(Exchange exchange) {
+        NodeStatus status = responses.node.status();
+        responses.raftHeaders(exchange, status.leader(), status.term());
+        responses.revisionHeader(exchange, status.state().revision());
+        JsonBuffer json = exchange.json();
+        json.beginObject();
+        own.status(json, status);
+        json.endObject();
+        exchange.send(200, json);
+    }
+
+    private void version(Exchange exchange) {
+        JsonBuffer json = exchange.json();
+        json.beginObject();
+        json.field("version", version);
+        json.field("clusterId", clusterId.get());
+        json.field("java", Runtime.version().toString());
+        json.endObject();
+        exchange.send(200, json);
+    }
+}

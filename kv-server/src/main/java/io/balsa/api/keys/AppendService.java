@@ -1,0 +1,89 @@
+package io.balsa.api.keys;
+
+import static io.balsa.api.support.CommonParameters.TIMEOUT;
+
+import io.balsa.api.support.EntityTags;
+import io.balsa.api.support.KeyJson;
+import io.balsa.api.support.LeaseParameters;
+import io.balsa.api.support.Responses;
+import io.balsa.api.support.Write;
+import io.balsa.http.Exchange;
+import io.balsa.http.Headers;
+import io.balsa.http.JsonBuffer;
+import io.balsa.http.Problem;
+import io.balsa.http.Refused;
+import io.balsa.http.RequestHead;
+import io.balsa.http.Routes;
+import io.balsa.http.Service;
+import io.balsa.kv.Command;
+import io.balsa.kv.Key;
+import io.balsa.kv.Outcome;
+import java.net.URLEncoder;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+
+/** {@code POST /v1/kv/{key}}: a new key behind all others that were made so, for queues and logs. */
+public final class AppendService implements Service {
+    private final Responses responses;
+
+    public AppendService(Responses responses) {
+        this.responses = responses;
+    }
+
+    @Override
+    public void register(Routes routes) {
+        routes.post("/v1/kv/{key}", this::begin)
+                .parameters(TIMEOUT, LeaseParameters.TTL, LeaseParameters.LEASE)
+                .takesBody()
+                .takesFence()
+                .writesInOrder()
+                .redirectsEarly(responses::redirects);
+    }
+
+    private void begin(Exchange exchange) {
+        byte[] prefix = exchange.variable();
+        if (prefix.length == 0) {
+            throw new Refused(Problem.badRequest("the prefix is empty; append to one like 'queue/'"));
+        }
+        if (prefix.length > Command.Append.PREFIX_BYTES_MAX) {
+            throw new Refused(
+                    Problem.tooLarge("the prefix of an append", Command.Append.PREFIX_BYTES_MAX, prefix.length));
+        }
+        RequestHead head = exchange.head();
+        if (head.ifMatch() != null || head.ifNoneMatch() != null) {
+            throw new Refused(Problem.badRequest("an append makes a new key: no If-Match or If-None-Match fits it"));
+        }
+        if (head.isPartial()) {
+            throw new Refused(
+                    Problem.badRequest("a Content-Range says that this is a part; a value is written as a whole"));
+        }
+        Key key = Key.of(prefix);
+        exchange.readBody(KeyService.VALUE_BYTES_MAX, "a value", value -> append(exchange, key, value));
+    }
+
+    private void append(Exchange exchange, Key prefix, ByteBuffer value) {
+        Command.Append append = new Command.Append(prefix, value);
+        Command command = LeaseParameters.of(exchange, append);
+        Write.start(responses, exchange, command, outcome -> answer(exchange, append, outcome));
+    }
+
+    private static void answer(Exchange exchange, Command.Append append, Outcome outcome) {
+        Outcome.Written written = (Outcome.Written) outcome;
+        Key key = append.keyAt(written.revision());
+        exchange.header(Headers.LOCATION, location(exchange.rawVariable(), key.toString()));
+        exchange.header(Headers.ETAG, EntityTags.ofJson(written.modRevision()));
+        JsonBuffer json = exchange.json();
+        json.beginObject();
+        KeyJson.fields(json, key, written);
+        LeaseParameters.field(json, exchange.parameters(), written);
+        json.endObject();
+        exchange.send(201, json);
+    }
+
+    /** @param rawPrefix as it came, so that it goes through whatever lies between; empty: it was named in the query */
+    private static String location(String rawPrefix, String key) {
+        return rawPrefix.isEmpty()
+                ? "/v1/kv?key=" + URLEncoder.encode(key, StandardCharsets.UTF_8).replace("+", "%20")
+                : "/v1/kv/" + rawPrefix + key.substring(key.length() - Command.Append.DIGITS);
+    }
+}

@@ -1,0 +1,206 @@
+package io.balsa.api.keys;
+
+import static io.balsa.api.support.CommonParameters.CONSISTENCY;
+import static io.balsa.api.support.CommonParameters.LIMIT;
+import static io.balsa.api.support.CommonParameters.TIMEOUT;
+
+import io.balsa.api.support.KeyJson;
+import io.balsa.api.support.PageCursor;
+import io.balsa.api.support.Read;
+import io.balsa.api.support.Responses;
+import io.balsa.api.support.Write;
+import io.balsa.http.Exchange;
+import io.balsa.http.JsonBuffer;
+import io.balsa.http.Parameter;
+import io.balsa.http.Parameters;
+import io.balsa.http.Problem;
+import io.balsa.http.Refused;
+import io.balsa.http.Routes;
+import io.balsa.http.Service;
+import io.balsa.kv.Command;
+import io.balsa.kv.Key;
+import io.balsa.kv.KeyRange;
+import io.balsa.kv.KeyValue;
+import io.balsa.kv.Precondition;
+import io.balsa.kv.Query;
+import io.balsa.kv.QueryResult;
+import java.util.Arrays;
+import org.jspecify.annotations.Nullable;
+
+/** {@code /v1/kv}: ranges of keys, a page at a time. */
+public final class RangeService implements Service {
+    public static final int PAGE_ITEMS_DEFAULT = 100;
+    public static final int PAGE_ITEMS_MAX = 1_000;
+    public static final int PAGE_BYTES_MAX = 2 << 20;
+    public static final int DELIMITER_BYTES_MAX = 16;
+    /** A count walks the keys on the Raft thread, so it stops here and says so. */
+    public static final int COUNT_MAX = 100_000;
+
+    public static final int DELETE_KEYS_MAX = 10_000;
+
+    private static final String RANGE = "/v1/kv";
+    private static final Parameter PREFIX = new Parameter("prefix");
+    private static final Parameter START = new Parameter("start");
+    private static final Parameter END = new Parameter("end");
+    private static final Parameter CURSOR = new Parameter("cursor");
+    private static final Parameter KEYS = new Parameter("keys");
+    private static final Parameter REVERSE = new Parameter("reverse");
+    private static final Parameter DELIMITER = new Parameter("delimiter");
+    private static final Parameter COUNT = new Parameter("count");
+
+    private static final byte[] EMPTY = new byte[0];
+
+    private final Responses responses;
+
+    public RangeService(Responses responses) {
+        this.responses = responses;
+    }
+
+    @Override
+    public void register(Routes routes) {
+        routes.get(RANGE, this::list)
+                .parameters(PREFIX, START, END, LIMIT, CURSOR, KEYS, REVERSE, DELIMITER, COUNT, CONSISTENCY, TIMEOUT);
+        routes.delete(RANGE, this::delete)
+                .parameters(PREFIX, START, END, TIMEOUT)
+                .takesFence()
+                .writesInOrder()
+                .redirectsEarly(responses::redirects);
+    }
+
+    private void list(Exchange exchange) {
+        Parameters parameters = exchange.parameters();
+        refuseIfMatch(exchange); // A list has no tag, so no If-None-Match names it.
+        KeyRange range = range(parameters);
+        if (parameters.flag(COUNT)) {
+            for (Parameter parameter : new Parameter[] {CURSOR, LIMIT, KEYS, REVERSE, DELIMITER}) {
+                if (parameters.has(parameter)) {
+                    throw new Refused(Problem.badRequest(
+                            "the parameter 'count' does not go together with '" + parameter.name() + "'"));
+                }
+            }
+            Read.start(responses, exchange, new Query.Count(range, COUNT_MAX), RangeService::counted);
+            return;
+        }
+        boolean reverse = parameters.flag(REVERSE);
+        byte[] delimiter = delimiter(parameters);
+        byte[] cursor = parameters.bytes(CURSOR);
+        byte[] after =
+                cursor == null || cursor.length == 0 ? null : PageCursor.decode(cursor, range, reverse, delimiter);
+        byte[] prefix = parameters.bytes(PREFIX);
+        Query.Page page = new Query.Page(
+                range,
+                after,
+                parameters.positive(LIMIT, PAGE_ITEMS_DEFAULT, PAGE_ITEMS_MAX),
+                PAGE_BYTES_MAX,
+                parameters.flag(KEYS),
+                reverse,
+                delimiter,
+                prefix == null ? 0 : prefix.length);
+        Read.start(responses, exchange, page, RangeService::listed);
+    }
+
+    private static byte @Nullable [] delimiter(Parameters parameters) {
+        byte[] delimiter = parameters.bytes(DELIMITER);
+        if (delimiter == null || delimiter.length == 0) {
+            return null;
+        }
+        if (delimiter.length > DELIMITER_BYTES_MAX) {
+            throw new Refused(Problem.tooLarge("a delimiter", DELIMITER_BYTES_MAX, delimiter.length));
+        }
+        return delimiter;
+    }
+
+    /** What both the prefix and the bounds allow. */
+    private static KeyRange range(Parameters parameters) {
+        byte[] prefix = bounded(parameters, PREFIX);
+        byte[] start = bounded(parameters, START);
+        byte[] end = bounded(parameters, END);
+        KeyRange range = KeyRange.ofPrefix(prefix == null ? EMPTY : prefix);
+        byte[] from = range.start();
+        if (start != null && Arrays.compareUnsigned(start, from) > 0) {
+            from = start;
+        }
+        byte[] to = range.end();
+        if (end != null && end.length > 0 && (to == null || Arrays.compareUnsigned(end, to) < 0)) {
+            to = end;
+        }
+        boolean isEmpty = to != null && Arrays.compareUnsigned(from, to) > 0;
+        return new KeyRange(isEmpty && to != null ? to : from, to);
+    }
+
+    private static byte @Nullable [] bounded(Parameters parameters, Parameter parameter) {
+        byte[] bytes = parameters.bytes(parameter);
+        if (bytes != null && bytes.length > Key.BYTES_MAX) {
+            throw new Refused(
+                    Problem.tooLarge("the parameter '" + parameter.name() + "'", Key.BYTES_MAX, bytes.length));
+        }
+        return bytes;
+    }
+
+    private static void refuseIfMatch(Exchange exchange) {
+        if (exchange.head().ifMatch() != null) {
+            throw new Refused(Problem.badRequest("If-Match is about one key, not a range"));
+        }
+    }
+
+    private static void counted(Exchange exchange, Query query, QueryResult result) {
+        QueryResult.Count count = (QueryResult.Count) result;
+        JsonBuffer json = exchange.json();
+        json.beginObject();
+        json.field("count", count.count());
+        json.field("capped", count.capped());
+        json.field("revision", count.revision());
+        json.endObject();
+        exchange.send(200, json);
+    }
+
+    private static void listed(Exchange exchange, Query query, QueryResult result) {
+        JsonBuffer json = exchange.json();
+        json.beginObject();
+        page(exchange, json, (QueryResult.Page) result);
+        json.field("revision", result.revision());
+        json.endObject();
+        exchange.send(200, json);
+    }
+
+    private static void page(Exchange exchange, JsonBuffer json, QueryResult.Page page) {
+        Parameters parameters = exchange.parameters();
+        boolean withValues = !parameters.flag(KEYS);
+        json.beginArray("items");
+        for (KeyValue item : page.items()) {
+            json.beginObject();
+            KeyJson.fields(json, item, withValues);
+            json.endObject();
+        }
+        json.endArray();
+        byte[] delimiter = delimiter(parameters);
+        if (delimiter != null) {
+            json.beginArray("folders");
+            for (Key folder : page.folders()) {
+                json.textElement(folder.toBytes());
+            }
+            json.endArray();
+        }
+        json.field("more", page.more());
+        byte[] last = page.last();
+        if (last != null) {
+            json.field("cursor", PageCursor.encode(range(parameters), parameters.flag(REVERSE), delimiter, last));
+        }
+    }
+
+    private void delete(Exchange exchange) {
+        Parameters parameters = exchange.parameters();
+        refuseIfMatch(exchange);
+        if (exchange.head().ifNoneMatch() != null) {
+            throw new Refused(Problem.badRequest("If-None-Match is about one key, not a range"));
+        }
+        KeyRange range = range(parameters);
+        if (range.start().length == 0 && range.end() == null) {
+            throw new Refused(
+                    Problem.badRequest(
+                            "this would delete every key; say which ones by 'prefix', or by 'start' and 'end', or one by 'key'"));
+        }
+        exchange.admit();
+        Write.start(responses, exchange, null, new Command.DeleteRange(range, DELETE_KEYS_MAX), Precondition.NONE);
+    }
+}

@@ -1,0 +1,163 @@
+package io.balsa.api.lease;
+
+import static io.balsa.api.support.CommonParameters.CONSISTENCY;
+import static io.balsa.api.support.CommonParameters.LIMIT;
+import static io.balsa.api.support.CommonParameters.TIMEOUT;
+
+import io.balsa.api.keys.RangeService;
+import io.balsa.api.support.Conditions;
+import io.balsa.api.support.LeaseParameters;
+import io.balsa.api.support.Problems;
+import io.balsa.api.support.Read;
+import io.balsa.api.support.Responses;
+import io.balsa.api.support.Write;
+import io.balsa.http.Exchange;
+import io.balsa.http.JsonBody;
+import io.balsa.http.JsonBuffer;
+import io.balsa.http.Limits;
+import io.balsa.http.Parameter;
+import io.balsa.http.Problem;
+import io.balsa.http.Refused;
+import io.balsa.http.Routes;
+import io.balsa.http.Service;
+import io.balsa.kv.LeaseCommand;
+import io.balsa.kv.Outcome;
+import io.balsa.kv.Query;
+import io.balsa.kv.QueryResult;
+import java.nio.ByteBuffer;
+
+/** {@code /v1/leases}: keys that end together, unless somebody keeps them alive. */
+public final class LeaseService implements Service {
+    private static final String LEASES = "/v1/leases";
+    private static final String LEASE = LEASES + "/{id}";
+    private static final Parameter CURSOR = new Parameter("cursor");
+
+    private final Responses responses;
+
+    public LeaseService(Responses responses) {
+        this.responses = responses;
+    }
+
+    @Override
+    public void register(Routes routes) {
+        routes.post(LEASES, this::grant)
+                .parameters(TIMEOUT)
+                .takesBody()
+                .writes()
+                .redirectsEarly(responses::redirects);
+        routes.post(LEASE + "/keepalive", this::keepAlive)
+                .parameters(TIMEOUT)
+                .writes()
+                .redirectsEarly(responses::redirects);
+        routes.get(LEASES, this::list).parameters(LIMIT, CURSOR, CONSISTENCY, TIMEOUT);
+        routes.get(LEASE, this::get).parameters(CONSISTENCY, TIMEOUT);
+        routes.delete(LEASE, this::end).parameters(TIMEOUT).writes().redirectsEarly(responses::redirects);
+    }
+
+    private void grant(Exchange exchange) {
+        exchange.readBody(Limits.REQUEST_BYTES_MAX, "a request", body -> grant(exchange, body));
+    }
+
+    private void grant(Exchange exchange, ByteBuffer body) {
+        long ttlMillis = LeaseParameters.ttlMillis(
+                JsonBody.read(body, "like {\"ttl\":\"30s\"}", "ttl").requiredText("ttl"));
+        Write.start(responses, exchange, new LeaseCommand.Grant(ttlMillis), outcome -> granted(exchange, 201, outcome));
+    }
+
+    private void keepAlive(Exchange exchange) {
+        exchange.admit();
+        LeaseCommand command = new LeaseCommand.KeepAlive(LeaseParameters.id(exchange.variable()), 0);
+        Write.start(responses, exchange, command, outcome -> granted(exchange, 200, outcome));
+    }
+
+    private static void granted(Exchange exchange, int status, Outcome outcome) {
+        Outcome.Granted granted = (Outcome.Granted) outcome;
+        JsonBuffer json = exchange.json();
+        json.beginObject();
+        fields(json, granted);
+        json.endObject();
+        exchange.send(status, json);
+    }
+
+    public static void fields(JsonBuffer json, Outcome.Granted granted) {
+        json.field("lease", granted.lease());
+        json.field("ttlMillis", granted.ttlMillis());
+    }
+
+    private void end(Exchange exchange) {
+        exchange.admit();
+        LeaseCommand command = new LeaseCommand.End(LeaseParameters.id(exchange.variable()));
+        Write.start(responses, exchange, command, outcome -> ended(exchange, outcome));
+    }
+
+    /** Answers how many keys have ended with a lease. */
+    static void ended(Exchange exchange, Outcome outcome) {
+        JsonBuffer json = exchange.json();
+        json.beginObject();
+        json.field("deleted", ((Outcome.Ended) outcome).keys());
+        json.field("revision", outcome.revision());
+        json.endObject();
+        exchange.send(200, json);
+    }
+
+    private void get(Exchange exchange) {
+        Conditions.check(exchange.head());
+        Read.start(responses, exchange, new Query.Lease(LeaseParameters.id(exchange.variable())), LeaseService::found);
+    }
+
+    private static void found(Exchange exchange, Query query, QueryResult result) {
+        long id = ((Query.Lease) query).id();
+        QueryResult.Lease lease = (QueryResult.Lease) result;
+        if (lease.ttlMillis() == 0) {
+            exchange.send(Problems.leaseNotFound(id));
+            return;
+        }
+        JsonBuffer json = exchange.json();
+        json.beginObject();
+        json.field("lease", id);
+        json.field("ttlMillis", lease.ttlMillis());
+        json.field("remainingMillis", lease.remainingMillis());
+        json.field("keys", lease.keys());
+        json.endObject();
+        exchange.send(200, json);
+    }
+
+    private void list(Exchange exchange) {
+        Conditions.check(exchange.head());
+        String cursor = exchange.parameters().word(CURSOR);
+        if (cursor != null && !cursor.matches("[0-9]{1,18}")) {
+            throw new Refused(Problem.badRequest("invalid cursor: pass the one from the previous page"));
+        }
+        int limit = exchange.parameters().positive(LIMIT, RangeService.PAGE_ITEMS_DEFAULT, RangeService.PAGE_ITEMS_MAX);
+        Read.start(
+                responses,
+                exchange,
+                new Query.Leases(cursor == null ? 0 : Long.parseLong(cursor), limit),
+                (asked, query, result) -> listed(exchange, (QueryResult.Leases) result));
+    }
+
+    private static void listed(Exchange exchange, QueryResult.Leases page) {
+        JsonBuffer json = exchange.json();
+        json.beginObject();
+        json.beginArray("items");
+        for (QueryResult.Leases.Item lease : page.items()) {
+            json.beginObject();
+            json.field("lease", lease.id());
+            json.field("ttlMillis", lease.ttlMillis());
+            json.field("remainingMillis", lease.remainingMillis());
+            json.field("keys", lease.keys());
+            json.nullable("owner", lease.owner());
+            json.nullable("lock", lease.lock());
+            json.field("waiting", lease.waiting());
+            json.endObject();
+        }
+        json.endArray();
+        json.field("more", page.last() != 0);
+        if (page.last() != 0) {
+            json.field("cursor", Long.toString(page.last()));
+        }
+        json.field("revision", page.revision());
+        json.endObject();
+        exchange.send(200, json);
+    }
+}

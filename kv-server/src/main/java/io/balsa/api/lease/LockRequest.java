@@ -1,0 +1,112 @@
+package io.balsa.api.lease;
+
+import io.balsa.api.support.LeaseParameters;
+import io.balsa.api.support.Responses;
+import io.balsa.api.support.Write;
+import io.balsa.http.Exchange;
+import io.balsa.http.JsonBody;
+import io.balsa.http.JsonBuffer;
+import io.balsa.http.Parameter;
+import io.balsa.http.Parameters;
+import io.balsa.http.Problem;
+import io.balsa.http.Refused;
+import io.balsa.http.Utf8;
+import io.balsa.kv.Key;
+import io.balsa.kv.LeaseCommand;
+import io.balsa.kv.Outcome;
+import io.balsa.kv.QueryResult;
+import java.nio.ByteBuffer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One request for a lock. When others hold it the client may wait here, or take a place in the queue, which it keeps alive, and come
+ * back for the lock. Owned by the event loop of its exchange.
+ */
+final class LockRequest {
+    /** How long the client waits for others to free the lock. */
+    static final Parameter WAIT = new Parameter("wait");
+    /** Answer at once, with a place in the queue. */
+    static final Parameter QUEUE = new Parameter("queue");
+
+    private final Responses responses;
+    private final Exchange exchange;
+    private final Key name;
+    private final boolean queues;
+    private final long waitMillis;
+
+    private LockRequest(Responses responses, Exchange exchange, Key name) {
+        Parameters parameters = exchange.parameters();
+        this.responses = responses;
+        this.exchange = exchange;
+        this.name = name;
+        this.queues = parameters.flag(QUEUE);
+        if (queues && parameters.has(WAIT)) {
+            throw new Refused(Problem.badRequest(
+                    "the parameter 'queue' does not go together with 'wait'; wait with GET and 'place'"));
+        }
+        // Whoever queues is there for a ttl, like the holder, unless he keeps his place alive.
+        this.waitMillis = queues ? 1 : parameters.millis(WAIT, 0, LeaseCommand.WAIT_MILLIS_MAX);
+    }
+
+    /** Asks for the lock as {@code body} says. Throws {@link Refused}. */
+    static void start(Responses responses, Exchange exchange, Key name, ByteBuffer body) {
+        JsonBody members = JsonBody.read(body, "like {\"ttl\":\"15s\",\"value\":\"10.0.0.7:80\"}", "ttl", "value");
+        long ttlMillis = LeaseParameters.ttlMillis(members.requiredText("ttl"));
+        ByteBuffer value = ByteBuffer.wrap(value(members.text("value"))).asReadOnlyBuffer();
+        LockRequest request = new LockRequest(responses, exchange, name);
+        Write.start(
+                responses,
+                exchange,
+                new LeaseCommand.Acquire(name, ttlMillis, request.waitMillis, value),
+                request::hasPlace);
+    }
+
+    private static byte[] value(@Nullable String text) {
+        char[] chars = text == null ? new char[0] : text.toCharArray();
+        byte[] bytes = Utf8.encode(chars, 0, chars.length);
+        if (bytes == null) {
+            throw new Refused(Problem.badRequest("the value is not Unicode: half of a surrogate pair is missing"));
+        }
+        if (bytes.length > LeaseCommand.HOLDER_BYTES_MAX) {
+            throw new Refused(Problem.tooLarge("the value of a lock", LeaseCommand.HOLDER_BYTES_MAX, bytes.length));
+        }
+        return bytes;
+    }
+
+    private void hasPlace(Outcome outcome) {
+        boolean isNamed = exchange.head().idempotencyKey() != null;
+        if (outcome instanceof Outcome.Waiting waiting && queues) {
+            answer(202, "lease", waiting.lease(), waiting.ttlMillis());
+        } else if (outcome instanceof Outcome.Waiting waiting) {
+            await(waiting.lease(), isNamed);
+        } else {
+            Outcome.Granted granted = (Outcome.Granted) outcome;
+            answer(201, "fence", granted.lease(), granted.ttlMillis());
+        }
+    }
+
+    private void await(long lease, boolean isNamed) {
+        LockWaiter.Place place = isNamed ? LockWaiter.Place.OF_AN_IDEMPOTENCY_KEY : LockWaiter.Place.OF_THIS_REQUEST;
+        new LockWaiter(responses, exchange, name, lease, place, this::acquired).start(waitMillis);
+    }
+
+    private void acquired(QueryResult.Place place) {
+        Runnable respond = () -> answer(201, "fence", place.lease(), place.ttlMillis());
+        if (place.remainingMillis() < place.ttlMillis()) {
+            TtlRefresh.renew(
+                    responses, exchange, place.lease(), respond); // The wait of a retry has used part of the TTL.
+        } else {
+            respond.run();
+        }
+    }
+
+    private void answer(int status, String what, long lease, long ttlMillis) {
+        JsonBuffer json = exchange.json();
+        json.beginObject();
+        json.textField("name", name.toBytes());
+        json.field(what, lease);
+        json.field("ttlMillis", ttlMillis);
+        json.endObject();
+        exchange.send(status, json);
+    }
+}

@@ -1,0 +1,225 @@
+package io.balsa.api.lease;
+
+import static io.balsa.api.support.CommonParameters.CONSISTENCY;
+import static io.balsa.api.support.CommonParameters.LIMIT;
+import static io.balsa.api.support.CommonParameters.TIMEOUT;
+
+import io.balsa.api.support.CommonParameters;
+import io.balsa.api.support.Conditions;
+import io.balsa.api.support.LeaseParameters;
+import io.balsa.api.support.PageCursor;
+import io.balsa.api.support.Problems;
+import io.balsa.api.support.Read;
+import io.balsa.api.support.Responses;
+import io.balsa.api.support.Write;
+import io.balsa.http.Exchange;
+import io.balsa.http.JsonBuffer;
+import io.balsa.http.Limits;
+import io.balsa.http.Parameter;
+import io.balsa.http.Parameters;
+import io.balsa.http.Problem;
+import io.balsa.http.Refused;
+import io.balsa.http.Route;
+import io.balsa.http.Routes;
+import io.balsa.http.Service;
+import io.balsa.kv.Command;
+import io.balsa.kv.Holder;
+import io.balsa.kv.Key;
+import io.balsa.kv.KeyRange;
+import io.balsa.kv.LeaseCommand;
+import io.balsa.kv.Query;
+import io.balsa.kv.QueryResult;
+import io.balsa.kv.Waiter;
+import io.balsa.node.Consistency;
+import java.util.Objects;
+
+/** {@code /v1/locks}: who holds what, and who leads. */
+public final class LockService implements Service {
+    private static final String LOCKS = "/v1/locks";
+    private static final String LOCK = LOCKS + "/{name}";
+
+    private static final Parameter FENCE = new Parameter("fence");
+    /** In the queue: the answer waits until it is the first. */
+    private static final Parameter PLACE = new Parameter("place");
+
+    private static final Parameter PREFIX = new Parameter("prefix");
+    private static final Parameter CURSOR = new Parameter("cursor");
+
+    private static final int PAGE_ITEMS_DEFAULT = 100;
+    private static final int PAGE_ITEMS_MAX = 1_000;
+    /** With their queues, whose places are looked up one by one on Raft's thread. */
+    private static final int PAGE_QUEUES_MAX = 100;
+
+    /** Of each lock in a list, and of one alone. */
+    private static final int LISTED_PLACES_MAX = 10;
+
+    private static final int PLACES_MAX = 1_000;
+
+    /** Where a cursor of keys has their delimiter, which is never empty: so none of them fits here. */
+    private static final byte[] OF_LOCKS = {};
+
+    private final Responses responses;
+
+    public LockService(Responses responses) {
+        this.responses = responses;
+    }
+
+    @Override
+    public void register(Routes routes) {
+        routes.post(LOCK, this::acquire)
+                .parameters(LockRequest.WAIT, LockRequest.QUEUE, TIMEOUT)
+                .takesBody()
+                .writes()
+                .redirectsEarly(responses::redirects);
+        routes.delete(LOCK, this::release).parameters(FENCE, TIMEOUT).writes().redirectsEarly(responses::redirects);
+        routes.get(LOCK, this::get)
+                .parameters(PLACE, Route.FORWARD, LockRequest.WAIT, LockRequest.QUEUE, CONSISTENCY, TIMEOUT);
+        routes.get(LOCKS, this::list).parameters(PREFIX, LockRequest.QUEUE, LIMIT, CURSOR, CONSISTENCY, TIMEOUT);
+    }
+
+    /** Throws {@link Refused} when it is too short or too long. */
+    public static Key name(byte[] bytes) {
+        if (bytes.length == 0) {
+            throw new Refused(Problem.badRequest("the name of the lock is empty"));
+        }
+        if (bytes.length > LeaseCommand.LOCK_BYTES_MAX) {
+            throw new Refused(Problem.tooLarge("the name of a lock", LeaseCommand.LOCK_BYTES_MAX, bytes.length));
+        }
+        return Key.of(bytes);
+    }
+
+    private void acquire(Exchange exchange) {
+        Key name = name(exchange.variable());
+        exchange.readBody(
+                Limits.REQUEST_BYTES_MAX, "a request", body -> LockRequest.start(responses, exchange, name, body));
+    }
+
+    private void release(Exchange exchange) {
+        Key name = name(exchange.variable());
+        long fence = exchange.parameters().revision(FENCE);
+        if (fence < 0) {
+            throw new Refused(
+                    Problem.badRequest(
+                            "say whose lock it is: the parameter 'fence' is the number that its holder was told, and GET tells it"));
+        }
+        exchange.admit();
+        Write.start(
+                responses,
+                exchange,
+                new Command.Fenced(name, fence, new LeaseCommand.End(fence)),
+                outcome -> LeaseService.ended(exchange, outcome));
+    }
+
+    private void get(Exchange exchange) {
+        Conditions.check(exchange.head());
+        Key name = name(exchange.variable());
+        if (exchange.parameters().has(PLACE)) {
+            await(exchange, name);
+            return;
+        }
+        refuse(exchange, LockRequest.WAIT, "without 'place'");
+        int places = exchange.parameters().flag(LockRequest.QUEUE) ? PLACES_MAX + 1 : 0;
+        Read.start(responses, exchange, new Query.Lock(name, places), LockService::found);
+    }
+
+    private void await(Exchange exchange, Key name) {
+        refuse(exchange, CONSISTENCY, "together with 'place': the leader answers");
+        refuse(exchange, LockRequest.QUEUE, "together with 'place'");
+        Parameters parameters = exchange.parameters();
+        long waitMillis = parameters.millis(LockRequest.WAIT, 0, LeaseCommand.WAIT_MILLIS_MAX);
+        long lease = LeaseParameters.id(Objects.requireNonNull(parameters.bytes(PLACE)));
+        new LockWaiter(responses, exchange, name, lease, LockWaiter.Place.OF_ITS_OWNER, found -> {
+                    responses.consistencyHeader(exchange, Consistency.LINEARIZABLE);
+                    send(exchange, Objects.requireNonNull(found.holder()), 0);
+                })
+                .start(waitMillis);
+    }
+
+    private static void refuse(Exchange exchange, Parameter parameter, String when) {
+        if (exchange.parameters().has(parameter)) {
+            throw new Refused(Problem.badRequest("the parameter '" + parameter.name() + "' means nothing " + when));
+        }
+    }
+
+    private static void found(Exchange exchange, Query query, QueryResult result) {
+        Holder holder = ((QueryResult.Lock) result).holder();
+        if (holder == null) {
+            exchange.send(Problems.notHeld(((Query.Lock) query).name()));
+            return;
+        }
+        send(exchange, holder, ((Query.Lock) query).queueMax());
+    }
+
+    private static void send(Exchange exchange, Holder holder, int asked) {
+        JsonBuffer json = exchange.json();
+        json.beginObject();
+        fields(json, holder, asked);
+        json.endObject();
+        exchange.send(200, json);
+    }
+
+    /** @param asked how many places of the queue were: one more than are told; 0: none */
+    private static void fields(JsonBuffer json, Holder holder, int asked) {
+        json.textField("name", holder.name().toBytes());
+        json.field("fence", holder.fence());
+        json.textField("value", CommonParameters.bytes(holder.value()));
+        json.field("ttlMillis", holder.ttlMillis());
+        json.field("remainingMillis", holder.remainingMillis());
+        if (asked == 0) {
+            return;
+        }
+        json.beginArray("queue");
+        for (Waiter place : holder.queue().subList(0, Math.min(holder.queue().size(), asked - 1))) {
+            json.beginObject();
+            json.field("lease", place.lease());
+            json.textField("value", CommonParameters.bytes(place.value()));
+            json.field("ttlMillis", place.ttlMillis());
+            json.field("remainingMillis", place.remainingMillis());
+            json.endObject();
+        }
+        json.endArray();
+        json.field("queueIsLonger", holder.queue().size() >= asked);
+    }
+
+    private void list(Exchange exchange) {
+        Conditions.check(exchange.head());
+        Parameters parameters = exchange.parameters();
+        byte[] cursor = parameters.bytes(CURSOR);
+        KeyRange range = range(parameters);
+        Key after =
+                cursor == null || cursor.length == 0 ? null : Key.of(PageCursor.decode(cursor, range, false, OF_LOCKS));
+        boolean queues = parameters.flag(LockRequest.QUEUE);
+        int limit = parameters.positive(LIMIT, PAGE_ITEMS_DEFAULT, queues ? PAGE_QUEUES_MAX : PAGE_ITEMS_MAX);
+        int places = queues ? LISTED_PLACES_MAX + 1 : 0;
+        Read.start(responses, exchange, new Query.Locks(range, after, limit, places), LockService::listed);
+    }
+
+    private static KeyRange range(Parameters parameters) {
+        byte[] prefix = parameters.bytes(PREFIX);
+        return KeyRange.ofPrefix(
+                prefix == null || prefix.length == 0
+                        ? new byte[0]
+                        : name(prefix).toBytes());
+    }
+
+    private static void listed(Exchange exchange, Query query, QueryResult result) {
+        QueryResult.Locks locks = (QueryResult.Locks) result;
+        JsonBuffer json = exchange.json();
+        json.beginObject();
+        json.beginArray("items");
+        for (Holder holder : locks.holders()) {
+            json.beginObject();
+            fields(json, holder, ((Query.Locks) query).queueMax());
+            json.endObject();
+        }
+        json.endArray();
+        Key last = locks.last();
+        json.field("more", last != null);
+        if (last != null) {
+            json.field("cursor", PageCursor.encode(((Query.Locks) query).range(), false, OF_LOCKS, last.toBytes()));
+        }
+        json.field("revision", locks.revision());
+        json.endObject();
+        exchange.send(200, json);
+    }
+}

@@ -1,0 +1,150 @@
+package io.balsa.api.lease;
+
+import io.balsa.api.support.CommonParameters;
+import io.balsa.api.support.Problems;
+import io.balsa.api.support.Responses;
+import io.balsa.http.Exchange;
+import io.balsa.http.Problem;
+import io.balsa.kv.Holder;
+import io.balsa.kv.Key;
+import io.balsa.kv.LeaseCommand;
+import io.balsa.kv.Query;
+import io.balsa.kv.QueryResult;
+import io.balsa.kv.codec.CommandCodec;
+import io.balsa.node.Consistency;
+import io.balsa.node.Node;
+import io.balsa.node.ReadResult;
+import io.balsa.node.Refusal;
+import io.balsa.node.Uncertainty;
+import io.balsa.raft.NodeId;
+import java.util.function.Consumer;
+
+/** One request that waits until a place in a lock's queue is the first. Owned by the event loop of its exchange. */
+final class LockWaiter {
+    /** What becomes of the place of whoever goes away, or has waited long enough. */
+    enum Place {
+        /** It is given up. */
+        OF_THIS_REQUEST,
+        /** It lasts for another ttl: the same request may come again. */
+        OF_AN_IDEMPOTENCY_KEY,
+        /** Somebody keeps it alive. */
+        OF_ITS_OWNER
+    }
+
+    private final Responses responses;
+    private final Exchange exchange;
+    private final Key name;
+    private final long lease;
+    private final Place place;
+    private final Consumer<QueryResult.Place> holds;
+
+    /**
+     * One that has not begun.
+     *
+     * @param lease the place, and the fence
+     * @param holds answers once the lock is held
+     */
+    LockWaiter(
+            Responses responses,
+            Exchange exchange,
+            Key name,
+            long lease,
+            Place place,
+            Consumer<QueryResult.Place> holds) {
+        this.responses = responses;
+        this.exchange = exchange;
+        this.name = name;
+        this.lease = lease;
+        this.place = place;
+        this.holds = holds;
+    }
+
+    void start(long waitMillis) {
+        exchange.mayWaitLong(this::giveUp);
+        Node node = responses.node(exchange);
+        Consumer<ReadResult> reply = exchange.then(this::answer);
+        if (place != Place.OF_ITS_OWNER) {
+            node.awaitLock(lease, place == Place.OF_AN_IDEMPOTENCY_KEY, waitMillis, reply);
+            return;
+        }
+        // The client chose the lease. A lease never moves to another lock, so a stale read can reject it without a
+        // wait.
+        node.read(new Query.Place(lease), Consistency.STALE, CommonParameters.TIMEOUT_MILLIS_DEFAULT, result -> {
+            if (result instanceof ReadResult.Served served
+                    && served.result() instanceof QueryResult.Place found
+                    && isOfAnotherLock(found)) {
+                reply.accept(result);
+            } else {
+                node.awaitLock(lease, false, waitMillis, reply);
+            }
+        });
+    }
+
+    private boolean isOfAnotherLock(QueryResult.Place found) {
+        Holder holder = found.holder();
+        return holder != null && !holder.name().equals(name);
+    }
+
+    private void answer(ReadResult result) {
+        if (result instanceof ReadResult.Refused refused) {
+            refused(refused);
+            return;
+        }
+        ReadResult.Served served = (ReadResult.Served) result;
+        if (served.result() instanceof QueryResult.Denied denied) {
+            leave();
+            responses.denied(exchange, denied.known());
+            return;
+        }
+        QueryResult.Place found = (QueryResult.Place) served.result();
+        responses.raftHeaders(exchange, served.leader(), served.term());
+        responses.revisionHeader(exchange, found.revision());
+        if (isOfAnotherLock(found)) {
+            exchange.send(Problems.leaseNotFound(lease));
+        } else if (found.holds()) {
+            holds.accept(found);
+        } else if (found.waits()) {
+            leave();
+            Problem held = Problems.lockHeld(name, found.holder());
+            exchange.send(place == Place.OF_THIS_REQUEST ? held : held.with("lease", lease));
+        } else {
+            exchange.send(Problems.leaseNotFound(lease));
+        }
+    }
+
+    private void refused(ReadResult.Refused refused) {
+        leave();
+        boolean isElsewhere = refused.reason() == Refusal.NOT_LEADER || refused.reason() == Refusal.NO_LEADER;
+        if (place == Place.OF_ITS_OWNER || (place == Place.OF_THIS_REQUEST && !isElsewhere)) {
+            responses.refused(exchange, refused.reason(), refused.leader(), refused.term());
+            return;
+        }
+        // A place was taken, and may still be there.
+        responses.raftHeaders(exchange, refused.leader(), refused.term());
+        boolean repeatable = place == Place.OF_AN_IDEMPOTENCY_KEY;
+        Uncertainty reason = isElsewhere ? Uncertainty.LEADER_CHANGED : Uncertainty.COMMIT_TIMEOUT;
+        exchange.send(Problems.of(reason, refused.leader(), repeatable));
+    }
+
+    /** The client is gone, or this server stops. */
+    private void giveUp() {
+        leave();
+        NodeId leader = responses.node.status().leader();
+        exchange.send(
+                place == Place.OF_AN_IDEMPOTENCY_KEY
+                        ? Problems.of(Uncertainty.STOPPED, leader, true)
+                        : responses.problem(Refusal.STOPPING, leader));
+    }
+
+    /** Nobody waits for what becomes of it: without it the place ends by itself, somewhat later. */
+    private void leave() {
+        if (place == Place.OF_THIS_REQUEST) {
+            // The caller may have lost the permission to remove its entry.
+            responses.nodeAsServer(exchange)
+                    .write(
+                            CommandCodec.encode(new LeaseCommand.End(lease)),
+                            CommonParameters.TIMEOUT_MILLIS_DEFAULT,
+                            result -> {});
+        }
+    }
+}

@@ -1,0 +1,131 @@
+package io.balsa.api.support;
+
+import io.balsa.kv.Access;
+import io.balsa.kv.Credential;
+import io.balsa.kv.Outcome;
+import io.balsa.kv.Query;
+import io.balsa.kv.QueryResult;
+import io.balsa.kv.Role;
+import io.balsa.kv.codec.CommandCodec;
+import io.balsa.node.Consistency;
+import io.balsa.node.DelegatingNode;
+import io.balsa.node.Node;
+import io.balsa.node.ReadResult;
+import io.balsa.node.WriteResult;
+import java.nio.ByteBuffer;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The node, as one caller may use it. The state decides what he may do, at the place of his command in the log; nothing is decided here.
+ * But for one thing: what comes from nobody that is known does not enter the log, once a majority has said that he is not.
+ *
+ * <p>Changes of the membership and the leader are no commands: {@link Authenticator#operates} asks before.
+ */
+final class AuthenticatedNode extends DelegatingNode {
+    private final Credential caller;
+
+    AuthenticatedNode(Node node, Credential caller) {
+        super(node);
+        this.caller = caller;
+    }
+
+    @Override
+    public void write(ByteBuffer command, long timeoutMillis, Consumer<WriteResult> reply) {
+        propose(command, timeoutMillis, reply, (signed, then) -> node.write(signed, timeoutMillis, then));
+    }
+
+    @Override
+    public void writeOnce(ByteBuffer command, long since, long timeoutMillis, Consumer<WriteResult> reply) {
+        propose(command, timeoutMillis, reply, (signed, then) -> node.writeOnce(signed, since, timeoutMillis, then));
+    }
+
+    /** Gives a command to the node. */
+    private interface Writing {
+        void start(ByteBuffer command, Consumer<WriteResult> reply);
+    }
+
+    private void propose(ByteBuffer command, long timeoutMillis, Consumer<WriteResult> reply, Writing writing) {
+        Access access = node.access();
+        if (!access.isOn() && needsCaller(command)) {
+            writing.start(CommandCodec.by(caller, command), reply);
+        } else if (!access.isOn()) {
+            // If that has changed a moment ago, the state refuses what has no caller.
+            writing.start(
+                    command,
+                    caller.equals(Credential.NOBODY)
+                            ? reply
+                            : result -> {
+                                if (isDenied(result)) {
+                                    writing.start(CommandCodec.by(caller, command), reply);
+                                } else {
+                                    reply.accept(result);
+                                }
+                            });
+        } else if (access.userOf(caller) != null) {
+            writing.start(CommandCodec.by(caller, command), reply);
+        } else {
+            node.read(
+                    new Query.By(caller, new Query.May(Role.OfCluster.NOTHING)),
+                    Consistency.LINEARIZABLE,
+                    timeoutMillis,
+                    result -> {
+                        WriteResult refusal = refusal(result);
+                        if (refusal == null) {
+                            writing.start(CommandCodec.by(caller, command), reply);
+                        } else {
+                            reply.accept(refusal);
+                        }
+                    });
+        }
+    }
+
+    /** Idempotency keys are per user, and a retry must find its first attempt even if authentication was turned off in between. */
+    private boolean needsCaller(ByteBuffer command) {
+        return !caller.equals(Credential.NOBODY)
+                && CommandCodec.idempotencyKey(command) != null
+                && node.status().membership().commandVersion() >= CommandCodec.FIRST_VERSION_WITH_CORRECTED_RULES;
+    }
+
+    private static boolean isDenied(WriteResult result) {
+        return result instanceof WriteResult.Applied applied && applied.outcome() instanceof Outcome.Denied;
+    }
+
+    /** Null: he is known. */
+    private @Nullable WriteResult refusal(ReadResult result) {
+        if (result instanceof ReadResult.Refused refused) {
+            return new WriteResult.NotApplied(refused.reason(), refused.leader(), refused.term());
+        }
+        ReadResult.Served served = (ReadResult.Served) result;
+        return served.result() instanceof QueryResult.Denied denied && !denied.known()
+                ? new WriteResult.Applied(new Outcome.Denied(denied.revision(), false), 0, served.term())
+                : null;
+    }
+
+    @Override
+    public void read(Query query, Consistency consistency, long timeoutMillis, Consumer<ReadResult> reply) {
+        node.read(new Query.By(caller, query), consistency, timeoutMillis, reply);
+    }
+
+    @Override
+    public void awaitLock(long lease, boolean keepsPlace, long timeoutMillis, Consumer<ReadResult> reply) {
+        // A lagging follower may not know that authentication is on.
+        boolean isForwarded = node.forwards() && !node.status().isLeader();
+        if (!node.access().isOn() && !isForwarded) {
+            node.awaitLock(lease, keepsPlace, timeoutMillis, reply);
+            return;
+        }
+        read(new Query.Place(lease), Consistency.LINEARIZABLE, CommonParameters.TIMEOUT_MILLIS_DEFAULT, result -> {
+            if (result instanceof ReadResult.Served served && served.result() instanceof QueryResult.Place entry) {
+                // An entry that already holds the lock may be in use, so it is never removed early.
+                node.awaitLock(
+                        lease,
+                        keepsPlace,
+                        timeoutMillis,
+                        entry.waits() ? new WaiterRevocation(node, caller, reply) : reply);
+            } else {
+                reply.accept(result);
+            }
+        });
+    }
+}

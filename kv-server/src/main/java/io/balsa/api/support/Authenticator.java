@@ -1,0 +1,54 @@
+package io.balsa.api.support;
+
+import io.balsa.http.Exchange;
+import io.balsa.http.Problem;
+import io.balsa.http.Refused;
+import io.balsa.kv.Credential;
+import io.balsa.node.Node;
+import io.balsa.tls.PeerCertificate;
+import java.util.Locale;
+import org.jspecify.annotations.Nullable;
+
+/** Who the requests of one event loop come from: by their token, or else by the certificate of their connection. */
+public final class Authenticator {
+    private static final String SCHEME = "bearer ";
+
+    private final Node node;
+    private final AuthenticatedNode nobody;
+
+    /** The last token that came: most requests have the same one as those before. */
+    private @Nullable String lastAuthorization;
+
+    private Credential lastCredential = Credential.NOBODY;
+
+    Authenticator(Node node) {
+        this.node = node;
+        this.nobody = new AuthenticatedNode(node, Credential.NOBODY);
+    }
+
+    /** The node, for what this request asks. */
+    Node node(Exchange exchange) {
+        Credential caller = credential(exchange);
+        return caller.equals(Credential.NOBODY) ? nobody : new AuthenticatedNode(node, caller);
+    }
+
+    /** Throws {@link Refused} for an Authorization that is no token. */
+    public Credential credential(Exchange exchange) {
+        String authorization = exchange.head().authorization();
+        if (authorization == null) {
+            PeerCertificate certificate = exchange.clientCertificate();
+            return certificate == null || certificate.names().isEmpty()
+                    ? Credential.NOBODY
+                    : Credential.ofCertificate(certificate.names().get(0));
+        }
+        if (!authorization.equals(lastAuthorization)) {
+            if (!authorization.toLowerCase(Locale.ROOT).startsWith(SCHEME)) {
+                throw new Refused(Problem.badRequest("the header Authorization is 'Bearer', a space and a token"));
+            }
+            lastCredential =
+                    Tokens.credential(authorization.substring(SCHEME.length()).strip());
+            lastAuthorization = authorization;
+        }
+        return node.access().hasExpired(lastCredential, System::currentTimeMillis) ? Credential.NOBODY : lastCredential;
+    }
+}

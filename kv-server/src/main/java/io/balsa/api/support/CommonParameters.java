@@ -1,0 +1,49 @@
+package io.balsa.api.support;
+
+import io.balsa.http.Parameter;
+import io.balsa.http.Parameters;
+import io.balsa.http.Problem;
+import io.balsa.http.Refused;
+import io.balsa.node.Consistency;
+import java.nio.ByteBuffer;
+
+/** The parameters that several services understand. */
+public final class CommonParameters {
+    /** How long the client wants to wait for an answer. */
+    public static final Parameter TIMEOUT = new Parameter("timeout");
+    /** How fresh a read must be. */
+    public static final Parameter CONSISTENCY = new Parameter("consistency");
+    /** How many items a list has at most. */
+    public static final Parameter LIMIT = new Parameter("limit");
+
+    public static final long TIMEOUT_MILLIS_DEFAULT = 5_000;
+    public static final long TIMEOUT_MILLIS_MAX = 60_000;
+
+    private CommonParameters() {}
+
+    public static long timeoutMillis(Parameters parameters) {
+        return parameters.millis(TIMEOUT, TIMEOUT_MILLIS_DEFAULT, TIMEOUT_MILLIS_MAX);
+    }
+
+    /** The remaining bytes, copied. */
+    public static byte[] bytes(ByteBuffer buffer) {
+        byte[] bytes = new byte[buffer.remaining()];
+        buffer.get(buffer.position(), bytes);
+        return bytes;
+    }
+
+    public static Consistency consistency(Parameters parameters) {
+        String word = parameters.word(CONSISTENCY);
+        if (word == null) {
+            return Consistency.LINEARIZABLE;
+        }
+        return switch (word) {
+            case "linearizable" -> Consistency.LINEARIZABLE;
+            case "lease" -> Consistency.LEASE;
+            case "stale" -> Consistency.STALE;
+            default ->
+                throw new Refused(Problem.badRequest(
+                        "the parameter 'consistency' is linearizable, lease or stale, not '" + word + "'"));
+        };
+    }
+}

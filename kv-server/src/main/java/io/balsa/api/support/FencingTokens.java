@@ -1,0 +1,36 @@
+package io.balsa.api.support;
+
+import io.balsa.api.batch.BatchReader;
+import io.balsa.api.lease.LockService;
+import io.balsa.http.Exchange;
+import io.balsa.http.PercentDecoder;
+import io.balsa.http.Problem;
+import io.balsa.http.Refused;
+import io.balsa.kv.Command;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/** {@code If-Fence: NAME=FENCE}: a write that takes place only while its sender holds a lock. */
+public final class FencingTokens {
+    private static final Pattern FENCE = Pattern.compile("(.+)=([1-9][0-9]{0,17})", Pattern.DOTALL);
+
+    private FencingTokens() {}
+
+    /** The command as the request's header guards it. Throws {@link Refused}. */
+    static Command guard(Exchange exchange, Command command) {
+        String header = exchange.head().ifFence();
+        return header == null ? command : guard(header, command);
+    }
+
+    /** Guards the command with a {@code NAME=TOKEN} pair whose name is percent-encoded. */
+    public static Command guard(String text, Command command) {
+        Matcher fence = FENCE.matcher(text);
+        if (!fence.matches()) {
+            throw new Refused(Problem.badRequest(
+                    "a fence is the name of a lock and the number that its holder was told, like job=1234, not '"
+                            + BatchReader.shown(text) + "'"));
+        }
+        byte[] name = PercentDecoder.decode(fence.group(1), "the name of the lock in a fence");
+        return new Command.Fenced(LockService.name(name), Long.parseLong(fence.group(2)), command);
+    }
+}

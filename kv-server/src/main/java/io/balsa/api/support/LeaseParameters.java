@@ -1,0 +1,80 @@
+package io.balsa.api.support;
+
+import io.balsa.api.batch.BatchReader;
+import io.balsa.http.Exchange;
+import io.balsa.http.JsonBuffer;
+import io.balsa.http.Parameter;
+import io.balsa.http.Parameters;
+import io.balsa.http.Problem;
+import io.balsa.http.Refused;
+import io.balsa.kv.Command;
+import io.balsa.kv.LeaseCommand;
+import io.balsa.kv.Outcome;
+import java.nio.charset.StandardCharsets;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/** How long a key lives: {@code ?ttl=30s}, with a lease of its own, or {@code ?lease=57}, as long as others that have that lease. */
+public final class LeaseParameters {
+    public static final Parameter TTL = new Parameter("ttl");
+    public static final Parameter LEASE = new Parameter("lease");
+
+    private static final Pattern TIME = Pattern.compile("([0-9]{1,9})(ms|s|m|h|d)");
+
+    private LeaseParameters() {}
+
+    /** The write of a key as the request's parameters ask for it. Throws {@link Refused}. */
+    public static Command of(Exchange exchange, Command write) {
+        Parameters parameters = exchange.parameters();
+        String ttl = parameters.word(TTL);
+        byte[] lease = parameters.bytes(LEASE);
+        if (ttl != null && lease != null) {
+            throw new Refused(Problem.badRequest("a key has a ttl of its own or the lease of others, not both"));
+        }
+        if (ttl != null) {
+            return new Command.Attached(0, ttlMillis(ttl), write);
+        }
+        return lease == null ? write : new Command.Attached(id(lease), 0, write);
+    }
+
+    /** Tells the lease of a key that was written so. */
+    public static void field(JsonBuffer json, Parameters parameters, Outcome.Written written) {
+        byte[] lease = parameters.bytes(LEASE);
+        if (lease != null) {
+            json.field("lease", id(lease));
+        } else if (parameters.has(TTL)) {
+            json.field("lease", written.modRevision());
+        }
+    }
+
+    /** Reads a time like {@code 30s} or {@code 24h}. Throws {@link Refused} for one that no lease may have. */
+    public static long ttlMillis(String text) {
+        Matcher time = TIME.matcher(text);
+        long millis = time.matches() ? Long.parseLong(time.group(1)) * unitMillis(time.group(2)) : -1;
+        if (millis < LeaseCommand.TTL_MILLIS_MIN || millis > LeaseCommand.TTL_MILLIS_MAX) {
+            throw new Refused(Problem.badRequest(
+                    "a ttl is a time like 30s, 15m or 24h, from 1s to 365d, not '" + BatchReader.shown(text) + "'"));
+        }
+        return millis;
+    }
+
+    private static long unitMillis(String unit) {
+        return switch (unit) {
+            case "ms" -> 1;
+            case "s" -> 1_000;
+            case "m" -> 60_000;
+            case "h" -> 3_600_000;
+            default -> 86_400_000;
+        };
+    }
+
+    /** Reads the number of a lease. Throws {@link Refused}. */
+    public static long id(byte[] text) {
+        String digits = new String(text, StandardCharsets.ISO_8859_1);
+        if (!digits.matches("[1-9][0-9]{0,17}")) {
+            throw new Refused(Problem.badRequest("a lease is a number, as the answer that made it told it, not '"
+                    + BatchReader.shown(new String(text, StandardCharsets.UTF_8)) + "'"));
+        }
+        return Long.parseLong(digits);
+    }
+}

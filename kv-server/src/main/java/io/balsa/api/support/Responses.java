@@ -1,0 +1,204 @@
+package io.balsa.api.support;
+
+import io.balsa.api.Api;
+import io.balsa.api.cluster.RemoteServers;
+import io.balsa.api.lease.RenewalBatcher;
+import io.balsa.http.Exchange;
+import io.balsa.http.Headers;
+import io.balsa.http.JsonBuffer;
+import io.balsa.http.Problem;
+import io.balsa.http.Route;
+import io.balsa.kv.Credential;
+import io.balsa.node.Consistency;
+import io.balsa.node.Node;
+import io.balsa.node.NodeStatus;
+import io.balsa.node.Refusal;
+import io.balsa.node.SpaceStatus;
+import io.balsa.raft.NodeId;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What the answers of all services have in common: the headers that say who served, and what is said when the node refuses. Owned
+ * by one event loop.
+ */
+public final class Responses {
+    private static final CharSequence KV_REVISION = Headers.of("Kv-Revision");
+    private static final CharSequence RAFT_TERM = Headers.of("Raft-Term");
+    private static final CharSequence RAFT_LEADER = Headers.of("Raft-Leader");
+    private static final CharSequence RAFT_LEADER_URL = Headers.of("Raft-Leader-Url");
+    private static final CharSequence RAFT_CONSISTENCY = Headers.of("Raft-Consistency");
+    private static final CharSequence LINEARIZABLE = Headers.of("linearizable");
+    private static final CharSequence LEASE = Headers.of("lease");
+    private static final CharSequence AUTHENTICATE = Headers.of("WWW-Authenticate");
+    private static final CharSequence BEARER = Headers.of("Bearer");
+    private static final CharSequence STALE = Headers.of("stale");
+
+    public final Node node;
+    public final Authenticator callers;
+    final RenewalBatcher renewals;
+
+    private final Api.Cluster cluster;
+    private final SpaceStatus room;
+    public final RemoteServers others;
+
+    /** The last values of the headers, each with its text: most answers share them. */
+    private long term = -1;
+
+    private CharSequence termText = "";
+    private long revision = -1;
+    private CharSequence revisionText = "";
+    private @Nullable NodeId leader;
+    private CharSequence leaderText = "";
+
+    public Responses(Api.Cluster cluster, SpaceStatus room, RenewalBatcher renewals, RemoteServers others) {
+        this.node = cluster.node();
+        this.callers = new Authenticator(node);
+        this.renewals = renewals;
+        this.cluster = cluster;
+        this.room = room;
+        this.others = others;
+    }
+
+    /** Says who leads, and in which term. */
+    public void raftHeaders(Exchange exchange, @Nullable NodeId leads, long inTerm) {
+        if (inTerm != term) {
+            term = inTerm;
+            termText = Headers.of(Long.toString(inTerm));
+        }
+        exchange.header(RAFT_TERM, termText);
+        if (leads == null) {
+            return;
+        }
+        if (!leads.equals(leader)) {
+            leader = leads;
+            leaderText = Headers.of(leads.toString());
+        }
+        exchange.header(RAFT_LEADER, leaderText);
+        String url = forwards(exchange) && !leads.equals(node.status().id()) ? url(leads) : null;
+        if (url != null) {
+            exchange.header(RAFT_LEADER_URL, url);
+        }
+    }
+
+    /** Says at which revision the store is. Reads see the same one more often than it changes. */
+    public void revisionHeader(Exchange exchange, long ofStore) {
+        if (ofStore != revision) {
+            revision = ofStore;
+            revisionText = Long.toString(ofStore);
+        }
+        exchange.header(KV_REVISION, revisionText);
+    }
+
+    /** Says how fresh the read was. */
+    public void consistencyHeader(Exchange exchange, Consistency served) {
+        exchange.header(
+                RAFT_CONSISTENCY,
+                switch (served) {
+                    case LINEARIZABLE -> LINEARIZABLE;
+                    case LEASE -> LEASE;
+                    case STALE -> STALE;
+                });
+    }
+
+    /** The node, for what this request asks of it. */
+    public Node node(Exchange exchange) {
+        return forwards(exchange)
+                ? new AuthenticatedNode(others.forwardingNode(), callers.credential(exchange))
+                : callers.node(exchange);
+    }
+
+    /** Returns the node with the server's own permissions, for cleaning up after this request. */
+    public Node nodeAsServer(Exchange exchange) {
+        return new AuthenticatedNode(forwards(exchange) ? others.forwardingNode() : node, Credential.SERVER);
+    }
+
+    /** Returns whether the client wants forwarding instead of a redirect. */
+    public static boolean forwards(Exchange exchange) {
+        return exchange.parameters().has(Route.FORWARD)
+                ? exchange.parameters().flag(Route.FORWARD)
+                : exchange.head().forward();
+    }
+
+    /** Whoever reads later what was done finds the user who did it. */
+    void named(Exchange exchange) {
+        exchange.isOf(user(exchange));
+    }
+
+    /** The authenticated user; null: none. */
+    public @Nullable String user(Exchange exchange) {
+        return node.access().userOf(callers.credential(exchange));
+    }
+
+    /** Answers that the caller has no right to this. */
+    public void denied(Exchange exchange, boolean known) {
+        named(exchange);
+        if (!known) {
+            exchange.header(AUTHENTICATE, BEARER);
+        }
+        exchange.send(denial(exchange, known));
+    }
+
+    /** Audits a denial that is not the status of the response, and returns its explanation. */
+    public Problem deniedInPart(Exchange exchange, @Nullable String target, boolean known) {
+        named(exchange);
+        Problem problem = denial(exchange, known);
+        exchange.audit(target, problem.code().status(), problem.code().text());
+        return problem;
+    }
+
+    private Problem denial(Exchange exchange, boolean known) {
+        if (!known && exchange.head().authorization() != null) {
+            return Problems.invalidToken();
+        }
+        String user = known ? user(exchange) : null;
+        return user == null ? Problems.denied(known) : Denials.problem(user, exchange.routeName());
+    }
+
+    /** Answers that the node refused; sends the client to the leader, same path and query, when that is what helps. */
+    public void refused(Exchange exchange, Refusal reason, @Nullable NodeId leads, long inTerm) {
+        raftHeaders(exchange, leads, inTerm);
+        Problem problem = problem(reason, leads);
+        String location = location(exchange, problem, leads);
+        if (location != null) {
+            exchange.header(Headers.LOCATION, location);
+        }
+        exchange.send(problem);
+    }
+
+    public Problem problem(Refusal reason, @Nullable NodeId leads) {
+        NodeId remover = reason == Refusal.NO_LEADER ? cluster.removedBy().get() : null;
+        if (remover != null) {
+            return Problems.removed(remover);
+        }
+        return reason == Refusal.SPACE_QUOTA
+                ? Problems.spaceQuota(room.shortage())
+                : Problems.of(reason, leads, url(leads));
+    }
+
+    /** Where the client finds the leader, when {@code problem} says that another server leads; else null. */
+    public @Nullable String location(Exchange exchange, Problem problem, @Nullable NodeId leads) {
+        String url = problem.code().equals(Problems.NOT_LEADER) ? url(leads) : null;
+        return url == null ? null : (url.endsWith("/") ? url.substring(0, url.length() - 1) : url) + exchange.target();
+    }
+
+    /** Where {@code server} serves HTTP; null when that is not known. */
+    public @Nullable String url(@Nullable NodeId server) {
+        return server == null ? null : cluster.httpUrl().apply(server);
+    }
+
+    /** The fields {@code leader} and {@code leaderUrl}. */
+    public void leaderFields(JsonBuffer json, NodeStatus status) {
+        json.nullable("leader", status.leader());
+        json.nullable("leaderUrl", url(status.leader()));
+    }
+
+    /** Sends the client to the leader when that is another server; false where the node will say what to do. */
+    public boolean redirects(Exchange exchange) {
+        NodeStatus status = node.status();
+        if (status.isLeader() || url(status.leader()) == null || forwards(exchange)) {
+            return false;
+        }
+        refused(exchange, Refusal.NOT_LEADER, status.leader(), status.term());
+        return true;
+    }
+}

@@ -1,0 +1,69 @@
+package io.balsa.api.support;
+
+import io.balsa.kv.Holder;
+import io.balsa.kv.Key;
+import io.balsa.kv.KeyValue;
+import io.balsa.kv.LeaseCommand;
+import io.balsa.kv.Outcome;
+import io.balsa.kv.QueryResult;
+import io.balsa.kv.TxnResult;
+import io.balsa.kv.Waiter;
+import org.jspecify.annotations.Nullable;
+
+/** Estimates the heap that a result occupies until it is encoded. Results of a small, fixed size count as 0. */
+final class ResultSizes {
+    private static final long OBJECT_BYTES = 160;
+
+    private ResultSizes() {}
+
+    static long of(QueryResult result) {
+        if (result instanceof QueryResult.One one) {
+            return of(one.keyValue());
+        }
+        if (result instanceof QueryResult.Page page) {
+            return page.items().stream().mapToLong(ResultSizes::of).sum()
+                    + page.folders().stream().mapToLong(Key::length).sum();
+        }
+        if (result instanceof QueryResult.Locks locks) {
+            return locks.holders().stream().mapToLong(ResultSizes::of).sum();
+        }
+        if (result instanceof QueryResult.Leases leases) {
+            return leases.items().size() * (OBJECT_BYTES + LeaseCommand.LOCK_BYTES_MAX);
+        }
+        if (result instanceof QueryResult.AccessNow now) {
+            return now.access().estimatedBytes();
+        }
+        return result instanceof QueryResult.Lock lock && lock.holder() != null ? of(lock.holder()) : 0;
+    }
+
+    static long of(Outcome outcome) {
+        if (outcome instanceof Outcome.Written written) {
+            return of(written.previous());
+        }
+        if (outcome instanceof Outcome.Deleted deleted) {
+            return of(deleted.previous());
+        }
+        long bytes = 0;
+        if (outcome instanceof Outcome.Transacted transacted) {
+            for (TxnResult result : transacted.results()) {
+                bytes += result instanceof TxnResult.Found found ? of(found.keyValue()) : 0;
+            }
+        }
+        return bytes;
+    }
+
+    private static long of(@Nullable KeyValue item) {
+        return item == null
+                ? 0
+                : OBJECT_BYTES + item.key().length() + item.value().remaining();
+    }
+
+    private static long of(Holder holder) {
+        long each = OBJECT_BYTES + holder.name().length();
+        long bytes = each + holder.value().remaining();
+        for (Waiter waiter : holder.queue()) {
+            bytes += each + waiter.value().remaining();
+        }
+        return bytes;
+    }
+}

@@ -1,0 +1,42 @@
+package io.balsa.api.support;
+
+import io.balsa.kv.Credential;
+import java.nio.charset.StandardCharsets;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.security.SecureRandom;
+import java.util.Base64;
+import java.util.HexFormat;
+
+/** Tokens as their users have them. They are told once and kept nowhere; the state knows their hashes. */
+public final class Tokens {
+    /** So that a search for secrets in somebody's files finds them. */
+    private static final String PREFIX = "balsa_";
+
+    private static final int SECRET_BYTES = 32;
+    private static final SecureRandom RANDOM = new SecureRandom();
+
+    private Tokens() {}
+
+    /** A new one, like no other. */
+    public static String draw() {
+        byte[] secret = new byte[SECRET_BYTES];
+        RANDOM.nextBytes(secret);
+        return PREFIX + Base64.getUrlEncoder().withoutPadding().encodeToString(secret);
+    }
+
+    /** What the state knows a token by. */
+    public static Credential credential(String token) {
+        try {
+            MessageDigest digest = MessageDigest.getInstance("SHA-256");
+            return Credential.ofToken(digest.digest(token.getBytes(StandardCharsets.UTF_8)));
+        } catch (NoSuchAlgorithmException impossible) {
+            throw new AssertionError("every Java platform has SHA-256", impossible);
+        }
+    }
+
+    /** Returns the id by which a token is listed and deleted. */
+    public static String id(Credential token) {
+        return HexFormat.of().toHexDigits(token.id());
+    }
+}

@@ -1,0 +1,82 @@
+package io.balsa.api.support;
+
+import io.balsa.kv.Access;
+import io.balsa.kv.Command;
+import io.balsa.kv.codec.CommandCodec;
+import io.balsa.kv.Credential;
+import io.balsa.kv.Holder;
+import io.balsa.kv.Key;
+import io.balsa.kv.KeyRange;
+import io.balsa.kv.LeaseCommand;
+import io.balsa.kv.Query;
+import io.balsa.kv.QueryResult;
+import io.balsa.kv.Role;
+import io.balsa.node.Consistency;
+import io.balsa.node.Node;
+import io.balsa.node.ReadResult;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Authorizes a lock waiter again when its wait ends. A waiter that has lost its token or permission is denied, and the server removes
+ * its queue entry, which the waiter can no longer do. Runs on any thread, even if the client has disconnected.
+ */
+final class WaiterRevocation implements Consumer<ReadResult> {
+    private final Node node;
+    private final Credential caller;
+    /** As of the start of the wait: a deleted token no longer identifies its user. */
+    private final @Nullable String user;
+
+    private final Consumer<ReadResult> reply;
+
+    WaiterRevocation(Node node, Credential caller, Consumer<ReadResult> reply) {
+        this.node = node;
+        this.caller = caller;
+        this.user = node.access().userOf(caller);
+        this.reply = reply;
+    }
+
+    @Override
+    public void accept(ReadResult result) {
+        Access access = node.access();
+        Credential valid = access.hasExpired(caller, System::currentTimeMillis) ? Credential.NOBODY : caller;
+        if (result instanceof ReadResult.Served served
+                && served.result() instanceof QueryResult.Place entry
+                && entry.holder() != null
+                && !mayWait(access, valid, entry.holder().name())) {
+            QueryResult denied = new QueryResult.Denied(entry.revision(), access.userOf(valid) != null);
+            ReadResult denial = new ReadResult.Served(denied, served.consistency(), served.leader(), served.term());
+            // The denial comes last, so that a retry with another token does not race with the removal.
+            remove(entry.lease(), entry.holder(), () -> reply.accept(denial));
+        } else {
+            reply.accept(result);
+        }
+    }
+
+    private static boolean mayWait(Access access, Credential credential, Key lock) {
+        return access.may(credential, Role.Right.LOCK, KeyRange.of(lock))
+                || access.may(credential, Role.OfCluster.OPERATE);
+    }
+
+    /** Does nothing if the holder has changed, because another request may have acquired the lock with this entry since. */
+    private void remove(long lease, Holder holder, Runnable done) {
+        Command end = new Command.By(
+                Credential.SERVER, new Command.Fenced(holder.name(), holder.fence(), new LeaseCommand.End(lease)));
+        node.read(new Query.Leases(lease - 1, 1), Consistency.STALE, CommonParameters.TIMEOUT_MILLIS_DEFAULT, listed -> {
+            if (isOwn(lease, listed)) {
+                node.write(CommandCodec.encode(end), CommonParameters.TIMEOUT_MILLIS_DEFAULT, written -> done.run());
+            } else {
+                done.run();
+            }
+        });
+    }
+
+    /** An operator can wait on another user's entry, which must stay. */
+    private boolean isOwn(long lease, ReadResult listed) {
+        return listed instanceof ReadResult.Served served
+                && served.result() instanceof QueryResult.Leases page
+                && page.items().stream()
+                        .anyMatch(item -> item.id() == lease
+                                && (item.owner() == null || item.owner().equals(user)));
+    }
+}

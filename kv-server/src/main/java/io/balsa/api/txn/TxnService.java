@@ -1,0 +1,104 @@
+package io.balsa.api.txn;
+
+import static io.balsa.api.support.CommonParameters.TIMEOUT;
+
+import io.balsa.api.support.Denials;
+import io.balsa.api.support.KeyJson;
+import io.balsa.api.support.Responses;
+import io.balsa.api.support.Write;
+import io.balsa.http.Exchange;
+import io.balsa.http.JsonBuffer;
+import io.balsa.http.Limits;
+import io.balsa.http.Problem;
+import io.balsa.http.Refused;
+import io.balsa.http.RequestHead;
+import io.balsa.http.Routes;
+import io.balsa.http.Service;
+import io.balsa.kv.Command;
+import io.balsa.kv.Key;
+import io.balsa.kv.Outcome;
+import io.balsa.kv.TxnOperation;
+import io.balsa.kv.TxnResult;
+import java.nio.ByteBuffer;
+import java.util.List;
+
+/** {@code /v1/txn}: several keys looked at and changed as one. */
+public final class TxnService implements Service {
+    public static final int BYTES_MAX = Limits.REQUEST_BYTES_MAX;
+
+    private final Responses responses;
+
+    public TxnService(Responses responses) {
+        this.responses = responses;
+    }
+
+    @Override
+    public void register(Routes routes) {
+        routes.post("/v1/txn", this::begin)
+                .parameters(TIMEOUT)
+                .takesBody()
+                .takesFence()
+                .writes()
+                .redirectsEarly(responses::redirects);
+    }
+
+    private void begin(Exchange exchange) {
+        RequestHead head = exchange.head();
+        if (head.ifMatch() != null || head.ifNoneMatch() != null) {
+            throw new Refused(Problem.badRequest(
+                    "If-Match and If-None-Match belong to one key; say modRevision or exists in 'if'"));
+        }
+        exchange.readBody(BYTES_MAX, "a transaction", body -> start(exchange, body));
+    }
+
+    private void start(Exchange exchange, ByteBuffer body) {
+        Command.Txn txn = TxnReader.read(body);
+        if (responses.node.access().isOn()) {
+            exchange.concerns(Denials.keysOf(txn));
+        }
+        Write.start(responses, exchange, txn, outcome -> answer(exchange, txn, outcome));
+    }
+
+    private static void answer(Exchange exchange, Command.Txn txn, Outcome outcome) {
+        Outcome.Transacted transacted = (Outcome.Transacted) outcome;
+        List<TxnOperation> operations = transacted.succeeded() ? txn.then() : txn.otherwise();
+        if (operations.stream().allMatch(TxnOperation.Get.class::isInstance)) {
+            exchange.markReadOnly();
+        }
+        JsonBuffer json = exchange.json();
+        json.beginObject();
+        json.field("succeeded", transacted.succeeded());
+        json.field("revision", transacted.revision());
+        json.beginArray("results");
+        for (int i = 0; i < operations.size(); i++) {
+            result(json, operations.get(i).key(), transacted.results().get(i), transacted.revision());
+        }
+        json.endArray();
+        json.endObject();
+        exchange.send(200, json);
+    }
+
+    /** Writes what the request for this key alone would have been answered. */
+    private static void result(JsonBuffer json, Key key, TxnResult result, long revision) {
+        if (result instanceof TxnResult.Found found && found.keyValue() == null) {
+            json.nullElement();
+            return;
+        }
+        json.beginObject();
+        if (result instanceof TxnResult.Found found && found.keyValue() != null) {
+            KeyJson.fields(json, found.keyValue(), true);
+        } else if (result instanceof TxnResult.Written written) {
+            written(json, key, revision, written.version(), written.createRevision());
+        } else if (result instanceof TxnResult.Deleted deleted) {
+            KeyJson.fields(json, new Outcome.Deleted(revision, deleted.deleted(), null));
+        } else if (result instanceof TxnResult.Incremented incremented) {
+            json.field("value", incremented.value());
+            written(json, key, revision, incremented.version(), incremented.createRevision());
+        }
+        json.endObject();
+    }
+
+    private static void written(JsonBuffer json, Key key, long revision, long version, long createRevision) {
+        KeyJson.fields(json, key, new Outcome.Written(revision, version, createRevision, null));
+    }
+}

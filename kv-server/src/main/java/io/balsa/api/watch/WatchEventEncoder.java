@@ -1,0 +1,85 @@
+package io.balsa.api.watch;
+
+import io.balsa.api.support.CommonParameters;
+import io.balsa.api.support.KeyJson;
+import io.balsa.http.JsonBuffer;
+import io.balsa.kv.Change;
+import io.balsa.kv.KeyValue;
+import io.balsa.watch.WatchEvent;
+import java.nio.ByteBuffer;
+
+/**
+ * The events of watches as text: a JSON object each, which is a line of its own, or one event of a stream of Server-Sent Events. What a
+ * client has written stays within the JSON, whose texts have no line ends. Owned by one event loop.
+ */
+final class WatchEventEncoder {
+    private static final String PUT = "put";
+    private static final String DELETE = "delete";
+    private static final String LOCK = "lock";
+
+    private final JsonBuffer json = new JsonBuffer();
+
+    /**
+     * @param asEvent for a stream of Server-Sent Events; else a line of JSON
+     * @param more see {@link io.balsa.watch.Watcher#changed}; only what has nothing behind it gets an id, so that a client which is
+     *     cut off goes on with a whole revision
+     */
+    ByteBuffer change(WatchEvent told, boolean asEvent, boolean more) {
+        return told.form((asEvent ? 2 : 0) + (more ? 1 : 0), change -> change(change, asEvent, more));
+    }
+
+    private ByteBuffer change(Change change, boolean asEvent, boolean more) {
+        KeyValue now = change.now();
+        Change.Lock lock = change.lock();
+        String type = lock != null ? LOCK : now == null ? DELETE : PUT;
+        begin(type);
+        json.field("revision", change.revision());
+        if (lock != null) {
+            json.textField("name", change.key().toBytes());
+            json.field("fence", lock.fence());
+            json.textField("value", CommonParameters.bytes(lock.value()));
+        } else if (now == null) {
+            json.textField("key", change.key().toBytes());
+            if (change.expired()) {
+                json.field("expired", true);
+            }
+        } else {
+            KeyJson.fields(json, now, true);
+        }
+        if (more) {
+            json.field("more", true);
+        }
+        return end(type, asEvent, more ? -1 : change.revision());
+    }
+
+    ByteBuffer progress(long revision, boolean asEvent) {
+        begin("progress");
+        json.field("revision", revision);
+        return end("progress", asEvent, revision);
+    }
+
+    ByteBuffer compacted(long oldest, boolean asEvent) {
+        begin("compacted");
+        json.field("oldest", oldest);
+        return end("compacted", asEvent, -1);
+    }
+
+    ByteBuffer noLeader(boolean asEvent) {
+        begin("no-leader");
+        return end("no-leader", asEvent, -1);
+    }
+
+    private void begin(String type) {
+        json.clear().beginObject();
+        json.field("type", type);
+    }
+
+    private ByteBuffer end(String type, boolean asEvent, long id) {
+        json.endObject();
+        if (!asEvent) {
+            return json.between("", "\n");
+        }
+        String idLine = id < 0 ? "" : "id: " + id + "\n";
+        return json.between(idLine + "event: " + type + "\ndata: ", "\n\n");
+    }
+}

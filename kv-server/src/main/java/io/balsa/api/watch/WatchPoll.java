@@ -1,0 +1,136 @@
+package io.balsa.api.watch;
+
+import io.balsa.api.support.Responses;
+import io.balsa.http.Exchange;
+import io.balsa.http.Headers;
+import io.balsa.http.Problem;
+import io.balsa.node.NodeStatus;
+import io.balsa.node.Refusal;
+import io.balsa.watch.Watch;
+import io.balsa.watch.WatchEvent;
+import io.balsa.watch.Watcher;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/** A watch whose answer is sent once something matched, or the time is over. Owned by its event loop. */
+final class WatchPoll implements Watcher {
+    private static final Problem.Code COMPACTED =
+            new Problem.Code(410, "compacted", "The changes asked for are no longer known");
+
+    private final Responses responses;
+    private final WatchEventEncoder texts;
+    private final Exchange exchange;
+    private final @Nullable Watch watch;
+
+    private final List<ByteBuffer> events = new ArrayList<>();
+    private long bytes;
+
+    /** @param open see {@link WatchStream} */
+    WatchPoll(
+            Responses responses, WatchEventEncoder texts, Exchange exchange, Function<Watcher, @Nullable Watch> open) {
+        this.responses = responses;
+        this.texts = texts;
+        this.exchange = exchange;
+        this.watch = open.apply(this);
+    }
+
+    boolean isRefused() {
+        return watch == null;
+    }
+
+    void start(long millisMax) {
+        if (watch != null) {
+            exchange.mayWaitLong(() -> endWith(Problem.stopping()));
+            watch.start(millisMax);
+        }
+    }
+
+    @Override
+    public boolean isReady() {
+        return true;
+    }
+
+    @Override
+    public void changed(WatchEvent change, boolean more) {
+        ByteBuffer event = texts.change(change, false, more);
+        events.add(event);
+        bytes += event.remaining();
+    }
+
+    @Override
+    public void upTo(long revision) {}
+
+    @Override
+    public void settled(long revision) {
+        if (!events.isEmpty()) {
+            answer(revision);
+        }
+    }
+
+    @Override
+    public void lost(long oldest) {
+        close();
+        exchange.send(Problem.of(
+                        COMPACTED,
+                        "some of these changes are no longer known; read the keys again, which tells the revision, and watch"
+                                + " from the one behind it")
+                .with("oldest", oldest));
+    }
+
+    @Override
+    public void denied() {
+        responses.denied(exchange, responses.node.access().userOf(responses.callers.credential(exchange)) != null);
+    }
+
+    @Override
+    public void leaderless() {
+        if (watch != null && watch.revision() < 0) {
+            timeIsUp(); // A watch that has begun has something to answer in time.
+        }
+    }
+
+    @Override
+    public void timeIsUp() {
+        NodeStatus status = responses.node.status();
+        endWith(responses.problem(status.leader() == null ? Refusal.NO_LEADER : Refusal.TIMEOUT, status.leader()));
+    }
+
+    /** Answers how far it is, or, if it has not begun, with {@code problem}. */
+    private void endWith(Problem problem) {
+        long told = watch == null ? -1 : watch.revision();
+        if (told >= 0) {
+            answer(told);
+        } else {
+            close();
+            exchange.send(problem);
+        }
+    }
+
+    private void answer(long told) {
+        close();
+        byte[] begin = "{\"events\":[".getBytes(StandardCharsets.US_ASCII);
+        byte[] end = ("],\"next\":" + (told + 1) + "}\n").getBytes(StandardCharsets.US_ASCII);
+        ByteBuffer body = ByteBuffer.allocate(Math.toIntExact(begin.length + bytes + end.length));
+        body.put(begin);
+        for (int i = 0; i < events.size(); i++) {
+            if (i > 0) {
+                body.put(body.position() - 1, (byte) ','); // In place of the line's end.
+            }
+            body.put(events.get(i));
+        }
+        if (!events.isEmpty()) {
+            body.position(body.position() - 1);
+        }
+        exchange.send(200, Headers.JSON, body.put(end).flip());
+    }
+
+    private void close() {
+        if (watch != null) {
+            watch.close();
+        }
+    }
+}

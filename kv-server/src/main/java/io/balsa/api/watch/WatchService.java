@@ -1,0 +1,141 @@
+package io.balsa.api.watch;
+
+import io.balsa.api.keys.KeyService;
+import io.balsa.api.lease.LockService;
+import io.balsa.api.support.ClusterAuthorizer;
+import io.balsa.api.support.Responses;
+import io.balsa.http.Accept;
+import io.balsa.http.Exchange;
+import io.balsa.http.Headers;
+import io.balsa.http.Parameter;
+import io.balsa.http.Parameters;
+import io.balsa.http.Problem;
+import io.balsa.http.Refused;
+import io.balsa.http.Routes;
+import io.balsa.http.Service;
+import io.balsa.kv.Credential;
+import io.balsa.kv.Key;
+import io.balsa.watch.Selection;
+import io.balsa.watch.Watch;
+import io.balsa.watch.WatchLoop;
+import io.balsa.watch.Watcher;
+import io.balsa.watch.Watches;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/** {@code /v1/watch}: what happens to keys and locks, as it happens. */
+public final class WatchService implements Service {
+    /** Keys, prefixes and locks of one watch. */
+    public static final int SELECTORS_MAX = 16;
+
+    public static final long WAIT_MILLIS_MAX = 60_000;
+
+    /** As long as this a client may stop reading. */
+    private static final long STALL_MILLIS_MAX = TimeUnit.MINUTES.toMillis(10);
+
+    private static final Parameter PREFIX = new Parameter("prefix");
+    private static final Parameter KEY = new Parameter("key");
+    private static final Parameter LOCK = new Parameter("lock");
+    private static final Parameter FROM = new Parameter("from");
+    private static final Parameter INITIAL = new Parameter("initial");
+    private static final Parameter WAIT = new Parameter("wait");
+
+    private static final String EVENTS = "text/event-stream";
+    private static final String LINES = "application/x-ndjson";
+    private static final CharSequence EVENTS_TYPE = Headers.of(EVENTS);
+    private static final CharSequence LINES_TYPE = Headers.of(LINES);
+    private static final CharSequence BUFFERING = Headers.of("X-Accel-Buffering");
+    private static final CharSequence NO = Headers.of("no");
+
+    private final Responses responses;
+    private final Watches watches;
+    private final ClusterAuthorizer authorizer;
+    private final WatchEventEncoder texts = new WatchEventEncoder();
+
+    public WatchService(Responses responses, Watches watches, ClusterAuthorizer authorizer) {
+        this.authorizer = authorizer;
+        this.responses = responses;
+        this.watches = watches;
+    }
+
+    @Override
+    public void register(Routes routes) {
+        WatchLoop own = watches.on(routes::execute, responses.node);
+        routes.every(WatchLoop.TICK_MILLIS, own::tick);
+        routes.get("/v1/watch", exchange -> watch(exchange, own))
+                .parameters(PREFIX, KEY, LOCK, FROM, INITIAL, WAIT)
+                .repeats(PREFIX, KEY, LOCK);
+    }
+
+    private void watch(Exchange exchange, WatchLoop own) {
+        Selection selection = selection(exchange.parameters(), responses.callers.credential(exchange));
+        authorizer.watches(exchange, selection::isAllowed, () -> watch(exchange, own, selection));
+    }
+
+    private void watch(Exchange exchange, WatchLoop own, Selection selection) {
+        Parameters parameters = exchange.parameters();
+        long from = from(exchange);
+        boolean initial = parameters.flag(INITIAL);
+        Function<Watcher, @Nullable Watch> open = watcher -> own.watch(selection, from, initial, watcher);
+        if (parameters.has(WAIT)) {
+            if (initial) {
+                throw new Refused(Problem.badRequest(
+                        "the parameter 'wait' does not go together with 'initial'; read the keys, which tells the revision, and"
+                                + " wait from the one behind it"));
+            }
+            long millis = parameters.millis(WAIT, WAIT_MILLIS_MAX, WAIT_MILLIS_MAX);
+            WatchPoll poll = new WatchPoll(responses, texts, exchange, open);
+            refuseIf(poll.isRefused());
+            poll.start(millis);
+            return;
+        }
+        boolean asEvents = !Accept.prefers(exchange.head().accept(), LINES, EVENTS);
+        WatchStream stream = new WatchStream(
+                texts, asEvents, () -> responses.deniedInPart(exchange, null, responses.user(exchange) != null), open);
+        refuseIf(stream.isRefused());
+        exchange.mayStall(STALL_MILLIS_MAX);
+        exchange.dependsOnAccept();
+        exchange.header(BUFFERING, NO); // Else nginx keeps events until it has some kilobytes of them.
+        exchange.stream(200, asEvents ? EVENTS_TYPE : LINES_TYPE, stream);
+    }
+
+    private void refuseIf(boolean tooMany) {
+        if (tooMany) {
+            throw new Refused(
+                    Problem.busy("this server has too many watches", Watches.WATCHES_MAX, Watches.WATCHES_MAX + 1L));
+        }
+    }
+
+    private static Selection selection(Parameters parameters, Credential caller) {
+        List<byte[]> keys = parameters.all(KEY);
+        List<byte[]> prefixes = parameters.all(PREFIX);
+        List<byte[]> locks = parameters.all(LOCK);
+        if (keys.size() + prefixes.size() + locks.size() > SELECTORS_MAX) {
+            throw new Refused(Problem.badRequest("a watch has at most " + SELECTORS_MAX
+                    + " keys, prefixes and locks; open another one for the rest"));
+        }
+        keys.forEach(KeyService::key);
+        locks.forEach(LockService::name);
+        for (byte[] prefix : prefixes) {
+            if (prefix.length > Key.BYTES_MAX) {
+                throw new Refused(Problem.tooLarge("the parameter 'prefix'", Key.BYTES_MAX, prefix.length));
+            }
+        }
+        boolean all = keys.isEmpty() && prefixes.isEmpty() && locks.isEmpty();
+        return new Selection(keys, all ? List.of(new byte[0]) : prefixes, locks, caller);
+    }
+
+    /** The first revision that is wanted; -1: from now on. Who was cut off knows best where to go on. */
+    private static long from(Exchange exchange) {
+        String last = exchange.head().lastEventId();
+        if (last == null || last.isEmpty()) {
+            return exchange.parameters().revision(FROM);
+        }
+        if (!last.matches("[0-9]{1,18}")) {
+            throw new Refused(Problem.badRequest("the header Last-Event-ID is the id of an event of such a stream"));
+        }
+        return Long.parseLong(last) + 1;
+    }
+}

@@ -1,0 +1,114 @@
+package io.balsa.api.watch;
+
+import io.balsa.http.ResponseStream;
+import io.balsa.watch.Watch;
+import io.balsa.watch.WatchEvent;
+import io.balsa.watch.WatchLoop;
+import io.balsa.watch.Watcher;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/** A watch as an answer that goes on until the client leaves or the server stops. Owned by its event loop. */
+final class WatchStream implements ResponseStream.Source, Watcher {
+    /** Read only after the server has ended a stream: a browser comes back sooner than after its own 3 s or more. */
+    private static final byte[] RETRY = "retry: 1000\n\n".getBytes(StandardCharsets.US_ASCII);
+
+    private final WatchEventEncoder texts;
+    private final boolean asEvents;
+    private final Runnable auditDenial;
+    private final @Nullable Watch watch;
+    private @Nullable ResponseStream stream;
+
+    /** @param open makes the watch for this watcher, as {@link WatchLoop#watch} does */
+    WatchStream(
+            WatchEventEncoder texts, boolean asEvents, Runnable auditDenial, Function<Watcher, @Nullable Watch> open) {
+        this.texts = texts;
+        this.asEvents = asEvents;
+        this.auditDenial = auditDenial;
+        this.watch = open.apply(this);
+    }
+
+    /** There are too many others. */
+    boolean isRefused() {
+        return watch == null;
+    }
+
+    @Override
+    public void proceed(ResponseStream begun) {
+        if (watch == null) {
+            return;
+        }
+        if (stream != null) {
+            watch.proceed();
+            return;
+        }
+        stream = begun;
+        if (asEvents) {
+            begun.write(ByteBuffer.wrap(RETRY));
+        }
+        watch.start(-1);
+    }
+
+    @Override
+    public void stopping(ResponseStream ending) {
+        long told = watch == null ? -1 : watch.revision();
+        if (told >= 0) {
+            upTo(told); // The client goes on from there at another server.
+        }
+        ending.end();
+    }
+
+    @Override
+    public boolean isResumable() {
+        return true;
+    }
+
+    @Override
+    public void closed() {
+        if (watch != null) {
+            watch.close();
+        }
+    }
+
+    private void write(ByteBuffer event) {
+        if (stream != null) {
+            stream.write(event);
+        }
+    }
+
+    @Override
+    public boolean isReady() {
+        return stream != null && stream.isWritable();
+    }
+
+    @Override
+    public void changed(WatchEvent change, boolean more) {
+        write(texts.change(change, asEvents, more));
+    }
+
+    @Override
+    public void upTo(long revision) {
+        write(texts.progress(revision, asEvents));
+    }
+
+    @Override
+    public void lost(long oldest) {
+        write(texts.compacted(oldest, asEvents));
+    }
+
+    /** Who comes back hears why. */
+    @Override
+    public void denied() {
+        auditDenial.run();
+        if (stream != null) {
+            stream.end();
+        }
+    }
+
+    @Override
+    public void leaderless() {
+        write(texts.noLeader(asEvents));
+    }
+}

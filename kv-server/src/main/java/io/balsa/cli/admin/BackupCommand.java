@@ -1,0 +1,139 @@
+package io.balsa.cli.admin;
+
+import io.balsa.backup.BackupReader;
+import io.balsa.cli.support.ClientCommand;
+import io.balsa.cli.support.ExitCodes;
+import io.balsa.cli.support.RawArguments;
+import io.balsa.client.BalsaClient;
+import java.io.FilterOutputStream;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.channels.Channels;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Instant;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code balsa backup}: everything in one file, which has its name only once it is whole. */
+@Command(
+        name = "backup",
+        mixinStandardHelpOptions = true,
+        description = {
+            "Write everything that the cluster holds to a file, while it works on.",
+            "All that was acknowledged before is in it. The file is checked, and has its name only once it is whole.",
+            "In a directory, it is named by its time."
+        },
+        footerHeading = "%nExample:%n",
+        footer = {
+            "  balsa backup all.backup",
+            "  balsa restore all.backup --check",
+            "  balsa backup --keep 14 /var/backups/balsa"
+        })
+public final class BackupCommand extends ClientCommand {
+    private static final long PROGRESS_NANOS = TimeUnit.SECONDS.toNanos(5);
+
+    @Parameters(paramLabel = "FILE", description = "The new file, readable by you alone, or the directory for it.")
+    private String name = "";
+
+    @Option(names = "--force", description = "Replace a file that is there.")
+    private boolean force;
+
+    @Option(
+            names = "--keep",
+            paramLabel = "COUNT",
+            description = "Then delete those in the directory that are older than the last COUNT.")
+    private @Nullable Integer keep;
+
+    @Override
+    protected int call(BalsaClient client) throws IOException, InterruptedException {
+        Path file = RawArguments.file(name);
+        if (keep != null && keep < 1) {
+            throw new IllegalArgumentException("--keep needs a count of 1 or more");
+        }
+        if (Files.isDirectory(file)) {
+            BackupDirectory shelf = new BackupDirectory(file);
+            Path next = shelf.next(Instant.now());
+            Integer count = keep;
+            return write(client, next, next.toString(), () -> count == null ? 0 : shelf.keep(count, next));
+        }
+        if (keep != null) {
+            throw new IllegalArgumentException("--keep needs a directory, and " + name + " is none");
+        }
+        return write(client, file, name, () -> 0);
+    }
+
+    /** Deletes what is too old, and says how many. */
+    private interface TidyUp {
+        int run() throws IOException;
+    }
+
+    private int write(BalsaClient client, Path file, String shown, TidyUp tidyUp)
+            throws IOException, InterruptedException {
+        if (Files.exists(file) && !force) {
+            throw new IllegalArgumentException(shown + " exists, and is not replaced without --force");
+        }
+        Path part = file.resolveSibling(file.getFileName() + ".part");
+        Files.deleteIfExists(part);
+        long bytes;
+        long records;
+        try {
+            try (FileChannel channel = FileChannel.open(
+                    part,
+                    Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE),
+                    PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")))) {
+                bytes = client.backup(new Progress(Channels.newOutputStream(channel)));
+                channel.force(true);
+            }
+            records = check(part);
+            Files.move(part, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+        } finally {
+            Files.deleteIfExists(part);
+        }
+        int deleted = tidyUp.run();
+        String older = deleted == 0 ? "" : "; deleted " + deleted + " older";
+        print(shown + " has " + bytes + " bytes and is whole" + older, json -> {
+            json.writeStringField("file", shown);
+            json.writeNumberField("bytes", bytes);
+            json.writeNumberField("records", records);
+            json.writeNumberField("deleted", deleted);
+        });
+        return ExitCodes.OK;
+    }
+
+    private static long check(Path part) throws IOException {
+        try {
+            return BackupReader.check(part);
+        } catch (IOException damaged) {
+            throw new IOException("the backup cannot be used: " + damaged.getMessage(), damaged);
+        }
+    }
+
+    /** Says now and then how far it is. */
+    private final class Progress extends FilterOutputStream {
+        private long bytes;
+        private long toldAtNanos = System.nanoTime();
+
+        Progress(OutputStream out) {
+            super(out);
+        }
+
+        @Override
+        public void write(byte[] source, int from, int length) throws IOException {
+            out.write(source, from, length);
+            bytes += length;
+            if (System.nanoTime() - toldAtNanos > PROGRESS_NANOS) {
+                toldAtNanos = System.nanoTime();
+                line().getErr().println((bytes >> 20) + " MiB so far");
+            }
+        }
+    }
+}

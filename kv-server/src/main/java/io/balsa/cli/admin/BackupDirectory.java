@@ -1,0 +1,73 @@
+package io.balsa.cli.admin;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/** A directory with one cluster's backups, each named by its time in UTC: in the order of their names, they are in time's. */
+public final class BackupDirectory {
+    private static final DateTimeFormatter NAME = DateTimeFormatter.ofPattern(
+                    "'balsa-'uuuuMMdd'T'HHmmss'Z.backup'", Locale.ROOT)
+            .withZone(ZoneOffset.UTC);
+    /** Also those that never became whole, since their process was killed. */
+    private static final Pattern OURS = Pattern.compile("balsa-\\d{8}T\\d{6}Z\\.backup(\\.part)?");
+
+    private final Path directory;
+
+    public BackupDirectory(Path directory) {
+        this.directory = directory;
+    }
+
+    /** When the newest whole one was made; empty when there is none. */
+    public Optional<Instant> newest() throws IOException {
+        try (Stream<Path> files = Files.list(directory)) {
+            return files.map(file -> file.getFileName().toString())
+                    .filter(name -> OURS.matcher(name).matches() && !name.endsWith(".part"))
+                    .max(Comparator.naturalOrder())
+                    .map(name -> NAME.parse(name, Instant::from));
+        }
+    }
+
+    Path next(Instant now) {
+        return directory.resolve(NAME.format(now));
+    }
+
+    /**
+     * Deletes what is older than the last {@code count} whole ones. Other files stay.
+     *
+     * @param newest stays whatever the clock said when it was made
+     * @return how many whole ones are gone
+     */
+    int keep(int count, Path newest) throws IOException {
+        List<Path> older = new ArrayList<>();
+        try (Stream<Path> files = Files.list(directory)) {
+            files.filter(file -> !file.equals(newest))
+                    .filter(file -> OURS.matcher(file.getFileName().toString()).matches())
+                    .forEach(older::add);
+        }
+        older.sort(Collections.reverseOrder());
+        int kept = 1;
+        int deleted = 0;
+        for (Path file : older) {
+            boolean whole = !file.toString().endsWith(".part");
+            if (kept < count) {
+                kept += whole ? 1 : 0;
+            } else {
+                Files.deleteIfExists(file);
+                deleted += whole ? 1 : 0;
+            }
+        }
+        return deleted;
+    }
+}

@@ -1,0 +1,158 @@
+package io.balsa.cli.admin;
+
+import io.balsa.cli.cluster.Survey;
+import io.balsa.cli.cluster.Surveyor;
+import io.balsa.cli.support.ClientOptions;
+import io.balsa.cli.support.ExitCodes;
+import io.balsa.client.BalsaClient;
+import io.balsa.client.ClusterStatus;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.util.Objects;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** {@code balsa member}: who belongs to the cluster, and changing that. */
+@Command(
+        name = "member",
+        mixinStandardHelpOptions = true,
+        synopsisSubcommandLabel = "COMMAND",
+        description = "Show the servers of the cluster, add or remove one, make a learner a voter.",
+        subcommands = {
+            MemberCommand.ListMembers.class,
+            MemberCommand.AddMember.class,
+            MemberCommand.RemoveMember.class,
+            MemberCommand.PromoteMember.class
+        },
+        footerHeading = "%nExample: replace n3 by n4%n",
+        footer = {
+            "  balsa server --id n4 --data-dir data/n4 \\",
+            "    --http 127.0.0.1:8084 --raft 127.0.0.1:9084 --join",
+            "  balsa member add n4=127.0.0.1:9084",
+            "  balsa member list",
+            "  balsa member remove n3"
+        })
+public final class MemberCommand {
+    private MemberCommand() {}
+
+    /** The options and the output that all four subcommands share. */
+    abstract static class Members implements Callable<Integer> {
+        @Spec
+        private @Nullable CommandSpec spec;
+
+        @Mixin
+        final ClientOptions options = new ClientOptions();
+
+        final void print(MemberTable members) throws IOException {
+            PrintWriter out = Objects.requireNonNull(spec).commandLine().getOut();
+            if (options.json()) {
+                members.printJson(out);
+            } else {
+                members.print(out);
+            }
+        }
+    }
+
+    /** A change, of the members at a certain revision or at any. */
+    abstract static class Change extends Members {
+        @Option(
+                names = "--if-revision",
+                paramLabel = "N",
+                description = "Only if the members are at revision N, as 'member list' shows it; else exit code 3.")
+        @Nullable
+        Long revision;
+
+        abstract ClusterStatus call(BalsaClient client);
+
+        @Override
+        public final Integer call() throws IOException {
+            try (BalsaClient client = options.open()) {
+                print(new MemberTable(call(client), null));
+            }
+            return ExitCodes.OK;
+        }
+    }
+
+    @Command(
+            name = "list",
+            mixinStandardHelpOptions = true,
+            description = "Show the members, their health, and how many more may fail right now.",
+            footerHeading = "%nExample:%n",
+            footer = {"  balsa member list", "  balsa member list --output json"})
+    static final class ListMembers extends Members {
+        @Override
+        public Integer call() throws IOException, InterruptedException {
+            Survey survey = Surveyor.ofEndpoints(options).surveyUntil(Survey::hasCluster);
+            if (!survey.hasCluster()) {
+                throw new IOException("could not check the cluster at " + String.join(", ", options.endpoints()) + ": "
+                        + survey.failures());
+            }
+            print(MemberTable.of(survey));
+            return survey.hasConflicts() ? ExitCodes.NOT_APPLIED : ExitCodes.OK;
+        }
+    }
+
+    @Command(
+            name = "add",
+            mixinStandardHelpOptions = true,
+            description = "Add a server that was started with --join. It becomes a voter once it has caught up.",
+            footerHeading = "%nExample:%n",
+            footer = {"  balsa member add n4=127.0.0.1:9084", "  balsa member add n5=10.0.0.5:9081 --learner"})
+    static final class AddMember extends Change {
+        @Parameters(
+                paramLabel = "nN=HOST:PORT",
+                description = "The new server and where it listens for others (--raft).")
+        private String server = "";
+
+        @Option(names = "--learner", description = "It stays a learner until 'member promote'.")
+        private boolean learner;
+
+        @Override
+        ClusterStatus call(BalsaClient client) {
+            int equals = server.indexOf('=');
+            if (equals < 0) {
+                throw new IllegalArgumentException("'" + server + "' does not look like n4=127.0.0.1:9084");
+            }
+            return client.addMember(server.substring(0, equals), server.substring(equals + 1), !learner, revision);
+        }
+    }
+
+    @Command(
+            name = "remove",
+            mixinStandardHelpOptions = true,
+            description =
+                    "Remove a server, and stop it afterwards. Refused if the live voters left would be no majority.",
+            footerHeading = "%nExample:%n",
+            footer = {"  balsa member remove n3", "  balsa member remove n3 --if-revision 57"})
+    static final class RemoveMember extends Change {
+        @Parameters(paramLabel = "nN", description = "The server.")
+        private String id = "";
+
+        @Override
+        ClusterStatus call(BalsaClient client) {
+            return client.removeMember(id, revision);
+        }
+    }
+
+    @Command(
+            name = "promote",
+            mixinStandardHelpOptions = true,
+            description = "Make a learner that has caught up a voter.",
+            footerHeading = "%nExample:%n",
+            footer = "  balsa member promote n5")
+    static final class PromoteMember extends Change {
+        @Parameters(paramLabel = "nN", description = "The learner.")
+        private String id = "";
+
+        @Override
+        ClusterStatus call(BalsaClient client) {
+            return client.promoteMember(id, revision);
+        }
+    }
+}

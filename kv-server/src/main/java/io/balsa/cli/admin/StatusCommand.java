@@ -1,0 +1,149 @@
+package io.balsa.cli.admin;
+
+import com.fasterxml.jackson.core.JsonGenerator;
+import io.balsa.cli.cluster.HealthOutput;
+import io.balsa.cli.cluster.Response;
+import io.balsa.cli.cluster.Survey;
+import io.balsa.cli.cluster.Surveyor;
+import io.balsa.cli.support.ClientOptions;
+import io.balsa.cli.support.ExitCodes;
+import io.balsa.cli.support.Json;
+import io.balsa.cli.support.Table;
+import io.balsa.health.ClusterHealth;
+import io.balsa.health.ClusterHealth.MemberState;
+import io.balsa.health.JsonObject;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.Callable;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Spec;
+
+/** {@code balsa status}. */
+@Command(
+        name = "status",
+        mixinStandardHelpOptions = true,
+        description = {
+            "Show every server's role and progress, and the health of the cluster.",
+            "Exit code 4 if no leader is found, or if the endpoints do not form one cluster."
+        },
+        footerHeading = "%nExample:%n",
+        footer = {"  balsa status", "  balsa status --output json"})
+public final class StatusCommand implements Callable<Integer> {
+    /** Not on this machine alone. */
+    private static final Pattern PLAIN_TO_OTHERS =
+            Pattern.compile("(?i)http://(?!localhost[:/]|localhost$|127\\.|\\[::1]).*");
+
+    @Spec
+    private @Nullable CommandSpec spec;
+
+    @Mixin
+    private final ClientOptions options = new ClientOptions();
+
+    /** A member, or an endpoint that is none. The id is empty if it is not known. */
+    private record Row(
+            String id,
+            Survey.Server server,
+            MemberState state,
+            @Nullable JsonObject relayed) {
+        JsonObject status() {
+            return server.status().isOk() || relayed == null ? server.status().body() : relayed;
+        }
+    }
+
+    @Override
+    public Integer call() throws IOException, InterruptedException {
+        PrintWriter out = Objects.requireNonNull(spec).commandLine().getOut();
+        Surveyor surveyor = Surveyor.ofAllMembers(options);
+        Survey survey = surveyor.survey();
+        Map<String, JsonObject> relayed = surveyor.relayedStatuses(survey);
+        ClusterHealth health = survey.health();
+        List<Row> rows = new ArrayList<>();
+        for (JsonObject member : survey.members()) {
+            String id = member.text("id");
+            rows.add(new Row(id, survey.serverOf(member), health.stateOf(id), relayed.get(id)));
+        }
+        survey.outsiders().forEach(server -> rows.add(new Row(server.id(), server, MemberState.UNKNOWN, null)));
+        if (options.json()) {
+            for (Row row : rows) {
+                Json.line(out, json -> write(json, row, health));
+            }
+        } else {
+            Table table = new Table(
+                    "SERVER", "ROLE", "TERM", "LEADER", "COMMITTED", "APPLIED", "REVISION", "VERSION", "URL", "HEALTH");
+            rows.forEach(row -> table.row(cells(row)));
+            table.print(out);
+            HealthOutput.print(out, health);
+            warn(out, rows.stream().map(row -> row.server().url()).toList());
+        }
+        boolean hasLeader = survey.servers().stream().anyMatch(Survey.Server::isLeader)
+                || health.stateOf(survey.cluster().text("leader")) == MemberState.UP;
+        return hasLeader && !survey.hasConflicts() ? ExitCodes.OK : ExitCodes.NOT_APPLIED;
+    }
+
+    /** Names the servers that others can listen to. */
+    private static void warn(PrintWriter out, Collection<String> urls) {
+        List<String> plain = urls.stream()
+                .filter(url -> PLAIN_TO_OTHERS.matcher(url).matches())
+                .toList();
+        if (!plain.isEmpty()) {
+            out.println();
+            out.println("Not encrypted, and open to everybody on that network (docs/SECURITY.md): "
+                    + String.join(", ", plain));
+        }
+    }
+
+    private static String[] cells(Row row) {
+        Response response = row.server().status();
+        JsonObject status = row.status();
+        return Stream.of(
+                        row.id(),
+                        status.has("role") ? status.text("role") : "unreachable",
+                        status.text("term"),
+                        status.text("leader"),
+                        status.text("commitIndex"),
+                        status.text("lastApplied"),
+                        status.text("revision"),
+                        status.text("version"),
+                        row.server().url(),
+                        row.state().label() + (response.isOk() ? "" : " (" + response.failure() + ")"))
+                .map(cell -> cell.isEmpty() ? "-" : cell)
+                .toArray(String[]::new);
+    }
+
+    /** Programs expect one line per server, so each line repeats the cluster's health. */
+    private static void write(JsonGenerator json, Row row, ClusterHealth health) throws IOException {
+        Response response = row.server().status();
+        JsonObject status = row.status();
+        json.writeStringField("url", row.server().url());
+        json.writeBooleanField("reachable", response.isOk());
+        if (!row.id().isEmpty()) {
+            json.writeStringField("id", row.id());
+        }
+        if (status.has("role")) {
+            json.writeStringField("role", status.text("role"));
+            json.writeNumberField("term", status.number("term", 0));
+            json.writeStringField("leader", status.textOrNull("leader"));
+            for (String name : List.of("commitIndex", "lastApplied", "revision")) {
+                json.writeNumberField(name, status.number(name, 0));
+            }
+            json.writeStringField("version", status.text("version"));
+        }
+        if (!response.isOk()) {
+            json.writeStringField("error", response.failure());
+        }
+        json.writeStringField("health", row.state().label());
+        json.writeObjectFieldStart("cluster");
+        HealthOutput.write(json, health);
+        json.writeEndObject();
+    }
+}

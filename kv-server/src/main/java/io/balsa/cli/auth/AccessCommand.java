@@ -1,0 +1,122 @@
+package io.balsa.cli.auth;
+
+import com.fasterxml.jackson.core.JsonGenerator;
+import io.balsa.cli.support.ClientCommand;
+import io.balsa.cli.support.ExitCodes;
+import io.balsa.cli.support.Json;
+import io.balsa.cli.support.Table;
+import io.balsa.client.AccessStatus;
+import io.balsa.client.BalsaClient;
+import io.balsa.client.NewToken;
+import java.io.IOException;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+
+/** {@code balsa access}: whether everybody may do everything. */
+@Command(
+        name = "access",
+        mixinStandardHelpOptions = true,
+        synopsisSubcommandLabel = "COMMAND",
+        description = "Turn access control on or off. While it is off, everybody may do everything.",
+        subcommands = {AccessCommand.On.class, AccessCommand.Off.class, AccessCommand.Status.class},
+        footerHeading = "%nExample: let the application app use the keys below app/, and nobody else%n",
+        footer = {
+            "  balsa role set app --grant read,write,watch:app/",
+            "  balsa user set app --role app",
+            "  balsa token new app --write app.token",
+            "  balsa access on --write operator.token",
+            "  balsa get app/greeting --token-file app.token"
+        })
+public final class AccessCommand {
+    private AccessCommand() {}
+
+    /** {@code balsa access on}. */
+    @Command(
+            name = "on",
+            mixinStandardHelpOptions = true,
+            description = {
+                "Turn access control on, and print a token of the user operator, who may do everything.",
+                "Nobody shows it again. Nothing is printed if access control was on before."
+            },
+            footerHeading = "%nExample:%n",
+            footer = {
+                "  balsa access on --write operator.token",
+                "  export BALSA_TOKEN_FILE=$PWD/operator.token",
+                "  balsa access status"
+            })
+    static final class On extends TokenIssuingCommand {
+        @Override
+        @Nullable
+        NewToken make(BalsaClient client) throws IOException {
+            NewToken made = client.access().enable().orElse(null);
+            if (made == null && json()) {
+                Json.line(line().getOut(), json -> json.writeBooleanField("enabled", true));
+            } else if (made == null) {
+                line().getErr()
+                        .println("balsa: access control was on before; for a new token: balsa token new operator");
+            }
+            return made;
+        }
+
+        /** Else nobody could turn access control off. */
+        @Override
+        void takeBack(BalsaClient client, NewToken lost) {
+            try (BalsaClient operator = client().token(lost.secret()).build()) {
+                operator.access().disable();
+            }
+        }
+
+        @Override
+        void describe(JsonGenerator json, NewToken made) throws IOException {
+            json.writeBooleanField("enabled", true);
+            json.writeStringField("user", made.user());
+        }
+    }
+
+    /** {@code balsa access off}. */
+    @Command(
+            name = "off",
+            mixinStandardHelpOptions = true,
+            description = "Turn authentication off, even on servers started with --auth. Roles, users and tokens stay.",
+            footerHeading = "%nExample:%n",
+            footer = "  balsa access off --token-file operator.token")
+    static final class Off extends ClientCommand {
+        @Override
+        protected int call(BalsaClient client) throws IOException {
+            client.access().disable();
+            print("access control is off", json -> json.writeBooleanField("enabled", false));
+            return ExitCodes.OK;
+        }
+    }
+
+    /** {@code balsa access status}. */
+    @Command(
+            name = "status",
+            mixinStandardHelpOptions = true,
+            description = "Print whether access control is on, and who you are to the servers.",
+            footerHeading = "%nExample:%n",
+            footer = "  balsa access status --token-file app.token")
+    static final class Status extends ClientCommand {
+        @Override
+        protected int call(BalsaClient client) throws IOException {
+            AccessStatus status = client.access().whoAmI();
+            print(text(status), json -> {
+                json.writeBooleanField("enabled", status.enabled());
+                json.writeStringField("user", status.user());
+                Json.strings(json, "roles", status.roles());
+            });
+            return ExitCodes.OK;
+        }
+
+        private static String text(AccessStatus status) {
+            String who = status.user() == null
+                    ? "the servers do not know you"
+                    : "you are " + status.user() + ", with "
+                            + (status.roles().isEmpty()
+                                    ? "no role"
+                                    : (status.roles().size() == 1 ? "the role " : "the roles ")
+                                            + String.join(", ", status.roles()));
+            return Table.cell("access control is " + (status.enabled() ? "on" : "off") + "; " + who, Integer.MAX_VALUE);
+        }
+    }
+}

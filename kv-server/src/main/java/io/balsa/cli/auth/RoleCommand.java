@@ -1,0 +1,162 @@
+package io.balsa.cli.auth;
+
+import io.balsa.cli.support.ClientCommand;
+import io.balsa.cli.support.ExitCodes;
+import io.balsa.cli.support.Json;
+import io.balsa.cli.support.Table;
+import io.balsa.client.BalsaClient;
+import io.balsa.client.ClusterRight;
+import io.balsa.client.Right;
+import io.balsa.client.Role;
+import java.io.IOException;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Set;
+import java.util.stream.Collectors;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.ITypeConverter;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.TypeConversionException;
+
+/** {@code balsa role}: what users may do. */
+@Command(
+        name = "role",
+        mixinStandardHelpOptions = true,
+        synopsisSubcommandLabel = "COMMAND",
+        description = "Show, set or delete roles: what the users that have them may do.",
+        subcommands = {RoleCommand.ListRoles.class, RoleCommand.SetRole.class, RoleCommand.DeleteRole.class},
+        footerHeading = "%nExample:%n",
+        footer = {
+            "  balsa role set app --grant read,write:app/ --grant lock:jobs/ --cluster view",
+            "  balsa role list",
+            "  balsa role delete app"
+        })
+public final class RoleCommand {
+    private RoleCommand() {}
+
+    /** What two of them have in common. */
+    abstract static class Roles extends ClientCommand {
+        final void print(List<Role> roles) throws IOException {
+            if (json()) {
+                for (Role role : roles) {
+                    Json.line(line().getOut(), json -> Json.role(json, role));
+                }
+                return;
+            }
+            Table table = new Table("ROLE", "CLUSTER", "RIGHTS", "PREFIX");
+            for (Role role : roles) {
+                String cluster = role.cluster() == ClusterRight.NONE ? "-" : Json.word(role.cluster());
+                for (Role.Grant grant : role.grants()) {
+                    String rights = grant.rights().stream().map(Json::word).collect(Collectors.joining(","));
+                    table.row(role.name(), cluster, rights, grant.prefix().isEmpty() ? "(all)" : grant.prefix());
+                }
+                if (role.grants().isEmpty()) {
+                    table.row(role.name(), cluster, "-", "-");
+                }
+            }
+            table.print(line().getOut());
+        }
+    }
+
+    /** {@code balsa role list}. */
+    @Command(
+            name = "list",
+            mixinStandardHelpOptions = true,
+            description = "Show all roles, a line for each prefix. With --output json, one document a line.",
+            footerHeading = "%nExample:%n",
+            footer = "  balsa role list")
+    static final class ListRoles extends Roles {
+        @Override
+        protected int call(BalsaClient client) throws IOException {
+            print(client.access().roles());
+            return ExitCodes.OK;
+        }
+    }
+
+    /** {@code balsa role set}. */
+    @Command(
+            name = "set",
+            mixinStandardHelpOptions = true,
+            description = "Make a role, or replace it: what is not granted here is not allowed any more.",
+            footerHeading = "%nExample:%n",
+            footer = {
+                "  balsa role set app --grant read,write:app/ --grant lock:jobs/ --cluster view",
+                "  balsa role set auditor --grant read,watch:      # every key"
+            })
+    static final class SetRole extends Roles {
+        @Parameters(paramLabel = "ROLE", description = "Its name: letters, digits and . _ - @")
+        private String name = "";
+
+        @Option(
+                names = "--grant",
+                paramLabel = "RIGHTS:PREFIX",
+                converter = GrantConverter.class,
+                description = {
+                    "What is allowed for keys that begin with PREFIX: read, write or watch them, lock to take locks whose",
+                    "names do. Separated by commas; may be repeated."
+                })
+        private List<Role.Grant> grants = List.of();
+
+        @Option(
+                names = "--cluster",
+                paramLabel = "view|backup|operate",
+                description = {
+                    "view: status, metrics, members, elections. backup: also download backups.",
+                    "operate: also change members, leadership, roles and users."
+                })
+        private ClusterRight cluster = ClusterRight.NONE;
+
+        @Override
+        protected int call(BalsaClient client) throws IOException {
+            if (grants.isEmpty() && cluster == ClusterRight.NONE) {
+                throw new IllegalArgumentException("a role needs --grant or --cluster");
+            }
+            print(List.of(client.access().putRole(new Role(name, grants, cluster))));
+            return ExitCodes.OK;
+        }
+    }
+
+    /** {@code balsa role delete}. */
+    @Command(
+            name = "delete",
+            mixinStandardHelpOptions = true,
+            description = "Delete a role that no user has.",
+            footerHeading = "%nExample:%n",
+            footer = "  balsa role delete app")
+    static final class DeleteRole extends ClientCommand {
+        @Parameters(paramLabel = "ROLE", description = "Its name.")
+        private String name = "";
+
+        @Override
+        protected int call(BalsaClient client) throws IOException {
+            return deleted(client.access().deleteRole(name), "role", name);
+        }
+    }
+
+    /** Reads {@code read,write:app/}. */
+    static final class GrantConverter implements ITypeConverter<Role.Grant> {
+        @Override
+        public Role.Grant convert(String text) {
+            int colon = text.indexOf(':');
+            if (colon < 0) {
+                throw new TypeConversionException("a grant looks like read,write:app/, not '" + text + "'");
+            }
+            Set<Right> rights = EnumSet.noneOf(Right.class);
+            for (String word : text.substring(0, colon).split(",", -1)) {
+                rights.add(right(word));
+            }
+            return new Role.Grant(text.substring(colon + 1), rights);
+        }
+
+        private static Right right(String word) {
+            for (Right right : Right.values()) {
+                if (Json.word(right).equals(word.toLowerCase(Locale.ROOT))) {
+                    return right;
+                }
+            }
+            throw new TypeConversionException("a right is read, write, lock or watch, not '" + word + "'");
+        }
+    }
+}

@@ -1,0 +1,61 @@
+package io.balsa.cli.auth;
+
+import io.balsa.cli.support.RawArguments;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.FileAlreadyExistsException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.Set;
+
+/** A new file that only its owner can read. It is gone again when nothing is written. */
+final class SecretFile implements AutoCloseable {
+    private final String name;
+    private final Path path;
+    private final FileChannel channel;
+    private boolean isWritten;
+
+    /** Throws IllegalArgumentException where it cannot be made, for instance as there is one. */
+    SecretFile(String name) {
+        this.name = name;
+        this.path = RawArguments.file(name);
+        try {
+            channel = FileChannel.open(
+                    path,
+                    Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE),
+                    PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
+        } catch (FileAlreadyExistsException taken) {
+            throw new IllegalArgumentException(name + " exists, and is not overwritten", taken);
+        } catch (IOException impossible) {
+            throw new IllegalArgumentException("cannot make " + name + ": " + impossible, impossible);
+        }
+    }
+
+    /** As a line; on the disk when this returns. */
+    void write(String secret) throws IOException {
+        ByteBuffer bytes = StandardCharsets.US_ASCII.encode(secret + "\n");
+        while (bytes.hasRemaining()) {
+            channel.write(bytes);
+        }
+        channel.force(true);
+        isWritten = true;
+    }
+
+    @Override
+    public void close() throws IOException {
+        channel.close();
+        if (!isWritten) {
+            Files.deleteIfExists(path);
+        }
+    }
+
+    /** The name as it was given. */
+    @Override
+    public String toString() {
+        return name;
+    }
+}

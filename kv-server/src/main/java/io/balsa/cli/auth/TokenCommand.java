@@ -1,0 +1,148 @@
+package io.balsa.cli.auth;
+
+import com.fasterxml.jackson.core.JsonGenerator;
+import io.balsa.cli.support.ClientCommand;
+import io.balsa.cli.support.ExitCodes;
+import io.balsa.cli.support.Json;
+import io.balsa.cli.support.Table;
+import io.balsa.cli.support.TtlConverter;
+import io.balsa.client.BalsaClient;
+import io.balsa.client.NewToken;
+import io.balsa.client.TokenInfo;
+import io.balsa.client.User;
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code balsa token}: by which the servers know a user. */
+@Command(
+        name = "token",
+        mixinStandardHelpOptions = true,
+        synopsisSubcommandLabel = "COMMAND",
+        description = "Create, list or revoke tokens. Pass a token to any command with --token-file.",
+        subcommands = {TokenCommand.New.class, TokenCommand.ListTokens.class, TokenCommand.Delete.class},
+        footerHeading = "%nExample: replace a token while both work%n",
+        footer = {
+            "  balsa token list app          # shows the id of the old one",
+            "  balsa token new app --write new.token",
+            "  mv new.token app.token        # running clients of Java read it in seconds",
+            "  balsa token delete 3f2a90c1b2d4e5f6"
+        })
+public final class TokenCommand {
+    private TokenCommand() {}
+
+    /** {@code balsa token new}. */
+    @Command(
+            name = "new",
+            mixinStandardHelpOptions = true,
+            description = "Make a token for a user and print it. Nobody shows it again.",
+            footerHeading = "%nExample:%n",
+            footer = {"  balsa token new app --write app.token", "  (umask 077 && balsa token new app > app.token)"})
+    static final class New extends TokenIssuingCommand {
+        @Parameters(paramLabel = "USER", description = "Whose it is.")
+        private String user = "";
+
+        @Option(names = "--label", paramLabel = "TEXT", description = "Where the token is used; up to 64 bytes.")
+        private String label = "";
+
+        @Option(
+                names = "--ttl",
+                paramLabel = "TIME",
+                converter = TtlConverter.class,
+                description = "Expire after this time, like 12h or 90d; at most 365d. Default: never.")
+        private @Nullable Duration ttl;
+
+        @Override
+        NewToken make(BalsaClient client) {
+            return client.access().newToken(user, label, ttl);
+        }
+
+        @Override
+        void takeBack(BalsaClient client, NewToken lost) {
+            client.access().deleteToken(String.valueOf(lost.id()));
+        }
+
+        @Override
+        void describe(JsonGenerator json, NewToken made) throws IOException {
+            json.writeStringField("user", made.user());
+            json.writeStringField("id", made.id());
+        }
+    }
+
+    /** {@code balsa token list}. */
+    @Command(
+            name = "list",
+            mixinStandardHelpOptions = true,
+            description = "List tokens with their labels and dates. With --output json, one document per line.",
+            footerHeading = "%nExample:%n",
+            footer = "  balsa token list operator")
+    static final class ListTokens extends ClientCommand {
+        @Parameters(paramLabel = "USER", arity = "0..1", description = "Only this user's tokens.")
+        private @Nullable String only;
+
+        @Override
+        protected int call(BalsaClient client) throws IOException {
+            List<String> users = only != null
+                    ? List.of(only)
+                    : client.access().users().stream()
+                            .filter(user -> !user.tokens().isEmpty())
+                            .map(User::name)
+                            .toList();
+            Table table = new Table("ID", "USER", "LABEL", "CREATED", "EXPIRES");
+            for (String user : users) {
+                for (TokenInfo token : client.access().tokens(user)) {
+                    if (json()) {
+                        Json.line(line().getOut(), json -> describe(json, user, token));
+                    } else {
+                        table.row(
+                                token.id(),
+                                user,
+                                token.label().isEmpty() ? "-" : token.label(),
+                                date(token.created(), "unknown"),
+                                date(token.expires(), "never"));
+                    }
+                }
+            }
+            if (!json()) {
+                table.print(line().getOut());
+            }
+            return ExitCodes.OK;
+        }
+
+        private static void describe(JsonGenerator json, String user, TokenInfo token) throws IOException {
+            json.writeStringField("id", token.id());
+            json.writeStringField("user", user);
+            json.writeStringField("label", token.label());
+            json.writeStringField("created", Objects.toString(token.created(), null));
+            json.writeStringField("expires", Objects.toString(token.expires(), null));
+        }
+
+        private static String date(@Nullable Instant time, String absent) {
+            return time == null ? absent : time.truncatedTo(ChronoUnit.SECONDS).toString();
+        }
+    }
+
+    /** {@code balsa token delete}. */
+    @Command(
+            name = "delete",
+            mixinStandardHelpOptions = true,
+            description = "Revoke a token.",
+            footerHeading = "%nExample:%n",
+            footer = "  balsa token delete 3f2a90c1b2d4e5f6")
+    static final class Delete extends ClientCommand {
+        @Parameters(paramLabel = "ID", description = "Its id, as 'balsa token list' shows it; not the token itself.")
+        private String id = "";
+
+        @Override
+        protected int call(BalsaClient client) throws IOException {
+            return deleted(client.access().deleteToken(id), "token", id);
+        }
+    }
+}

@@ -1,0 +1,86 @@
+package io.balsa.cli.auth;
+
+import com.fasterxml.jackson.core.JsonGenerator;
+import io.balsa.cli.support.ClientCommand;
+import io.balsa.cli.support.ExitCodes;
+import io.balsa.cli.support.Table;
+import io.balsa.client.BalsaClient;
+import io.balsa.client.NewToken;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+
+/** A command that has a token made, which the servers show once, and hands it over. What cannot be handed over is taken back. */
+abstract class TokenIssuingCommand extends ClientCommand {
+    @Option(
+            names = "--write",
+            paramLabel = "FILE",
+            description = "Write the token to this new file, which only its owner can read, instead of printing it.")
+    private @Nullable String file;
+
+    /** Null: there is none to make, which was told. */
+    abstract @Nullable NewToken make(BalsaClient client) throws IOException;
+
+    /** Nobody has got the token. */
+    abstract void takeBack(BalsaClient client, NewToken lost);
+
+    /** Writes what is to be known beside the token itself. */
+    abstract void describe(JsonGenerator json, NewToken made) throws IOException;
+
+    @Override
+    protected final int call(BalsaClient client) throws IOException {
+        String name = file;
+        // The file first: a token without one would be lost.
+        try (SecretFile written = name == null ? null : new SecretFile(name)) {
+            NewToken made = make(client);
+            if (made != null) {
+                hand(client, made, written);
+            }
+        }
+        return ExitCodes.OK;
+    }
+
+    private void hand(BalsaClient client, NewToken made, @Nullable SecretFile written) throws IOException {
+        try {
+            if (written == null) {
+                print(made);
+                return;
+            }
+            written.write(made.secret());
+        } catch (IOException lost) {
+            takeBack(client, made);
+            throw new IOException("the token could not be written, so nothing has changed: " + lost.getMessage(), lost);
+        }
+        print("the " + made + " is in " + Table.cell(written.toString(), Integer.MAX_VALUE), json -> {
+            describe(json, made);
+            json.writeStringField("file", written.toString());
+        });
+    }
+
+    private void print(NewToken made) throws IOException {
+        PrintWriter out = line().getOut();
+        print(made.secret(), json -> {
+            describe(json, made);
+            json.writeStringField("token", made.secret());
+        });
+        if (out.checkError()) {
+            throw new IOException("standard output takes nothing");
+        }
+        if (!json() && isTerminal()) {
+            out.println("This " + made + " is not shown again.");
+        }
+    }
+
+    /** Only for people there is more than the token. */
+    private static boolean isTerminal() {
+        try {
+            Path to = Files.readSymbolicLink(Path.of("/proc/self/fd/1"));
+            return to.startsWith("/dev/pts") || to.toString().startsWith("/dev/tty");
+        } catch (IOException noSuchSystem) {
+            return false;
+        }
+    }
+}

@@ -1,0 +1,30 @@
+package io.balsa.cli.cluster;
+
+import io.balsa.client.internal.pem.ClientContext;
+import java.io.IOException;
+import java.nio.file.Path;
+import javax.net.ssl.SSLSocketFactory;
+import org.jspecify.annotations.Nullable;
+
+/** PEM files, as the JDK's own HTTP wants them. */
+final class ClientTls {
+    private ClientTls() {}
+
+    /**
+     * What connections are made with; null if nothing is given, which is as Java has it.
+     *
+     * @param key may be in the certificate's file
+     * @throws IllegalArgumentException when a file cannot be used
+     */
+    static @Nullable SSLSocketFactory sockets(
+            @Nullable Path authorities, @Nullable Path certificate, @Nullable Path key) {
+        if (authorities == null && certificate == null) {
+            return null;
+        }
+        try {
+            return ClientContext.read(authorities, certificate, key).getSocketFactory();
+        } catch (IOException unusable) {
+            throw new IllegalArgumentException("the files for TLS cannot be used: " + unusable.getMessage(), unusable);
+        }
+    }
+}

@@ -1,0 +1,146 @@
+package io.balsa.cli.doctor;
+
+import io.balsa.cli.cluster.Response;
+import io.balsa.cli.cluster.Survey;
+import io.balsa.cli.cluster.Survey.Server;
+import io.balsa.health.Finding;
+import io.balsa.health.JsonObject;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Function;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+
+/** Reports a cluster's health, and adds advice about how it is deployed. */
+final class ClusterCheck {
+    private static final Pattern THIS_MACHINE = Pattern.compile("(?i)https?://(localhost|127\\.[0-9.]+|\\[::1])(:.*)?");
+
+    private static final long CLOCK_MILLIS_MAX = 1_000;
+
+    private final Survey survey;
+    private final Function<Server, Response> access;
+    private final Diagnosis diagnosis;
+    private final List<Server> there;
+
+    /** @param access queries a server's {@code /v1/access} */
+    ClusterCheck(Survey survey, Function<Server, Response> access, Diagnosis diagnosis) {
+        this.survey = survey;
+        this.access = access;
+        this.diagnosis = diagnosis;
+        this.there = survey.responding();
+    }
+
+    void run() {
+        if (survey.hasCluster() && !survey.hasConflicts()) {
+            JsonObject cluster = survey.cluster();
+            diagnosis.fact(
+                    "cluster",
+                    cluster.text("clusterId") + ", led by "
+                            + (cluster.has("leader") ? cluster.text("leader") : "nobody"));
+        }
+        if (!there.isEmpty()) {
+            diagnosis.fact("asked", there.stream().map(Server::name).collect(Collectors.joining(", ")));
+        }
+        diagnosis.health(survey.health());
+        versions();
+        voters();
+        exposure();
+        clocks();
+    }
+
+    private void versions() {
+        if (there.stream().map(ClusterCheck::version).distinct().count() > 1) {
+            diagnosis.finding(
+                    "versions-differ",
+                    there.stream()
+                            .map(server -> server.id() + " " + version(server))
+                            .distinct()
+                            .collect(Collectors.joining(", ")),
+                    "they run different versions",
+                    "Finish the upgrade, one server after the other.");
+        }
+    }
+
+    private static String version(Server server) {
+        return server.status().body().text("version");
+    }
+
+    private void voters() {
+        List<JsonObject> voters = survey.members().stream()
+                .filter(member -> member.text("role").equals("voter"))
+                .toList();
+        if (!voters.isEmpty() && voters.size() % 2 == 0) {
+            diagnosis.finding(
+                    "even-voters",
+                    "the cluster",
+                    voters.size() + " servers vote: no more of them may fail than of " + (voters.size() - 1),
+                    "Add a server, or remove one: balsa member");
+        }
+        Set<String> hosts = voters.stream()
+                .map(voter -> voter.text("raftAddress").replaceFirst(":[0-9]*$", ""))
+                .collect(Collectors.toCollection(TreeSet::new));
+        if (voters.size() > 1 && hosts.size() == 1) {
+            diagnosis.finding(
+                    "one-host",
+                    "the cluster",
+                    "all its servers are on " + hosts.iterator().next() + ", and fail together with it",
+                    "Run each on a machine of its own.");
+        }
+    }
+
+    private void exposure() {
+        List<String> exposed = there.stream()
+                .map(Server::url)
+                .filter(url -> !THIS_MACHINE.matcher(url).matches())
+                .toList();
+        List<String> plain =
+                exposed.stream().filter(url -> url.startsWith("http://")).toList();
+        if (!plain.isEmpty()) {
+            diagnosis.finding(
+                    "plain-text",
+                    String.join(", ", plain),
+                    "whoever is on the way can read everything, tokens too",
+                    "balsa cert makes certificates; docs/OPERATING.md has the way from plain text to TLS.");
+        }
+        if (exposed.isEmpty()) {
+            return;
+        }
+        Response authentication = access.apply(there.get(0));
+        if (!authentication.isOk()) {
+            diagnosis.finding(
+                    Finding.NOT_CHECKED,
+                    there.get(0).name(),
+                    "it did not report whether authentication is on: " + authentication.failure(),
+                    "Run balsa access status.");
+        } else if (!authentication.body().isTrue("enabled")) {
+            diagnosis.finding(
+                    "open-access",
+                    String.join(", ", exposed),
+                    "whoever reaches these addresses can read and write everything",
+                    "balsa access on; see docs/SECURITY.md.");
+        }
+    }
+
+    private void clocks() {
+        List<Server> timed =
+                there.stream().filter(server -> server.status().date() != 0).toList();
+        List<String> wrong = new ArrayList<>();
+        for (Server server : timed) {
+            long ahead = server.status().date() - server.status().received();
+            long behind = server.status().sent() - (server.status().date() + 999);
+            if (Math.max(ahead, behind) > CLOCK_MILLIS_MAX) {
+                wrong.add(server.id() + " is "
+                        + (ahead > behind ? ahead / 1_000 + " s ahead" : behind / 1_000 + " s behind"));
+            }
+        }
+        if (!wrong.isEmpty()) {
+            diagnosis.finding(
+                    "clocks-differ",
+                    String.join(", ", wrong),
+                    "so far from this machine's clock; logs, certificates and the times of elections go by it",
+                    "Have all machines follow one time service (chrony, systemd-timesyncd).");
+        }
+    }
+}

@@ -1,0 +1,192 @@
+package io.balsa.cli.doctor;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.file.FileStore;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.PosixFilePermission;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Locale;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+
+/** The disk below a data directory: what kind it is, who may use it, what is free, and how long it takes to flush. */
+final class DiskCheck {
+    private static final Set<String> IN_MEMORY = Set.of("tmpfs", "ramfs");
+    /** Their locks, mappings or flushes are not those of a disk, on which LMDB relies. */
+    private static final Set<String> OF_OTHERS = Set.of(
+            "nfs",
+            "nfs4",
+            "cifs",
+            "smb3",
+            "smbfs",
+            "9p",
+            "afs",
+            "ceph",
+            "fuse.sshfs",
+            "fuse.glusterfs",
+            "lustre",
+            "vboxsf");
+
+    private static final int FLUSHES_MAX = 200;
+    private static final long MEASURE_NANOS_MAX = TimeUnit.SECONDS.toNanos(3);
+    /** As small as most writes to the log. */
+    private static final int WRITE_BYTES = 4_096;
+
+    private static final long SLOW_MEDIAN_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
+    private static final int FILES_DEEP = 2;
+
+    private final Path directory;
+    private final int silenceMillis;
+    private final long minFreeBytes;
+
+    DiskCheck(Path directory, int silenceMillis, long minFreeBytes) {
+        this.directory = directory.toAbsolutePath();
+        this.silenceMillis = silenceMillis;
+        this.minFreeBytes = minFreeBytes;
+    }
+
+    void run(Diagnosis diagnosis) throws IOException {
+        Path there = directory;
+        while (!Files.isDirectory(there)) { // The server creates what is missing.
+            if (Files.exists(there) || there.getParent() == null) {
+                diagnosis.finding(
+                        "data-not-writable", there.toString(), "is no directory", "Choose another --data-dir.");
+                return;
+            }
+            there = there.getParent();
+        }
+        FileStore store = Files.getFileStore(there);
+        long free = store.getUsableSpace();
+        diagnosis.fact("disk", String.format(Locale.ROOT, "%s, %,d MiB free", store.type(), free >> 20));
+        type(store.type(), diagnosis);
+        if (free < minFreeBytes) {
+            diagnosis.finding(
+                    "little-room",
+                    there.toString(),
+                    String.format(
+                            Locale.ROOT,
+                            "%,d MiB are free, and with less than %,d MiB the cluster refuses writes that add data",
+                            free >> 20,
+                            minFreeBytes >> 20),
+                    "Make room, or move the directory to a larger disk. --min-free-mb is the limit.");
+        }
+        if (Files.isDirectory(directory)) {
+            rights(diagnosis);
+        }
+        flush(there, diagnosis);
+    }
+
+    private void type(String type, Diagnosis diagnosis) {
+        if (IN_MEMORY.contains(type)) {
+            diagnosis.finding(
+                    "disk-in-memory",
+                    directory.toString(),
+                    type
+                            + " forgets everything at a reboot, so that servers that reboot together lose what they acknowledged",
+                    "Choose a directory on a disk.");
+        } else if (OF_OTHERS.contains(type)) {
+            diagnosis.finding(
+                    "disk-of-others",
+                    directory.toString(),
+                    type + " is shared through a network or a host, and its flushes and mappings cannot be relied on",
+                    "Choose a directory on a disk of this machine, or on a block device.");
+        }
+    }
+
+    private void rights(Diagnosis diagnosis) throws IOException {
+        for (String part : List.of("log", "state")) {
+            Path store = directory.resolve(part);
+            if (Files.isReadable(store) && isPublic(directory) && isPublic(store)) {
+                diagnosis.finding(
+                        "data-readable",
+                        store.toString(),
+                        "every user of this machine can read it, values and all",
+                        "chmod 700 " + store);
+            }
+        }
+        String owner = Files.getOwner(directory).getName();
+        try (Stream<Path> files = Files.walk(directory, FILES_DEEP)) {
+            for (Path file : (Iterable<Path>) files::iterator) {
+                String other = Files.exists(file) ? Files.getOwner(file).getName() : owner;
+                if (!other.equals(owner)) {
+                    diagnosis.finding(
+                            "mixed-owners",
+                            file.toString(),
+                            "belongs to " + other + ", and the directory to " + owner
+                                    + ", perhaps since the server was once run as " + other,
+                            "chown -R " + owner + " " + directory);
+                    return;
+                }
+            }
+        } catch (UncheckedIOException unreadable) {
+            diagnosis.finding(
+                    "data-not-writable",
+                    directory.toString(),
+                    "this user may not read all of it: " + unreadable.getCause(),
+                    "Run this as the server's user, " + owner + ".");
+        }
+    }
+
+    /** Whether others than its owner and his group get in. */
+    private static boolean isPublic(Path directory) throws IOException {
+        return Files.getPosixFilePermissions(directory).contains(PosixFilePermission.OTHERS_EXECUTE);
+    }
+
+    private void flush(Path there, Diagnosis diagnosis) {
+        long[] nanos;
+        try {
+            nanos = measure(there);
+        } catch (IOException refused) {
+            diagnosis.finding(
+                    "data-not-writable",
+                    there.toString(),
+                    "no file can be written here: " + refused,
+                    "Run this as the server's user, or give the directory to that user.");
+            return;
+        }
+        Arrays.sort(nanos);
+        long median = nanos[nanos.length / 2];
+        long slow = nanos[nanos.length * 99 / 100];
+        String took = String.format(Locale.ROOT, "%.2f ms, one in a hundred %.2f ms or more", median / 1e6, slow / 1e6);
+        String limit = "after " + silenceMillis + " ms without a word from the leader, others may elect a new one";
+        diagnosis.fact("a flush takes", took + "; " + limit);
+        if (median > SLOW_MEDIAN_NANOS || 2 * slow > TimeUnit.MILLISECONDS.toNanos(silenceMillis)) {
+            diagnosis.finding(
+                    "slow-disk",
+                    directory.toString(),
+                    "a flush takes " + took + ". Each write waits for one, and " + limit,
+                    "Move away what else writes to this disk, or take a faster one. --preset wan waits longer before it elects.");
+        }
+    }
+
+    /** Appends to a file that has no name any more, so that nothing of it is left however this ends. */
+    private static long[] measure(Path there) throws IOException {
+        Path file = Files.createTempFile(there, ".balsa-doctor", "");
+        try (FileChannel channel = FileChannel.open(file, StandardOpenOption.WRITE)) {
+            Files.delete(file);
+            ByteBuffer bytes = ByteBuffer.allocate(WRITE_BYTES);
+            channel.write(ByteBuffer.allocate(
+                    FLUSHES_MAX * WRITE_BYTES)); // As the log's file, which is as long from the start.
+            channel.force(true);
+            long[] nanos = new long[FLUSHES_MAX];
+            long start = System.nanoTime();
+            int count = 0;
+            while (count < FLUSHES_MAX && System.nanoTime() - start < MEASURE_NANOS_MAX) {
+                long before = System.nanoTime();
+                channel.write(bytes.clear(), (long) count * WRITE_BYTES);
+                channel.force(false);
+                nanos[count++] = System.nanoTime() - before;
+            }
+            return Arrays.copyOf(nanos, count);
+        } finally {
+            Files.deleteIfExists(file);
+        }
+    }
+}

@@ -1,0 +1,132 @@
+package io.balsa.cli.doctor;
+
+import com.sun.management.OperatingSystemMXBean;
+import java.io.IOException;
+import java.lang.management.ManagementFactory;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/** What a server gets of this machine: memory, processors, open files, and the JDK. */
+final class HostCheck {
+    private static final long MEMORY_MIN = 512L << 20;
+
+    /** Connections of clients, and some for files and other servers. */
+    private static final int FILES_MIN = 13_000;
+
+    private static final int LONG_TERM = 4; // From 17 on, each fourth release.
+    private static final int FIRST = 17;
+
+    private final Path root;
+    private final String process;
+
+    /**
+     * @param root of the file system in which {@code proc} and {@code sys} are
+     * @param process the server's, if it runs, or {@code self}
+     */
+    HostCheck(Path root, String process) {
+        this.root = root;
+        this.process = process;
+    }
+
+    void run(Diagnosis diagnosis) {
+        // The JVM asks the container first.
+        memory(ManagementFactory.getPlatformMXBean(OperatingSystemMXBean.class).getTotalMemorySize(), diagnosis);
+        processors(diagnosis);
+        files(diagnosis);
+        java(Runtime.version(), diagnosis);
+    }
+
+    static void memory(long bytes, Diagnosis diagnosis) {
+        diagnosis.fact("memory", String.format(Locale.ROOT, "%,d MiB", bytes >> 20));
+        if (bytes < MEMORY_MIN) {
+            diagnosis.finding(
+                    "little-memory",
+                    "this machine",
+                    "it has " + (bytes >> 20) + " MiB for the server, its heap and the pages of its files",
+                    "Give it 512 MiB or more: the machine, or the container's limit (memory.max).");
+        }
+    }
+
+    /** A process that has used up its share stands still until the next period, and a leader that stands still is replaced. */
+    private void processors(Diagnosis diagnosis) {
+        lines("proc/" + process + "/cgroup")
+                .filter(line -> line.startsWith("0::"))
+                .findFirst()
+                .map(line -> line.substring("0::".length()).replaceFirst("^/+", ""))
+                .flatMap(group -> lines("sys/fs/cgroup/" + group + "/cpu.max")
+                        .findFirst()
+                        .or(() -> lines("sys/fs/cgroup/cpu.max").findFirst()))
+                .map(line -> line.split(" ", -1))
+                .filter(parts -> parts.length == 2 && !parts[0].equals("max"))
+                .ifPresent(parts -> {
+                    double share = Double.parseDouble(parts[0]) / Double.parseDouble(parts[1]);
+                    diagnosis.fact("processors", String.format(Locale.ROOT, "%.2f, by its control group", share));
+                    if (share < 1) {
+                        diagnosis.finding(
+                                "little-cpu",
+                                "this machine",
+                                String.format(
+                                        Locale.ROOT,
+                                        "the server's control group gives it %.2f of a processor: it stands still for the rest of each %s ms",
+                                        share,
+                                        Long.parseLong(parts[1]) / 1_000),
+                                "Allow one processor or more (cpu.max, CPUQuota=, limits.cpu).");
+                    }
+                });
+    }
+
+    private void files(Diagnosis diagnosis) {
+        Optional<String> limit = lines("proc/" + process + "/limits")
+                .filter(line -> line.startsWith("Max open files"))
+                .map(line -> line.replaceFirst("Max open files +", "").replaceFirst(" .*", ""))
+                .findFirst();
+        limit.ifPresent(files -> {
+            diagnosis.fact("open files", "at most " + files);
+            if (!files.equals("unlimited") && Long.parseLong(files) < FILES_MIN) {
+                diagnosis.finding(
+                        "few-open-files",
+                        process.equals("self") ? "this shell" : "process " + process,
+                        "it may have " + files + " files and connections open, and a server takes 12,000 clients",
+                        "ulimit -n 65536 before it starts, or LimitNOFILE=65536 in its unit.");
+            }
+        });
+    }
+
+    static void java(Runtime.Version version, Diagnosis diagnosis) {
+        diagnosis.fact("java", version.toString());
+        int feature = version.feature();
+        if (Set.of("22", "22.0.1").contains(version.toString().replaceFirst("[-+].*", ""))) {
+            diagnosis.finding(
+                    "bad-java",
+                    "Java " + version,
+                    "its garbage collector G1 can crash the process (JDK-8329528)",
+                    "Take the newest update of Java 25, 21 or 17.");
+        } else if (version.pre().isPresent()) {
+            diagnosis.finding(
+                    "bad-java",
+                    "Java " + version,
+                    "it was never released",
+                    "Take the newest update of Java 25, 21 or 17.");
+        } else if (feature < FIRST || (feature < 25 && (feature - FIRST) % LONG_TERM != 0)) {
+            diagnosis.finding(
+                    "old-java",
+                    "Java " + version,
+                    "this release gets no fixes any more",
+                    "Take the newest update of Java 25, 21 or 17.");
+        }
+    }
+
+    /** None where the system does not tell. */
+    private Stream<String> lines(String file) {
+        try {
+            return Files.readAllLines(root.resolve(file)).stream();
+        } catch (IOException notTold) {
+            return List.<String>of().stream();
+        }
+    }
+}

@@ -1,0 +1,75 @@
+package io.balsa.cli.doctor;
+
+import java.net.InetAddress;
+import java.net.UnknownHostException;
+import java.util.Arrays;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+
+/** Whether the servers can find each other. It sends nothing to them. */
+final class NetworkCheck {
+    private final ServerPlan plan;
+    private final Resolver resolver;
+
+    /** Looks a host up. */
+    interface Resolver {
+        InetAddress[] resolve(String host) throws UnknownHostException;
+    }
+
+    NetworkCheck(ServerPlan plan, Resolver resolver) {
+        this.plan = plan;
+        this.resolver = resolver;
+    }
+
+    void run(Diagnosis diagnosis) {
+        Map<String, Boolean> loopback = new TreeMap<>();
+        for (Map.Entry<String, String> peer : new TreeMap<>(plan.peers()).entrySet()) {
+            String host = peer.getValue();
+            try {
+                loopback.put(
+                        peer.getKey(), Arrays.stream(resolver.resolve(host)).allMatch(InetAddress::isLoopbackAddress));
+            } catch (UnknownHostException unknown) {
+                diagnosis.finding(
+                        "peer-unknown",
+                        peer.getKey() + "=" + host,
+                        "this machine cannot look that name up",
+                        "Correct it in --peers, or add it to the DNS or to /etc/hosts.");
+            }
+        }
+        diagnosis.fact(
+                "servers",
+                new TreeMap<>(plan.peers())
+                        .entrySet().stream()
+                                .map(peer -> peer.getKey() + "=" + peer.getValue())
+                                .collect(Collectors.joining(", ")));
+        boolean isSpread = loopback.containsValue(false);
+        loopback.forEach((id, isLoopback) -> {
+            if (isSpread && isLoopback) {
+                diagnosis.finding(
+                        "peer-loopback",
+                        id + "=" + plan.peers().get(id),
+                        "that is an address of this machine for itself; others would look for " + id + " at home",
+                        id.equals(plan.id())
+                                ? "Name the address at which the others reach this server. /etc/hosts may have its name as 127.0.1.1."
+                                : "Name that server's own address.");
+            }
+        });
+        if (isSpread && isLoopback(plan.raft().host()) && !loopback.getOrDefault(plan.id(), true)) {
+            diagnosis.finding(
+                    "raft-loopback",
+                    "--raft " + plan.raft(),
+                    "the others look for this server at " + plan.advertised()
+                            + ", and it listens for this machine alone",
+                    "--raft " + plan.advertised() + ":" + plan.raft().port() + ", or 0.0.0.0");
+        }
+    }
+
+    private boolean isLoopback(String host) {
+        try {
+            return Arrays.stream(resolver.resolve(host)).allMatch(InetAddress::isLoopbackAddress);
+        } catch (UnknownHostException unknown) {
+            return false;
+        }
+    }
+}

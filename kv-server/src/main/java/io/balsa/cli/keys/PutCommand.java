@@ -1,0 +1,181 @@
+package io.balsa.cli.keys;
+
+import io.balsa.cli.support.ClientOptions;
+import io.balsa.cli.support.ExitCodes;
+import io.balsa.cli.support.FenceOptions;
+import io.balsa.cli.support.Json;
+import io.balsa.cli.support.StandardStreams;
+import io.balsa.cli.support.TtlConverter;
+import io.balsa.client.BalsaClient;
+import io.balsa.client.CallOption;
+import io.balsa.client.Key;
+import io.balsa.client.PutResult;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.ArgGroup;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.ParentCommand;
+import picocli.CommandLine.Spec;
+
+/** {@code balsa put}. */
+@Command(
+        name = "put",
+        mixinStandardHelpOptions = true,
+        description = "Set a key to a value.",
+        footerHeading = "%nExample:%n",
+        footer = {
+            "  balsa put greeting hello",
+            "  balsa put picture --file picture.png",
+            "  date | balsa put now -",
+            "  balsa put -- note --draft--",
+            "  balsa put greeting hi --if-revision 57",
+            "  balsa put session/7 ada --ttl 30m"
+        })
+public final class PutCommand implements Callable<Integer> {
+    @Spec
+    private @Nullable CommandSpec spec;
+
+    @ParentCommand
+    private @Nullable StandardStreams streams;
+
+    @Mixin
+    private final ClientOptions options = new ClientOptions();
+
+    @Parameters(index = "0", paramLabel = "KEY", description = "The key.")
+    private String key = "";
+
+    @Parameters(
+            index = "1",
+            paramLabel = "VALUE",
+            arity = "0..1",
+            description = "The value; - or nothing reads standard input.")
+    private @Nullable String value;
+
+    @Option(names = "--file", paramLabel = "FILE", description = "Read the value from a file.")
+    private @Nullable String file;
+
+    @Mixin
+    private final FenceOptions fence = new FenceOptions();
+
+    @ArgGroup(exclusive = true)
+    private Condition condition = new Condition();
+
+    @ArgGroup(exclusive = true)
+    private Life life = new Life();
+
+    @Option(
+            names = "--exactly-once",
+            description = "Send a random Idempotency-Key, and repeat after an unknown outcome.")
+    private boolean exactlyOnce;
+
+    /** What must hold for the put to take place. */
+    static final class Condition {
+        @Option(names = "--if-revision", paramLabel = "N", description = "Only if the key's modRevision is N.")
+        private @Nullable Long revision;
+
+        @Option(names = "--create-only", description = "Only if the key does not exist.")
+        private boolean createOnly;
+
+        @Option(names = "--update-only", description = "Only if the key exists.")
+        private boolean updateOnly;
+    }
+
+    /** When the key ends by itself. */
+    static final class Life {
+        @Option(
+                names = "--ttl",
+                paramLabel = "TIME",
+                converter = TtlConverter.class,
+                description = "The key ends after this time, like 30s, 15m or 24h, unless it is put again.")
+        private @Nullable Duration ttl;
+
+        @Option(
+                names = "--lease",
+                paramLabel = "ID",
+                description = "The key ends with this lease; see balsa lease. Exits with 1 when that is over.")
+        private @Nullable Long lease;
+
+        /** The number of the key's lease; 0: it has none. */
+        private long lease(PutResult written) {
+            return lease != null ? lease : ttl != null ? written.modRevision() : 0;
+        }
+    }
+
+    @Override
+    public Integer call() throws IOException {
+        byte[] bytes = readValue();
+        PutResult result;
+        try (BalsaClient client = options.open()) {
+            result = put(client, Key.of(key), bytes);
+        }
+        PrintWriter out = Objects.requireNonNull(spec).commandLine().getOut();
+        if (options.json()) {
+            Json.line(out, json -> {
+                json.writeStringField("key", key);
+                json.writeBooleanField("created", result.created());
+                json.writeNumberField("version", result.version());
+                json.writeNumberField("createRevision", result.createRevision());
+                json.writeNumberField("modRevision", result.modRevision());
+                if (life.lease(result) != 0) {
+                    json.writeNumberField("lease", life.lease(result));
+                }
+            });
+        } else {
+            out.println((result.created() ? "created" : "updated") + " at revision " + result.modRevision());
+        }
+        return ExitCodes.OK;
+    }
+
+    private PutResult put(BalsaClient client, Key to, byte[] value) {
+        CallOption[] call = callOptions();
+        if (condition.revision != null) {
+            if (condition.revision < 1) {
+                throw new IllegalArgumentException(
+                        "--if-revision takes a revision from 1 on; for a key that must not exist there is --create-only");
+            }
+            return client.compareAndSet(to, value, condition.revision, call);
+        }
+        if (condition.createOnly) {
+            return client.create(to, value, call);
+        }
+        return condition.updateOnly ? client.update(to, value, call) : client.put(to, value, call);
+    }
+
+    private CallOption[] callOptions() {
+        List<CallOption> call = new ArrayList<>(fence.options());
+        if (exactlyOnce) {
+            call.add(CallOption.exactlyOnce());
+        }
+        if (life.ttl != null) {
+            call.add(CallOption.ttl(life.ttl));
+        }
+        if (life.lease != null) {
+            call.add(CallOption.lease(life.lease));
+        }
+        return call.toArray(CallOption[]::new);
+    }
+
+    private byte[] readValue() throws IOException {
+        if (file != null) {
+            if (value != null) {
+                throw new IllegalArgumentException("give the value or --file, not both");
+            }
+            return Input.file(file);
+        }
+        if (value != null && !value.equals("-")) {
+            return value.getBytes(StandardCharsets.UTF_8);
+        }
+        return Input.all(Objects.requireNonNull(streams).in(), Input.STANDARD);
+    }
+}

@@ -1,0 +1,134 @@
+package io.balsa.cli.keys;
+
+import com.fasterxml.jackson.core.JsonGenerator;
+import io.balsa.cli.support.ClientOptions;
+import io.balsa.cli.support.ExitCodes;
+import io.balsa.cli.support.FenceOptions;
+import io.balsa.cli.support.Json;
+import io.balsa.cli.support.StandardStreams;
+import io.balsa.cli.support.Table;
+import io.balsa.client.BalsaClient;
+import io.balsa.client.CallOption;
+import io.balsa.client.KeyValue;
+import io.balsa.client.PutResult;
+import io.balsa.client.TxnResult;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.ParentCommand;
+import picocli.CommandLine.Spec;
+
+/** {@code balsa txn}. */
+@Command(
+        name = "txn",
+        mixinStandardHelpOptions = true,
+        description = {
+            "Do a transaction: if all conditions hold, everything in 'then', else everything in 'else'.",
+            "Exits with 0 after 'then' and with 3 after 'else'."
+        },
+        footerHeading = "%nExample:%n",
+        footer = {
+            "  balsa txn move.json",
+            "  echo '{\"if\":[{\"key\":\"a\",\"modRevision\":57},{\"key\":\"b\",\"exists\":false}],",
+            "    \"then\":[{\"put\":{\"key\":\"a\",\"value\":\"x\"}},{\"incr\":{\"key\":\"n\",\"by\":1}}],",
+            "    \"else\":[{\"get\":{\"key\":\"a\"}}]}' | balsa txn"
+        })
+public final class TxnCommand implements Callable<Integer> {
+    private static final int VALUE_CHARS_MAX = 80;
+
+    @Spec
+    private @Nullable CommandSpec spec;
+
+    @ParentCommand
+    private @Nullable StandardStreams streams;
+
+    @Mixin
+    private final ClientOptions options = new ClientOptions();
+
+    @Mixin
+    private final FenceOptions fence = new FenceOptions();
+
+    @Parameters(
+            paramLabel = "FILE",
+            arity = "0..1",
+            description = "JSON as POST /v1/txn takes it; - or nothing reads standard input.")
+    private @Nullable String file;
+
+    @Override
+    public Integer call() throws IOException {
+        boolean isFile = file != null && !file.equals("-");
+        String name = isFile ? Objects.requireNonNull(file) : Input.STANDARD;
+        byte[] bytes = isFile
+                ? Input.file(name)
+                : Input.all(Objects.requireNonNull(streams).in(), name);
+        TxnFile txn = TxnFile.read(bytes, name);
+        TxnResult result;
+        try (BalsaClient client = options.open()) {
+            result = client.commit(txn.toTxn(), fence.options().toArray(CallOption[]::new));
+        }
+        List<TxnFile.Step> steps = result.succeeded() ? txn.thenSteps : txn.elseSteps;
+        PrintWriter out = Objects.requireNonNull(spec).commandLine().getOut();
+        if (options.json()) {
+            Json.line(out, json -> write(json, result, steps));
+        } else {
+            out.println((result.succeeded() ? "then" : "else") + " at revision " + result.revision());
+            Table table = new Table();
+            for (int i = 0; i < steps.size(); i++) {
+                TxnFile.Step step = steps.get(i);
+                table.row(step.kind().text, step.key(), text(result, i, step));
+            }
+            table.print(out);
+        }
+        return result.succeeded() ? ExitCodes.OK : ExitCodes.CONDITION_FAILED;
+    }
+
+    private static String text(TxnResult result, int index, TxnFile.Step step) {
+        return switch (step.kind()) {
+            case PUT -> result.put(index).created() ? "created" : "updated";
+            case DELETE -> result.deleted(index) ? "deleted" : "no such key";
+            case GET ->
+                result.get(index)
+                        .map(found -> Table.cell(found.valueText(), VALUE_CHARS_MAX))
+                        .orElse("no such key");
+            case INCR -> Long.toString(result.number(index));
+        };
+    }
+
+    /** In the server's own spelling. */
+    private static void write(JsonGenerator json, TxnResult result, List<TxnFile.Step> steps) throws IOException {
+        json.writeBooleanField("succeeded", result.succeeded());
+        json.writeNumberField("revision", result.revision());
+        json.writeArrayFieldStart("results");
+        for (int i = 0; i < steps.size(); i++) {
+            TxnFile.Step step = steps.get(i);
+            Optional<KeyValue> found = step.kind() == TxnFile.Kind.GET ? result.get(i) : Optional.empty();
+            if (step.kind() == TxnFile.Kind.GET && found.isEmpty()) {
+                json.writeNull();
+                continue;
+            }
+            json.writeStartObject();
+            switch (step.kind()) {
+                case PUT -> {
+                    PutResult put = result.put(i);
+                    json.writeStringField("key", step.key());
+                    json.writeNumberField("version", put.version());
+                    json.writeNumberField("createRevision", put.createRevision());
+                    json.writeNumberField("modRevision", put.modRevision());
+                }
+                case DELETE -> json.writeNumberField("deleted", result.deleted(i) ? 1 : 0);
+                case GET -> Json.keyValue(json, found.orElseThrow(), true);
+                case INCR -> json.writeNumberField("value", result.number(i));
+            }
+            json.writeEndObject();
+        }
+        json.writeEndArray();
+    }
+}

@@ -1,0 +1,177 @@
+package io.balsa.cli.keys;
+
+import io.balsa.cli.support.ClientOptions;
+import io.balsa.cli.support.ExitCodes;
+import io.balsa.cli.support.Json;
+import io.balsa.cli.support.Table;
+import io.balsa.client.BalsaClient;
+import io.balsa.client.Change;
+import io.balsa.client.Changes;
+import io.balsa.client.KeyValue;
+import io.balsa.client.NotAppliedException;
+import io.balsa.client.WatchListener;
+import io.balsa.client.Watched;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.UncheckedIOException;
+import java.util.Objects;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CountDownLatch;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** {@code balsa watch}. */
+@Command(
+        name = "watch",
+        mixinStandardHelpOptions = true,
+        description = {
+            "Print each change of keys with a prefix, one a line, until Ctrl-C.",
+            "No change is missed or printed twice, whichever servers fail. With --output json each line is a"
+                    + " document; its 'type' is put, delete, progress (from here on the keys of --initial are complete) or"
+                    + " reset (changes behind 'revision' were lost; with --initial all keys follow)."
+        },
+        footerHeading = "%nExample:%n",
+        footer = {
+            "  balsa watch config/",
+            "  balsa watch config/ --initial -o json | while read -r change; do …; done",
+            "  balsa watch config/ --from 58"
+        })
+public final class WatchCommand implements Callable<Integer> {
+    private static final int VALUE_CHARS_MAX = 80;
+
+    @Spec
+    private @Nullable CommandSpec spec;
+
+    @Mixin
+    private final ClientOptions options = new ClientOptions();
+
+    @Parameters(paramLabel = "PREFIX", arity = "0..1", description = "Keys that begin with this. Default: all")
+    private String prefix = "";
+
+    @Option(names = "--initial", description = "First print the keys that are there.")
+    private boolean initial;
+
+    @Option(names = "--from", paramLabel = "N", description = "Begin with the changes of revision N. Default: now")
+    private @Nullable Long from;
+
+    @Override
+    public Integer call() throws InterruptedException {
+        Watched watched = Watched.prefix(prefix);
+        watched = initial ? watched.initial() : watched;
+        watched = from == null ? watched : watched.from(from);
+        Printer printer = new Printer(Objects.requireNonNull(spec).commandLine());
+        try (BalsaClient client = options.open()) {
+            client.watch(watched, printer);
+            printer.isOver.await();
+        }
+        NotAppliedException refusal = printer.refusal;
+        if (refusal != null) {
+            throw refusal;
+        }
+        return ExitCodes.OK;
+    }
+
+    private final class Printer implements WatchListener {
+        private final CountDownLatch isOver = new CountDownLatch(1);
+        private final PrintWriter out;
+        private final PrintWriter err;
+        /** The present keys are being told. */
+        private boolean isListing = initial;
+        /** Why there is nothing more to print; null: the reader is gone. */
+        private volatile @Nullable NotAppliedException refusal;
+
+        Printer(CommandLine line) {
+            this.out = line.getOut();
+            this.err = line.getErr();
+        }
+
+        @Override
+        public void changed(Changes changes) {
+            for (Change change : changes.changes()) {
+                if (options.json()) {
+                    print(json -> {
+                        json.writeStringField("type", change.now().isPresent() ? "put" : "delete");
+                        json.writeNumberField("revision", change.revision());
+                        if (change.now().isPresent()) {
+                            Json.keyValue(json, change.now().get(), true);
+                        } else {
+                            json.writeStringField("key", change.key().toString());
+                        }
+                    });
+                } else {
+                    out.println(text(change));
+                }
+            }
+            endIfReaderIsGone();
+        }
+
+        @Override
+        public void reset(long revision) {
+            isListing = initial;
+            if (options.json()) {
+                print(json -> {
+                    json.writeStringField("type", "reset");
+                    json.writeNumberField("revision", revision);
+                });
+            } else {
+                err.println((revision == 0
+                                ? "balsa: earlier changes may have been missed"
+                                : "balsa: changes behind revision " + revision + " were lost")
+                        + (initial ? "; all keys follow" : ""));
+            }
+            endIfReaderIsGone();
+        }
+
+        @Override
+        public void progress(long revision) {
+            if (isListing && options.json()) {
+                print(json -> {
+                    json.writeStringField("type", "progress");
+                    json.writeNumberField("revision", revision);
+                });
+            }
+            isListing = false;
+            endIfReaderIsGone();
+        }
+
+        @Override
+        public void disconnected(String reason) {
+            err.println("balsa: no server to watch at, trying on: " + ExitCodes.oneLine(reason));
+        }
+
+        @Override
+        public void refused(NotAppliedException reason) {
+            refusal = reason;
+            isOver.countDown();
+        }
+
+        private void print(Json.Members members) {
+            try {
+                Json.line(out, members);
+            } catch (IOException impossible) {
+                throw new UncheckedIOException(impossible);
+            }
+        }
+
+        private void endIfReaderIsGone() {
+            if (out.checkError()) {
+                isOver.countDown();
+            }
+        }
+    }
+
+    private static String text(Change change) {
+        String key = Table.cell(change.key().toString(), Integer.MAX_VALUE);
+        KeyValue now = change.now().orElse(null);
+        return change.revision()
+                + (now == null
+                        ? "  delete  " + key
+                        : "  put     " + key + "  " + Table.cell(now.valueText(), VALUE_CHARS_MAX));
+    }
+}

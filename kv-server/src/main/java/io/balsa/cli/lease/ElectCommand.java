@@ -1,0 +1,74 @@
+package io.balsa.cli.lease;
+
+import io.balsa.cli.supervisor.Supervisor;
+import io.balsa.cli.supervisor.Supervisor.Leftovers;
+import io.balsa.cli.support.ExitCodes;
+import io.balsa.client.DistributedLock;
+import io.balsa.client.Held;
+import java.util.OptionalInt;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import picocli.CommandLine.Command;
+
+/** {@code balsa elect}. */
+@Command(
+        name = "elect",
+        mixinStandardHelpOptions = true,
+        description = {
+            "Run a service while this machine leads.",
+            "If leadership is lost, the service is stopped as by balsa lock, and this machine rejoins the election after a"
+                    + " delay. If the service exits, its remaining processes are stopped and balsa exits."
+        },
+        footerHeading = "%nExample:%n",
+        footer = {
+            "  balsa elect scheduler --value 10.0.0.7:8080 -- ./scheduler",
+            "  curl http://127.0.0.1:8081/v1/locks/scheduler      # who leads, and where",
+            "",
+            "Exit codes: that of the service; others as of balsa lock."
+        })
+public final class ElectCommand extends LockedCommand {
+    private static final long DELAY_MILLIS_MIN = 250;
+    private static final long DELAY_MILLIS_MAX = 30_000;
+
+    /** A service that ran this long resets the delay. */
+    private static final long STABLE_NANOS = TimeUnit.MINUTES.toNanos(1);
+
+    @Override
+    boolean needsServers() {
+        return false;
+    }
+
+    @Override
+    int run(DistributedLock lock, Supervisor supervisor) throws InterruptedException {
+        long delayMillis = DELAY_MILLIS_MIN;
+        while (supervisor.requestedExit().isEmpty()) {
+            try (Held held = acquire(lock, FOR_EVER, supervisor)) {
+                if (held == null) {
+                    break;
+                }
+                long start = System.nanoTime();
+                OptionalInt exit = runUnder(held, supervisor, Leftovers.STOP);
+                if (exit.isPresent()) {
+                    return exit.getAsInt();
+                }
+                if (System.nanoTime() - start > STABLE_NANOS) {
+                    delayMillis = DELAY_MILLIS_MIN;
+                }
+            }
+            backOff(delayMillis, supervisor);
+            delayMillis = Math.min(2 * delayMillis, DELAY_MILLIS_MAX);
+        }
+        return supervisor.requestedExit().orElse(ExitCodes.BALSA_FAILED);
+    }
+
+    private void backOff(long millis, Supervisor supervisor) {
+        CompletableFuture<Boolean> delay = new CompletableFuture<>();
+        supervisor.cancelOnExitRequest(delay);
+        if (!delay.isCancelled()) {
+            complain("rejoining the election in " + millis + " ms");
+            delay.completeOnTimeout(true, millis, TimeUnit.MILLISECONDS)
+                    .exceptionally(cancelled -> false)
+                    .join();
+        }
+    }
+}

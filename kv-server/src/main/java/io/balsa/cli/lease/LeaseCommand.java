@@ -1,0 +1,211 @@
+package io.balsa.cli.lease;
+
+import com.fasterxml.jackson.core.JsonGenerator;
+import io.balsa.cli.support.ClientCommand;
+import io.balsa.cli.support.ExitCodes;
+import io.balsa.cli.support.Json;
+import io.balsa.cli.support.Table;
+import io.balsa.cli.support.TtlConverter;
+import io.balsa.client.BalsaClient;
+import io.balsa.client.Lease;
+import io.balsa.client.LeaseInfo;
+import io.balsa.client.LeasePage;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.concurrent.ExecutionException;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code balsa lease}: keys that end together, unless somebody keeps them alive. */
+@Command(
+        name = "lease",
+        mixinStandardHelpOptions = true,
+        synopsisSubcommandLabel = "COMMAND",
+        description = {
+            "Create, inspect, list, renew or revoke leases. Keys that are put with --lease expire with it.",
+            "Exits with 1 when the lease is over."
+        },
+        subcommands = {
+            LeaseCommand.Grant.class,
+            LeaseCommand.Get.class,
+            LeaseCommand.ListLeases.class,
+            LeaseCommand.KeepAlive.class,
+            LeaseCommand.Revoke.class
+        },
+        footerHeading = "%nExample:%n",
+        footer = {
+            "  lease=$(balsa lease grant 30s)",
+            "  balsa put workers/7 10.0.0.7:8080 --lease $lease",
+            "  balsa lease keepalive $lease",
+            "  balsa lease revoke $lease"
+        })
+public final class LeaseCommand {
+    private LeaseCommand() {}
+
+    /** {@code balsa lease grant}. */
+    @Command(
+            name = "grant",
+            mixinStandardHelpOptions = true,
+            description = "Make a lease that ends after this time unless it is kept alive, and print its number.")
+    static final class Grant extends ClientCommand {
+        @Parameters(
+                paramLabel = "TTL",
+                converter = TtlConverter.class,
+                description = "A time like 30s, 15m or 24h, from 1s to 365d.")
+        private Duration ttl = Duration.ZERO;
+
+        @Override
+        protected int call(BalsaClient client) throws IOException {
+            long lease = client.lease(ttl).id(); // Not closed: it is to live on.
+            print(Long.toString(lease), json -> {
+                json.writeNumberField("lease", lease);
+                json.writeNumberField("ttlMillis", ttl.toMillis());
+            });
+            return ExitCodes.OK;
+        }
+    }
+
+    /** {@code balsa lease get}. */
+    @Command(
+            name = "get",
+            mixinStandardHelpOptions = true,
+            description = "Print when a lease ends, and how many keys end with it.")
+    static final class Get extends ClientCommand {
+        @Parameters(paramLabel = "ID", description = "The lease's number.")
+        private long lease;
+
+        @Override
+        protected int call(BalsaClient client) throws IOException {
+            LeaseInfo info = client.leaseInfo(lease);
+            // The servers count in steps, of which the first has hardly begun.
+            Duration left = info.remaining().compareTo(info.ttl()) > 0 ? info.ttl() : info.remaining();
+            print(
+                    "ends in " + seconds(left) + " of " + seconds(info.ttl()) + ", with " + keys(info.keys()),
+                    json -> describe(json, info));
+            return ExitCodes.OK;
+        }
+    }
+
+    /** {@code balsa lease list}. */
+    @Command(
+            name = "list",
+            mixinStandardHelpOptions = true,
+            description = {
+                "List leases, including those of locks and of keys with a ttl.",
+                "Only operators see other users' leases. With --output json, one document per line."
+            })
+    static final class ListLeases extends ClientCommand {
+        /** Fixed widths, so that each page can be printed as it arrives. */
+        private static final String ROW = "%-16s  %-9s  %-9s  %-5s  %-12s  %s%n";
+
+        @Override
+        protected int call(BalsaClient client) throws IOException {
+            String cursor = null;
+            do {
+                LeasePage page = client.listLeases(cursor);
+                if (cursor == null && !json()) {
+                    line().getOut().printf(ROW, "ID", "TTL", "REMAINING", "KEYS", "OWNER", "LOCK");
+                }
+                for (LeasePage.Item item : page.items()) {
+                    printItem(item);
+                }
+                cursor = page.cursor();
+            } while (cursor != null && !line().getOut().checkError());
+            return ExitCodes.OK;
+        }
+
+        private void printItem(LeasePage.Item item) throws IOException {
+            LeaseInfo lease = item.lease();
+            if (json()) {
+                Json.line(line().getOut(), json -> {
+                    describe(json, lease);
+                    json.writeStringField("owner", item.owner());
+                    json.writeStringField("lock", item.lock());
+                    json.writeBooleanField("waiting", item.waiting());
+                });
+            } else {
+                line().getOut()
+                        .printf(
+                                ROW,
+                                lease.id(),
+                                seconds(lease.ttl()),
+                                seconds(lease.remaining()),
+                                lease.keys(),
+                                cell(item.owner()),
+                                cell(item.lock()) + (item.waiting() ? " (waiting)" : ""));
+            }
+        }
+
+        private static String cell(@Nullable String text) {
+            return text == null ? "-" : Table.cell(text, Integer.MAX_VALUE);
+        }
+    }
+
+    /** {@code balsa lease keepalive}. */
+    @Command(
+            name = "keepalive",
+            mixinStandardHelpOptions = true,
+            description = {
+                "Keep a lease alive until Ctrl-C; after that it ends when its time is over.",
+                "Goes on whichever servers fail. Exits with 1 when the lease is lost."
+            })
+    static final class KeepAlive extends ClientCommand {
+        @Parameters(paramLabel = "ID", description = "The lease's number.")
+        private long id;
+
+        @Option(names = "--once", description = "Give it its whole time again, and end.")
+        private boolean once;
+
+        @Override
+        protected int call(BalsaClient client) throws IOException, InterruptedException {
+            Lease lease = client.keepAlive(id); // Not closed: that would end it.
+            print(
+                    "lease " + id + (once ? " has its whole time again" : " is kept alive until Ctrl-C"),
+                    json -> json.writeNumberField("lease", id));
+            if (once) {
+                return ExitCodes.OK;
+            }
+            try {
+                String why = lease.lost().get();
+                line().getErr().println("balsa: lease " + id + " is lost: " + ExitCodes.oneLine(why));
+            } catch (ExecutionException impossible) {
+                throw new IllegalStateException(impossible);
+            }
+            return ExitCodes.NOT_FOUND;
+        }
+    }
+
+    /** {@code balsa lease revoke}. */
+    @Command(name = "revoke", mixinStandardHelpOptions = true, description = "End a lease now, and delete its keys.")
+    static final class Revoke extends ClientCommand {
+        @Parameters(paramLabel = "ID", description = "The lease's number.")
+        private long lease;
+
+        @Override
+        protected int call(BalsaClient client) throws IOException {
+            long deleted = client.endLease(lease);
+            print("ended, with " + keys(deleted), json -> {
+                json.writeNumberField("lease", lease);
+                json.writeNumberField("deleted", deleted);
+            });
+            return ExitCodes.OK;
+        }
+    }
+
+    private static void describe(JsonGenerator json, LeaseInfo info) throws IOException {
+        json.writeNumberField("lease", info.id());
+        json.writeNumberField("ttlMillis", info.ttl().toMillis());
+        json.writeNumberField("remainingMillis", info.remaining().toMillis());
+        json.writeNumberField("keys", info.keys());
+    }
+
+    private static String seconds(Duration time) {
+        return (time.toMillis() + 999) / 1_000 + "s";
+    }
+
+    private static String keys(long count) {
+        return count + (count == 1 ? " key" : " keys");
+    }
+}

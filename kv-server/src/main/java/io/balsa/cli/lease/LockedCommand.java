@@ -1,0 +1,128 @@
+package io.balsa.cli.lease;
+
+import io.balsa.cli.supervisor.Supervisor;
+import io.balsa.cli.supervisor.Supervisor.Leftovers;
+import io.balsa.cli.support.ClientOptions;
+import io.balsa.cli.support.ExitCodes;
+import io.balsa.cli.support.FenceOptions;
+import io.balsa.cli.support.TtlConverter;
+import io.balsa.client.BalsaClient;
+import io.balsa.client.BalsaException;
+import io.balsa.client.DistributedLock;
+import io.balsa.client.Held;
+import io.balsa.client.Holder;
+import java.io.PrintWriter;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** What {@code balsa lock} and {@code balsa elect} have in common: a command that runs only while a lock is held. */
+abstract class LockedCommand implements Callable<Integer> {
+    /** As good as for ever. */
+    static final Duration FOR_EVER = Duration.ofDays(36_500);
+
+    @Spec
+    private @Nullable CommandSpec spec;
+
+    @Mixin
+    private final ClientOptions options = new ClientOptions();
+
+    @Parameters(index = "0", paramLabel = "NAME", description = "The lock.")
+    private String name = "";
+
+    @Parameters(
+            index = "1..*",
+            arity = "1..*",
+            paramLabel = "CMD",
+            description = "What to run, with its arguments, behind --. No shell reads it.")
+    private List<String> command = List.of();
+
+    @Option(
+            names = "--ttl",
+            paramLabel = "TIME",
+            defaultValue = "15s",
+            converter = TtlConverter.class,
+            description = "How long the others wait if this machine dies. Default: ${DEFAULT-VALUE}")
+    private Duration ttl = Duration.ofSeconds(15);
+
+    @Option(names = "--value", paramLabel = "TEXT", description = "What others see of the holder, like an address.")
+    private String value = "";
+
+    /** Gets the lock and runs the command, perhaps again and again. */
+    abstract int run(DistributedLock lock, Supervisor supervisor) throws InterruptedException;
+
+    /** Whether it is an error that no server answers at first. */
+    abstract boolean needsServers();
+
+    @Override
+    public final Integer call() throws InterruptedException {
+        try (Supervisor supervisor = new Supervisor(ttl, this::complain);
+                BalsaClient client = options.open()) {
+            DistributedLock lock = client.lock(name).ttl(ttl).value(value);
+            tellHolder(lock);
+            return run(lock, supervisor);
+        } catch (BalsaException failure) {
+            complain(failure.getMessage());
+            return ExitCodes.BALSA_FAILED;
+        }
+    }
+
+    private void tellHolder(DistributedLock lock) {
+        try {
+            Optional<Holder> holder = lock.holder();
+            holder.ifPresent(other -> complain("waiting for the lock " + name + ", held with fence " + other.fence()
+                    + (other.value().isEmpty() ? "" : " by " + other.value())));
+        } catch (BalsaException failure) {
+            if (needsServers()) {
+                throw failure;
+            }
+            complain("trying on: " + failure.getMessage());
+        }
+    }
+
+    final void complain(@Nullable String message) {
+        PrintWriter err = Objects.requireNonNull(spec).commandLine().getErr();
+        err.println("balsa: " + ExitCodes.oneLine(message));
+    }
+
+    /** Returns null if the wait timed out or a signal ended it. */
+    final @Nullable Held acquire(DistributedLock lock, Duration wait, Supervisor supervisor)
+            throws InterruptedException {
+        CompletableFuture<Held> coming = lock.acquireAsync(wait);
+        supervisor.cancelOnExitRequest(coming);
+        try {
+            return coming.get();
+        } catch (CancellationException signalled) {
+            return null;
+        } catch (ExecutionException failed) {
+            if (failed.getCause() instanceof BalsaException failure
+                    && !List.of("lock_held", "deadline").contains(failure.code())) {
+                throw failure;
+            }
+            complain(failed.getCause() == null ? null : failed.getCause().getMessage());
+            return null;
+        }
+    }
+
+    /** Runs the command and returns its exit code, or empty if the lock was lost. None of its processes is left then. */
+    final OptionalInt runUnder(Held held, Supervisor supervisor, Leftovers leftovers) throws InterruptedException {
+        Map<String, String> variables = new HashMap<>(options.environment());
+        variables.put(FenceOptions.LOCK, held.name());
+        variables.put(FenceOptions.FENCE, Long.toString(held.fence()));
+        return supervisor.run(command, variables, held, leftovers);
+    }
+}

@@ -1,0 +1,66 @@
+package io.balsa.cli.support;
+
+import io.balsa.client.BalsaClient;
+import io.balsa.client.ClientBuilder;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.util.Objects;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Spec;
+
+/** What commands have in common that open a client, ask something, and print a line or a document. */
+public abstract class ClientCommand implements Callable<Integer> {
+    @Spec
+    private @Nullable CommandSpec spec;
+
+    @Mixin
+    private final ClientOptions options = new ClientOptions();
+
+    /** Returns the exit code. */
+    protected abstract int call(BalsaClient client) throws IOException, InterruptedException;
+
+    @Override
+    public final Integer call() throws IOException, InterruptedException {
+        try (BalsaClient client = options.open()) {
+            return call(client);
+        }
+    }
+
+    protected final CommandLine line() {
+        return Objects.requireNonNull(spec).commandLine();
+    }
+
+    protected final boolean json() {
+        return options.json();
+    }
+
+    /** For a client that is not quite the command's own. */
+    protected final ClientBuilder client() {
+        return options.builder();
+    }
+
+    protected final void print(String text, Json.Members members) throws IOException {
+        PrintWriter out = line().getOut();
+        if (options.json()) {
+            Json.line(out, members);
+        } else {
+            out.println(text);
+        }
+    }
+
+    /** How a command ends that deletes one thing by its name. */
+    protected final int deleted(boolean wasThere, String what, String name) throws IOException {
+        if (json()) {
+            Json.line(line().getOut(), json -> json.writeNumberField("deleted", wasThere ? 1 : 0));
+        } else if (wasThere) {
+            line().getOut().println("deleted");
+        } else {
+            line().getErr().println("balsa: no such " + what + ": " + ExitCodes.oneLine(name));
+        }
+        return wasThere ? ExitCodes.OK : ExitCodes.NOT_FOUND;
+    }
+}

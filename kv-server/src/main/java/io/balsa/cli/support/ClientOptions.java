@@ -1,0 +1,217 @@
+package io.balsa.cli.support;
+
+import io.balsa.client.BalsaClient;
+import io.balsa.client.ClientBuilder;
+import io.balsa.client.Consistency;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.ITypeConverter;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.TypeConversionException;
+
+/** What every command that talks to a cluster takes. Filled by picocli. */
+public final class ClientOptions {
+    static final String DEFAULT_ENDPOINTS = "http://127.0.0.1:8081,http://127.0.0.1:8082,http://127.0.0.1:8083";
+
+    private static final String TOKEN = "BALSA_TOKEN";
+
+    @Option(
+            names = "--endpoints",
+            split = ",",
+            paramLabel = "URL",
+            defaultValue = "${env:BALSA_ENDPOINTS:-" + DEFAULT_ENDPOINTS + "}",
+            description = "The servers, separated by commas; also from BALSA_ENDPOINTS. Default: ${DEFAULT-VALUE}")
+    private List<String> endpoints = List.of();
+
+    @Option(
+            names = "--cacert",
+            paramLabel = "FILE",
+            defaultValue = "${env:BALSA_CACERT}",
+            description =
+                    "For https endpoints: the authorities (CA) to trust, PEM; also from BALSA_CACERT. Default: Java's own")
+    private @Nullable String authorities;
+
+    @Option(
+            names = "--cert",
+            paramLabel = "FILE",
+            defaultValue = "${env:BALSA_CERT}",
+            description = "The certificate to show to servers that want one, PEM; also from BALSA_CERT")
+    private @Nullable String certificate;
+
+    @Option(
+            names = "--key",
+            paramLabel = "FILE",
+            defaultValue = "${env:BALSA_KEY}",
+            description = "Its private key, PEM; also from BALSA_KEY. Default: in the same file")
+    private @Nullable String key;
+
+    @Option(
+            names = "--token-file",
+            paramLabel = "FILE",
+            defaultValue = "${env:BALSA_TOKEN_FILE}",
+            description = {
+                "The token by which the servers know you; also from BALSA_TOKEN_FILE. Default: the token itself in BALSA_TOKEN"
+            })
+    private @Nullable String tokenFile;
+
+    @Option(
+            names = "--timeout",
+            paramLabel = "TIME",
+            defaultValue = "5s",
+            converter = TimeConverter.class,
+            description = "When to give up, like 500ms, 5s or 1m. Default: ${DEFAULT-VALUE}")
+    private Duration timeout = Duration.ofSeconds(5);
+
+    @Option(
+            names = "--consistency",
+            paramLabel = "linearizable|lease|stale",
+            defaultValue = "linearizable",
+            description = "How fresh a read must be. Default: ${DEFAULT-VALUE}")
+    private Consistency consistency = Consistency.LINEARIZABLE;
+
+    @Option(
+            names = {"-o", "--output"},
+            paramLabel = "table|json",
+            defaultValue = "table",
+            description = "For people or for programs. Default: ${DEFAULT-VALUE}")
+    private Output output = Output.TABLE;
+
+    /** How results are written. */
+    enum Output {
+        TABLE,
+        JSON
+    }
+
+    /** To be closed by the caller. */
+    public BalsaClient open() {
+        return builder().build();
+    }
+
+    /** With all that was given, for a client that is not quite the usual one. */
+    public ClientBuilder builder() {
+        ClientBuilder builder =
+                BalsaClient.builder().endpoints(endpoints).deadline(timeout).consistency(consistency);
+        Path trusted = file(authorities);
+        if (trusted != null) {
+            builder.trust(trusted);
+        }
+        Path shown = file(certificate);
+        Path secret = file(key);
+        if (shown != null) {
+            builder.certificate(shown, secret == null ? shown : secret);
+        } else if (secret != null) {
+            throw new IllegalArgumentException("--key needs its certificate: --cert");
+        }
+        addToken(builder, System.getenv().getOrDefault(TOKEN, ""));
+        return builder;
+    }
+
+    /** Adds the token from its file or from {@value #TOKEN}. It has no option because other users can see a command line. */
+    public void addToken(ClientBuilder builder, String variable) {
+        Path file = file(tokenFile);
+        if (file != null) {
+            builder.tokenFile(file);
+        } else if (!variable.isBlank()) {
+            builder.token(variable.strip());
+        }
+    }
+
+    /** The authorities to trust; null: Java's own. */
+    public @Nullable Path authorities() {
+        return file(authorities);
+    }
+
+    /** The certificate to show; null: none. */
+    public @Nullable Path certificate() {
+        return file(certificate);
+    }
+
+    /** Its private key; null: in the same file. */
+    public @Nullable Path key() {
+        return file(key);
+    }
+
+    /** By which the servers know this user; null: none. */
+    public @Nullable String token() throws IOException {
+        Path file = file(tokenFile);
+        String token = file == null
+                ? System.getenv().getOrDefault(TOKEN, "")
+                : TextFile.decode(Files.readAllBytes(file), file.toString());
+        return token.isBlank() ? null : token.strip();
+    }
+
+    /** Null when none is given; a variable that is empty counts as none. */
+    private static @Nullable Path file(@Nullable String name) {
+        return name == null || name.isEmpty() ? null : RawArguments.file(name);
+    }
+
+    public List<String> endpoints() {
+        return endpoints;
+    }
+
+    /** Returns whether the endpoints are those of a local cluster, of which some may not exist. */
+    public boolean hasDefaultEndpoints() {
+        return String.join(",", endpoints).equals(DEFAULT_ENDPOINTS);
+    }
+
+    public Duration timeout() {
+        return timeout;
+    }
+
+    /** By which a command that this one starts reaches the same servers, wherever it runs. */
+    public Map<String, String> environment() {
+        Map<String, String> variables = new LinkedHashMap<>();
+        variables.put("BALSA_ENDPOINTS", String.join(",", endpoints));
+        variables.put("BALSA_CACERT", absolute(authorities));
+        variables.put("BALSA_CERT", absolute(certificate));
+        variables.put("BALSA_KEY", absolute(key));
+        variables.put("BALSA_TOKEN_FILE", absolute(tokenFile));
+        return variables;
+    }
+
+    private static String absolute(@Nullable String name) {
+        Path file = file(name);
+        return file == null ? "" : file.toAbsolutePath().toString();
+    }
+
+    /** How fresh reads must be. */
+    public Consistency consistency() {
+        return consistency;
+    }
+
+    /** Whether a program reads the output. */
+    public boolean json() {
+        return output == Output.JSON;
+    }
+
+    /** Reads {@code 500ms}, {@code 5s}, {@code 1m}. */
+    public static final class TimeConverter implements ITypeConverter<Duration> {
+        private static final Pattern TIME = Pattern.compile("([0-9]{1,9})(ms|s|m)");
+
+        @Override
+        public Duration convert(String text) {
+            Matcher time = TIME.matcher(text);
+            if (!time.matches()) {
+                throw new TypeConversionException("a time looks like 500ms, 5s or 1m, not '" + text + "'");
+            }
+            long number = Long.parseLong(time.group(1));
+            Duration duration = switch (time.group(2)) {
+                case "ms" -> Duration.ofMillis(number);
+                case "s" -> Duration.ofSeconds(number);
+                default -> Duration.ofMinutes(number);
+            };
+            if (duration.isZero() || duration.compareTo(Duration.ofHours(1)) > 0) {
+                throw new TypeConversionException("a timeout lies between 1ms and 60m");
+            }
+            return duration;
+        }
+    }
+}

@@ -1,0 +1,49 @@
+package io.balsa.cli.support;
+
+import io.balsa.client.FenceLostException;
+import io.balsa.client.NotAppliedException;
+import io.balsa.client.PreconditionFailedException;
+import io.balsa.client.UnknownOutcomeException;
+import org.jspecify.annotations.Nullable;
+
+/** What the process says when it ends; see the package's description. */
+public final class ExitCodes {
+    public static final int OK = 0;
+    public static final int NOT_FOUND = 1;
+    public static final int USAGE = 2;
+    public static final int CONDITION_FAILED = 3;
+    public static final int NOT_APPLIED = 4;
+    public static final int UNKNOWN = 5;
+
+    // Of commands that run others: theirs are all below.
+    public static final int LOST = 123;
+    public static final int NOT_HELD = 124;
+    public static final int BALSA_FAILED = 125;
+    public static final int CANNOT_RUN = 126;
+    public static final int COMMAND_NOT_FOUND = 127;
+    /** And the number of the signal that has ended it. */
+    public static final int SIGNAL = 128;
+
+    private ExitCodes() {}
+
+    public static int of(Throwable failure) {
+        if (failure instanceof PreconditionFailedException || failure instanceof FenceLostException) {
+            return CONDITION_FAILED;
+        }
+        if (failure instanceof UnknownOutcomeException) {
+            return UNKNOWN;
+        }
+        if (failure instanceof NotAppliedException refused) {
+            return switch (refused.code()) {
+                case "bad_request" -> USAGE;
+                case "lease_not_found", "role_not_found", "user_not_found", "token_not_found" -> NOT_FOUND;
+                default -> NOT_APPLIED;
+            };
+        }
+        return failure instanceof IllegalArgumentException ? USAGE : NOT_APPLIED;
+    }
+
+    public static String oneLine(@Nullable String message) {
+        return message == null ? "failed without a reason" : message.replaceAll("\\R", " ");
+    }
+}

@@ -1,0 +1,48 @@
+package io.balsa.cli.support;
+
+import io.balsa.client.CallOption;
+import java.util.List;
+import java.util.Map;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+
+/** The lock under which a command writes. Filled by picocli. */
+public final class FenceOptions {
+    /** Set by {@code balsa lock} and {@code balsa elect} for what they run. */
+    public static final String LOCK = "BALSA_LOCK";
+
+    public static final String FENCE = "BALSA_FENCE";
+
+    private static final Pattern TEXT = Pattern.compile("(.+)=([1-9][0-9]{0,17})", Pattern.DOTALL);
+
+    @Option(
+            names = "--fence",
+            paramLabel = "LOCK=N",
+            description =
+                    "Only while this lock is held with fence N. Default: the lock of the balsa lock or balsa elect that runs this")
+    private @Nullable String fence;
+
+    @Option(names = "--no-fence", description = "Whoever holds that lock.")
+    private boolean noFence;
+
+    /** Empty: the write depends on no lock. */
+    public List<CallOption> options() {
+        return options(System.getenv());
+    }
+
+    List<CallOption> options(Map<String, String> environment) {
+        String lock = environment.get(LOCK);
+        String number = environment.get(FENCE);
+        String text = fence != null ? fence : lock != null && number != null ? lock + "=" + number : null;
+        if (noFence || text == null) {
+            return List.of();
+        }
+        Matcher parts = TEXT.matcher(text);
+        if (!parts.matches()) {
+            throw new IllegalArgumentException("a fence looks like job=1234, not '" + text + "'");
+        }
+        return List.of(CallOption.fence(parts.group(1), Long.parseLong(parts.group(2))));
+    }
+}

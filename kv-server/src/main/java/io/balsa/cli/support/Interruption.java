@@ -1,0 +1,48 @@
+package io.balsa.cli.support;
+
+import java.time.Duration;
+import java.util.Map;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * SIGINT, SIGTERM and SIGHUP, for a command that has something to put in order before it ends: the first one only tells it so. A second one
+ * ends the process at once. Thread-safe.
+ */
+public final class Interruption {
+    private static final Map<String, Integer> SIGNALS = Map.of("HUP", 1, "INT", 2, "TERM", 15);
+
+    private final CountDownLatch come = new CountDownLatch(1);
+    private volatile int exitCode;
+
+    private Interruption() {}
+
+    /** From now on the signals come here. */
+    public static Interruption listen() {
+        Interruption interruption = new Interruption();
+        SIGNALS.forEach((name, number) -> Signals.on(name, () -> interruption.take(ExitCodes.SIGNAL + number)));
+        return interruption;
+    }
+
+    private void take(int code) {
+        if (hasCome()) {
+            Runtime.getRuntime().halt(code);
+        }
+        exitCode = code;
+        come.countDown();
+    }
+
+    public boolean hasCome() {
+        return come.getCount() == 0;
+    }
+
+    /** Waits so long, or until a signal comes; whether one has. */
+    public boolean await(Duration time) throws InterruptedException {
+        return come.await(time.toNanos(), TimeUnit.NANOSECONDS);
+    }
+
+    /** What a shell says of a process that the signal has ended; {@code otherwise}, if none has come. */
+    public int exitCode(int otherwise) {
+        return hasCome() ? exitCode : otherwise;
+    }
+}

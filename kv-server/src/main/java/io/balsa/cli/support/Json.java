@@ -1,0 +1,86 @@
+package io.balsa.cli.support;
+
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonGenerator;
+import io.balsa.client.ClusterRight;
+import io.balsa.client.KeyValue;
+import io.balsa.client.Role;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.nio.charset.CharacterCodingException;
+import java.nio.charset.StandardCharsets;
+import java.util.Base64;
+import java.util.List;
+import java.util.Locale;
+
+/** Writes one JSON document on one line, in the server's own spelling. */
+public final class Json {
+    private static final JsonFactory FACTORY = new JsonFactory();
+
+    private Json() {}
+
+    /** Writes the members of one object. */
+    public interface Members {
+        void write(JsonGenerator json) throws IOException;
+    }
+
+    public static void line(PrintWriter out, Members members) throws IOException {
+        StringWriter text = new StringWriter();
+        try (JsonGenerator json = FACTORY.createGenerator(text)) {
+            json.writeStartObject();
+            members.write(json);
+            json.writeEndObject();
+        }
+        out.println(text);
+    }
+
+    public static void strings(JsonGenerator json, String name, List<String> texts) throws IOException {
+        json.writeArrayFieldStart(name);
+        for (String text : texts) {
+            json.writeString(text);
+        }
+        json.writeEndArray();
+    }
+
+    public static void role(JsonGenerator json, Role role) throws IOException {
+        json.writeStringField("name", role.name());
+        json.writeArrayFieldStart("grants");
+        for (Role.Grant grant : role.grants()) {
+            json.writeStartObject();
+            json.writeStringField("prefix", grant.prefix());
+            strings(json, "rights", grant.rights().stream().map(Json::word).toList());
+            json.writeEndObject();
+        }
+        json.writeEndArray();
+        json.writeStringField("cluster", role.cluster() == ClusterRight.NONE ? null : word(role.cluster()));
+    }
+
+    /** A constant as the servers write it. */
+    public static String word(Enum<?> constant) {
+        return constant.name().toLowerCase(Locale.ROOT);
+    }
+
+    public static void keyValue(JsonGenerator json, KeyValue found, boolean withValue) throws IOException {
+        json.writeStringField("key", found.key().toString());
+        if (withValue) {
+            try {
+                String text = StandardCharsets.UTF_8
+                        .newDecoder()
+                        .decode(found.value())
+                        .toString();
+                json.writeStringField("value", text);
+                json.writeStringField("encoding", "utf8");
+            } catch (CharacterCodingException notText) {
+                json.writeStringField("value", Base64.getEncoder().encodeToString(found.valueBytes()));
+                json.writeStringField("encoding", "base64");
+            }
+        }
+        json.writeNumberField("version", found.version());
+        json.writeNumberField("createRevision", found.createRevision());
+        json.writeNumberField("modRevision", found.modRevision());
+        if (found.lease() != 0) {
+            json.writeNumberField("lease", found.lease());
+        }
+    }
+}

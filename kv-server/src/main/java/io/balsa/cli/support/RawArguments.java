@@ -1,0 +1,136 @@
+package io.balsa.cli.support;
+
+import java.io.IOException;
+import java.net.URI;
+import java.nio.ByteBuffer;
+import java.nio.charset.CharacterCodingException;
+import java.nio.charset.Charset;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.InvalidPathException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import picocli.CommandLine.ITypeConverter;
+import picocli.CommandLine.TypeConversionException;
+
+/**
+ * What was typed, whatever the locale. A JVM decodes its arguments before {@code main}; in the C locale, which cron, systemd
+ * and containers have, each byte beyond ASCII becomes the same replacement character, and different keys become one. The
+ * kernel still has the bytes.
+ */
+public final class RawArguments {
+    private static final Path COMMAND_LINE = Path.of("/proc/self/cmdline");
+    private static final char REPLACEMENT = '\uFFFD';
+    private static final String REMEDY = "set LC_ALL=C.UTF-8";
+
+    private RawArguments() {}
+
+    /**
+     * The arguments as they were typed.
+     *
+     * @param decoded as {@code main} gets them
+     * @throws IllegalArgumentException when one of them cannot be told, or is no UTF-8
+     */
+    public static String[] arguments(String... decoded) {
+        for (String argument : decoded) {
+            if (argument.indexOf(REPLACEMENT) >= 0) {
+                return arguments(decoded, commandLine(), charset("sun.jnu.encoding"));
+            }
+        }
+        return decoded;
+    }
+
+    /**
+     * The same, of a process that was started with {@code commandLine}: the arguments are its last ones, unless the JVM has
+     * read them from a file.
+     *
+     * @param charset by which the JVM has decoded them
+     */
+    static String[] arguments(String[] decoded, List<byte[]> commandLine, Charset charset) {
+        String[] typed = decoded.clone();
+        int first = commandLine.size() - decoded.length;
+        for (int i = 0; i < decoded.length; i++) {
+            if (decoded[i].indexOf(REPLACEMENT) < 0) {
+                continue;
+            }
+            byte[] bytes = first < 0 ? new byte[0] : commandLine.get(first + i);
+            if (!new String(bytes, charset).equals(decoded[i])) {
+                throw new IllegalArgumentException(
+                        "this locale hides what was typed as '" + decoded[i] + "'; " + REMEDY);
+            }
+            try {
+                typed[i] = StandardCharsets.UTF_8
+                        .newDecoder()
+                        .decode(ByteBuffer.wrap(bytes))
+                        .toString();
+            } catch (CharacterCodingException notText) {
+                throw new IllegalArgumentException(
+                        "'" + decoded[i]
+                                + "' is not UTF-8; a value of any bytes is taken from --file or standard input",
+                        notText);
+            }
+        }
+        return typed;
+    }
+
+    /** None where the system does not tell. */
+    private static List<byte[]> commandLine() {
+        List<byte[]> arguments = new ArrayList<>();
+        try {
+            byte[] all = Files.readAllBytes(COMMAND_LINE);
+            int from = 0;
+            for (int i = 0; i < all.length; i++) {
+                if (all[i] == 0) {
+                    arguments.add(Arrays.copyOfRange(all, from, i));
+                    from = i + 1;
+                }
+            }
+        } catch (IOException notLinux) {
+            arguments.clear();
+        }
+        return arguments;
+    }
+
+    private static Charset charset(String property) {
+        String name = System.getProperty(property, "");
+        return Charset.isSupported(name) ? Charset.forName(name) : Charset.defaultCharset();
+    }
+
+    /** The file of this name, also in a locale that cannot name it. */
+    public static Path file(String name) {
+        if (isNameable(name)) {
+            return Path.of(name);
+        }
+        StringBuilder uri = new StringBuilder("file://").append(name.startsWith("/") ? "" : "/proc/self/cwd/");
+        for (byte each : name.getBytes(StandardCharsets.UTF_8)) {
+            uri.append(each == '/' ? "/" : String.format("%%%02X", each));
+        }
+        return Path.of(URI.create(uri.toString()));
+    }
+
+    private static boolean isNameable(String name) {
+        try {
+            return Path.of(name).isAbsolute()
+                    || System.getProperty("user.dir", "").indexOf(REPLACEMENT) < 0;
+        } catch (InvalidPathException unmappable) {
+            return false;
+        }
+    }
+
+    /**
+     * A directory for LMDB, which gets its name by way of the locale: where that cannot name it, another one would be used, or
+     * none.
+     */
+    public static final class Directory implements ITypeConverter<Path> {
+        @Override
+        public Path convert(String name) {
+            if (!isNameable(name)) {
+                throw new TypeConversionException(
+                        "this locale cannot name the directory '" + name + "' where it is; " + REMEDY);
+            }
+            return Path.of(name);
+        }
+    }
+}

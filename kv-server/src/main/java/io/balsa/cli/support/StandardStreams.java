@@ -1,0 +1,12 @@
+package io.balsa.cli.support;
+
+import java.io.InputStream;
+import java.io.PrintStream;
+
+/** The binary standard input and output that the top-level command provides to its subcommands. */
+public interface StandardStreams {
+    InputStream in();
+
+    /** Returns the stream for raw values. Text goes through picocli's writer to the same stream. */
+    PrintStream out();
+}

@@ -1,0 +1,134 @@
+package io.balsa.cli.verify;
+
+import io.balsa.cli.support.Interruption;
+import io.balsa.client.BalsaClient;
+import io.balsa.client.BalsaException;
+import io.balsa.client.CallOption;
+import io.balsa.client.ClusterStatus;
+import io.balsa.client.ServerStatus;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What happens to the cluster while it is under load: leadership is handed over, and the hook is called for one server after the other. One at a
+ * time, and the next one only once all servers are there again. Used by one thread.
+ */
+final class FaultInjector {
+    private static final CallOption PER_SERVER = CallOption.deadline(Duration.ofSeconds(1));
+    private static final CallOption TRANSFER = CallOption.deadline(Duration.ofSeconds(10));
+    private static final Duration POLL = Duration.ofMillis(200);
+    private static final Duration BACK_MAX = Duration.ofMinutes(1);
+
+    private final BalsaClient client;
+    private final List<ClusterStatus.Member> members;
+    private final @Nullable Hook hook;
+    private final List<String> actions;
+    private final Map<String, Integer> done = new TreeMap<>();
+    private final List<String> troubles = new ArrayList<>();
+    private int transfers;
+    private int calls;
+
+    /** @param actions that the hook knows, called in turn */
+    FaultInjector(BalsaClient client, List<ClusterStatus.Member> members, @Nullable Hook hook, List<String> actions) {
+        this.client = client;
+        this.members = members;
+        this.hook = hook;
+        this.actions = actions;
+    }
+
+    /** Goes on until it is interrupted or the time is over. */
+    void run(Duration pause, long endNanos, Interruption interruption) throws InterruptedException {
+        boolean wantsTransfer = true;
+        while (endNanos - System.nanoTime() > pause.toNanos() && !interruption.await(pause)) {
+            if (hook != null && (!wantsTransfer || members.size() == 1)) {
+                call(hook);
+                awaitAll(interruption);
+            } else if (members.size() > 1) {
+                transfer();
+            }
+            wantsTransfer = !wantsTransfer;
+        }
+    }
+
+    private void transfer() {
+        try {
+            String unused = client.transferLeadership(null, TRANSFER);
+            transfers++;
+        } catch (BalsaException refused) {
+            troubles.add("leadership was not handed over: " + refused.getMessage());
+        }
+    }
+
+    private void call(Hook called) throws InterruptedException {
+        String server = members.get(calls % members.size()).id();
+        String action = actions.get(calls / members.size() % actions.size());
+        calls++;
+        try {
+            called.run(server, action);
+            done.merge(action, 1, Integer::sum);
+        } catch (IOException failed) {
+            troubles.add("the hook failed for " + server + " " + action + ": " + failed.getMessage());
+        }
+    }
+
+    private void awaitAll(Interruption interruption) throws InterruptedException {
+        long end = System.nanoTime() + BACK_MAX.toNanos();
+        for (ClusterStatus.Member member : members) {
+            while (!isThere(member)) {
+                if (System.nanoTime() - end > 0) {
+                    troubles.add(member.id() + " did not come back within " + BACK_MAX.toSeconds() + " s");
+                    return;
+                }
+                if (interruption.await(POLL)) {
+                    return;
+                }
+            }
+        }
+    }
+
+    /** Returns the advertised URLs that respond. Behind a load balancer there may be none. */
+    List<String> reachableUrls() {
+        return members.stream()
+                .filter(this::isThere)
+                .map(ClusterStatus.Member::httpUrl)
+                .filter(Objects::nonNull)
+                .toList();
+    }
+
+    private boolean isThere(ClusterStatus.Member member) {
+        if (member.httpUrl() == null) {
+            return true; // Nobody can tell.
+        }
+        try {
+            ServerStatus status = client.status(member.httpUrl(), PER_SERVER);
+            return status.leader() != null;
+        } catch (BalsaException silent) {
+            return false;
+        }
+    }
+
+    int transfers() {
+        return transfers;
+    }
+
+    /** How many times the hook did what. */
+    Map<String, Integer> done() {
+        return done;
+    }
+
+    /** Whatever did not happen as it should have, apart from answers to clients. */
+    List<String> troubles() {
+        return troubles;
+    }
+
+    /** Whether something was asked for that never happened. */
+    boolean areMissing() {
+        return (members.size() > 1 && transfers == 0) || (hook != null && done.isEmpty());
+    }
+}

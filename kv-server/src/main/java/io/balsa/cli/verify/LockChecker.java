@@ -1,0 +1,87 @@
+package io.balsa.cli.verify;
+
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.ToLongFunction;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Whether a lock had one holder at a time. Three things must hold: nobody gets it while another one is sure to hold it; whoever asks for it after
+ * another one got it has a greater fence; and no write under a fence takes place behind one under a greater fence.
+ */
+final class LockChecker {
+    /** One write under a fence. */
+    private record Effect(long revision, LockHold hold) {}
+
+    private LockChecker() {}
+
+    /** The contradictions, each in some lines for people; of each kind and lock, the first one. */
+    static List<String> wrong(Collection<LockHold> holds) {
+        Map<String, List<LockHold>> byLock =
+                holds.stream().collect(Collectors.groupingBy(LockHold::lock, TreeMap::new, Collectors.toList()));
+        List<@Nullable String> found = new ArrayList<>();
+        for (List<LockHold> ofOne : byLock.values()) {
+            found.add(early("Two held one lock at a time:", ofOne, LockHold::gotNanos, LockHold::gaveNanos));
+            found.add(early("A later holder has a smaller fence:", ofOne, LockHold::fence, LockHold::askedNanos));
+            found.add(sharedFence(ofOne));
+            found.add(lateWrite(ofOne));
+        }
+        return found.stream().filter(text -> text != null).map(String::valueOf).toList();
+    }
+
+    /** Looks for one that got the lock before one in front of it, by {@code order}, had reached {@code bound}. */
+    private static @Nullable String early(
+            String title, List<LockHold> holds, ToLongFunction<LockHold> order, ToLongFunction<LockHold> bound) {
+        LockHold furthest = null;
+        for (LockHold next :
+                holds.stream().sorted(Comparator.comparingLong(order)).toList()) {
+            if (furthest != null && next.gotNanos() < bound.applyAsLong(furthest)) {
+                return text(title, furthest, next);
+            }
+            if (furthest == null || bound.applyAsLong(next) > bound.applyAsLong(furthest)) {
+                furthest = next;
+            }
+        }
+        return null;
+    }
+
+    private static @Nullable String sharedFence(List<LockHold> holds) {
+        Map<Long, LockHold> byFence = new HashMap<>();
+        for (LockHold hold : holds) {
+            LockHold other = byFence.put(hold.fence(), hold);
+            if (other != null) {
+                return text("Two holders had the same fence:", other, hold);
+            }
+        }
+        return null;
+    }
+
+    private static @Nullable String lateWrite(List<LockHold> holds) {
+        List<Effect> effects = holds.stream()
+                .flatMap(hold -> hold.writes().stream().map(revision -> new Effect(revision, hold)))
+                .sorted(Comparator.comparingLong(Effect::revision))
+                .toList();
+        for (int i = 1; i < effects.size(); i++) {
+            LockHold before = effects.get(i - 1).hold();
+            Effect late = effects.get(i);
+            if (late.hold().fence() < before.fence()) {
+                return text(
+                        "The write at revision " + late.revision()
+                                + " took place although another one had the lock by then:",
+                        before,
+                        late.hold());
+            }
+        }
+        return null;
+    }
+
+    private static String text(String title, LockHold one, LockHold other) {
+        return title + "\n  " + one + "\n  " + other;
+    }
+}

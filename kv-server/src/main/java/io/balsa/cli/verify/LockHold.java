@@ -1,0 +1,25 @@
+package io.balsa.cli.verify;
+
+import java.util.List;
+
+/**
+ * One time that a client held a lock.
+ *
+ * @param askedNanos when it asked for the lock
+ * @param gotNanos when it was told that it holds it
+ * @param gaveNanos until when it was sure to hold it; the same as {@code gotNanos} if it had lost it by then
+ * @param writes revisions of those under its fence that took place
+ */
+record LockHold(
+        int client, String lock, long fence, long askedNanos, long gotNanos, long gaveNanos, List<Long> writes) {
+    LockHold {
+        writes = List.copyOf(writes);
+    }
+
+    @Override
+    public String toString() {
+        return "client " + client + " held " + lock + " with fence " + fence + " from " + gotNanos / 1_000 + " to "
+                + gaveNanos / 1_000 + " µs, asked at " + askedNanos / 1_000 + " µs, and wrote at the revisions "
+                + writes;
+    }
+}

@@ -1,0 +1,78 @@
+package io.balsa.cli.verify;
+
+import io.balsa.linearizability.CounterExample;
+import io.balsa.linearizability.History;
+import io.balsa.linearizability.LinearizabilityChecker;
+import io.balsa.linearizability.Operation;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Locale;
+
+/**
+ * What can be said of a run.
+ *
+ * @param violations each in some lines for people, the smallest part of the run that shows it
+ * @param doubts why nothing can be said, if there are no violations
+ */
+record VerifyResult(List<String> violations, List<String> doubts) {
+    /** In one word. */
+    enum Verdict {
+        NO_VIOLATION,
+        VIOLATION,
+        UNKNOWN;
+
+        /** For programs: {@code no-violation}. */
+        String word() {
+            return name().toLowerCase(Locale.ROOT).replace('_', '-');
+        }
+    }
+
+    VerifyResult {
+        violations = List.copyOf(violations);
+        doubts = List.copyOf(doubts);
+    }
+
+    static VerifyResult of(History history, Collection<LockHold> holds, Progress progress, FaultInjector disturbances) {
+        List<String> violations = new ArrayList<>(LockChecker.wrong(holds));
+        List<String> doubts = new ArrayList<>();
+        LinearizabilityChecker.Verdict verdict = LinearizabilityChecker.check(history);
+        if (verdict instanceof LinearizabilityChecker.Verdict.Violation violation) {
+            violations.add(0, text(violation, CounterExample.of(history)));
+        } else if (verdict instanceof LinearizabilityChecker.Verdict.TooHard tooHard) {
+            doubts.add("the history of " + tooHard.key() + " was too hard to judge; try a lower --rate");
+        }
+        for (Progress.Kind kind : Progress.Kind.values()) {
+            if (!progress.isEnough(kind)) {
+                doubts.add("there were only " + progress.done(kind) + " " + kind.plural);
+            }
+        }
+        if (disturbances.areMissing()) {
+            doubts.add("nothing of what should have disturbed the cluster took place");
+        }
+        return new VerifyResult(violations, doubts);
+    }
+
+    private static String text(
+            LinearizabilityChecker.Verdict.Violation violation,
+            @org.jspecify.annotations.Nullable CounterExample shown) {
+        if (shown == null) {
+            return violation.explanation().strip();
+        }
+        StringBuilder text = new StringBuilder("No store that does one thing after the other gives these answers:");
+        for (Operation answer : shown.answers()) {
+            text.append("\n  ").append(answer);
+        }
+        if (shown.otherWrites() > 0) {
+            text.append("\nwhatever became of the other writes of ")
+                    .append(shown.answers().get(0).key())
+                    .append(" until then, ")
+                    .append(shown.otherWrites());
+        }
+        return text.toString();
+    }
+
+    Verdict verdict() {
+        return !violations.isEmpty() ? Verdict.VIOLATION : doubts.isEmpty() ? Verdict.NO_VIOLATION : Verdict.UNKNOWN;
+    }
+}

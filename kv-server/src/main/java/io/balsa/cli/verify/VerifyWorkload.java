@@ -1,0 +1,131 @@
+package io.balsa.cli.verify;
+
+import io.balsa.cli.load.ScratchKeyspace;
+import io.balsa.cli.support.ClientOptions;
+import io.balsa.cli.support.Interruption;
+import io.balsa.client.BalsaClient;
+import io.balsa.linearizability.History;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Queue;
+import java.util.SplittableRandom;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+
+/** The load: clients on threads of their own, each with one server that it asks first, at a bounded rate. Used once. */
+final class VerifyWorkload implements AutoCloseable {
+    private static final int LOCKS = 2;
+    private static final long OVERTIME_NANOS_MAX = TimeUnit.MINUTES.toNanos(1);
+
+    private final long startNanos = System.nanoTime();
+    private final History history = History.ofKeysAlone(() -> (System.nanoTime() - startNanos) / 1_000_000);
+    private final Queue<LockHold> holds = new ConcurrentLinkedQueue<>();
+    private final Progress progress = new Progress();
+    private final ScratchKeyspace keyspace;
+    private final Keys keys;
+    private final Interruption interruption;
+    private final long intervalNanos;
+    private final long endNanos;
+    private final AtomicLong tickets = new AtomicLong();
+    private final List<BalsaClient> clients = new ArrayList<>();
+    private final List<KeyClient> keyClients = new ArrayList<>();
+    private final List<Thread> threads = new ArrayList<>();
+
+    /** @param perSecond operations on keys, of all clients together */
+    VerifyWorkload(ScratchKeyspace keyspace, Interruption interruption, int perSecond, long seconds) {
+        this.keyspace = keyspace;
+        this.keys = new Keys(keyspace);
+        this.interruption = interruption;
+        this.intervalNanos = TimeUnit.SECONDS.toNanos(1) / perSecond;
+        this.endNanos = startNanos + TimeUnit.SECONDS.toNanos(seconds);
+    }
+
+    /** Begins the load. Half as many clients as those that read and write take locks. Without {@code urls}, all use the given endpoints. */
+    void start(ClientOptions options, List<String> urls, int count) {
+        int all = count + Math.max(2, count / 2);
+        for (int i = 0; i < all; i++) {
+            clients.add(
+                    urls.isEmpty()
+                            ? options.open()
+                            : options.builder()
+                                    .endpoints(urls.get(i % urls.size()))
+                                    .build());
+        }
+        SplittableRandom random = new SplittableRandom();
+        for (int i = 0; i < all; i++) {
+            SplittableRandom own = random.split();
+            if (i < count) {
+                KeyClient client = new KeyClient(i, clients.get(i), clients.get(i + 1), history, progress, own);
+                keyClients.add(client);
+                threads.add(new Thread(() -> readAndWrite(client, own), "keys-" + i));
+            } else {
+                LockClient client = new LockClient(i, clients.get(i), holds, progress, own);
+                threads.add(new Thread(() -> lock(client, own), "locks-" + i));
+            }
+        }
+        threads.forEach(Thread::start);
+    }
+
+    /** A busy machine gets more time, until there is something to judge. */
+    private boolean isOver() {
+        long overtime = System.nanoTime() - endNanos;
+        return interruption.hasCome() || overtime >= OVERTIME_NANOS_MAX || (overtime >= 0 && progress.isEnough());
+    }
+
+    private void readAndWrite(KeyClient client, SplittableRandom random) {
+        try {
+            while (!isOver()) {
+                long due = startNanos + tickets.getAndIncrement() * intervalNanos;
+                TimeUnit.NANOSECONDS.sleep(due - System.nanoTime());
+                client.step(keys.next(random.nextInt(Integer.MAX_VALUE)));
+            }
+        } catch (InterruptedException unexpected) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    private void lock(LockClient client, SplittableRandom random) {
+        try {
+            while (!isOver()) {
+                client.step(keyspace.name("lock" + random.nextInt(LOCKS)));
+            }
+        } catch (InterruptedException unexpected) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    /** Waits for the last answers; then each key is read once more, so that no write may be lost unseen. */
+    void finish() throws InterruptedException {
+        for (Thread thread : threads) {
+            thread.join();
+        }
+        if (!interruption.hasCome()) {
+            List<String> all = keys.all();
+            for (int i = 0; i < all.size(); i++) {
+                keyClients.get(i % keyClients.size()).read(all.get(i));
+            }
+        }
+    }
+
+    History history() {
+        return history;
+    }
+
+    Queue<LockHold> holds() {
+        return holds;
+    }
+
+    Progress progress() {
+        return progress;
+    }
+
+    long endNanos() {
+        return endNanos;
+    }
+
+    @Override
+    public void close() {
+        clients.forEach(BalsaClient::close);
+    }
+}

@@ -1,0 +1,63 @@
+package io.balsa.http;
+
+/** All connections from one address, and what they may still take. Thread-safe. */
+final class ClientLimiter {
+    /** Whose connection is about to be closed, since it has too many. */
+    static final ClientLimiter REFUSED = new ClientLimiter("", new ClientLimits(0, 0, 0));
+
+    final String address;
+    private final ClientLimits limits;
+    private final boolean limited;
+    private final TokenBucket requests;
+    private final TokenBucket bytes;
+    /** Counted by {@link ClientLimiters}. */
+    int connections;
+
+    ClientLimiter(String address, ClientLimits limits) {
+        this.address = address;
+        this.limits = limits;
+        this.limited = limits.requestsPerSecondMax() > 0 || limits.bytesPerSecondMax() > 0;
+        long now = System.nanoTime();
+        this.requests = new TokenBucket(limits.requestsPerSecondMax(), now);
+        this.bytes = new TokenBucket(limits.bytesPerSecondMax(), now);
+    }
+
+    /** One more request. Throws {@link Refused}, having counted nothing. */
+    void begins() {
+        if (!limited) {
+            return;
+        }
+        long nowNanos = System.nanoTime();
+        if (requests.isSpent(nowNanos)) {
+            throw tooFast("requests", limits.requestsPerSecondMax());
+        }
+        if (bytes.isSpent(nowNanos)) {
+            throw tooFast("bytes", limits.bytesPerSecondMax());
+        }
+        requests.spend(1, nowNanos);
+    }
+
+    private Refused tooFast(String what, long limit) {
+        return new Refused(
+                Problem.of(
+                                Problem.BUSY,
+                                "a client may have " + limit + " " + what + " a second here; " + address + " had more")
+                        .thatMayPass()
+                        .with("limit", limit),
+                true);
+    }
+
+    /** Requests that were found in one that has begun. */
+    void hasMore(int more) {
+        if (limited) {
+            requests.spend(more, System.nanoTime());
+        }
+    }
+
+    /** Bytes that were read or written for it. */
+    void transfers(long size) {
+        if (limited) {
+            bytes.spend(size, System.nanoTime());
+        }
+    }
+}

@@ -1,0 +1,45 @@
+package io.balsa.http;
+
+import java.net.InetSocketAddress;
+import java.net.SocketAddress;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+
+/** Who is connected, by address. Thread-safe. */
+final class ClientLimiters {
+    private final ClientLimits limits;
+    private final Map<String, ClientLimiter> byAddress = new ConcurrentHashMap<>();
+
+    ClientLimiters(ClientLimits limits) {
+        this.limits = limits;
+    }
+
+    /** A connection was accepted; {@link ClientLimiter#REFUSED}: its client has as many as it may. {@link #leaves} follows once. */
+    ClientLimiter joins(SocketAddress remote) {
+        String address =
+                remote instanceof InetSocketAddress ip ? ip.getAddress().getHostAddress() : "";
+        boolean[] refused = new boolean[1];
+        ClientLimiter client = byAddress.compute(address, (key, known) -> {
+            ClientLimiter found = known == null ? new ClientLimiter(address, limits) : known;
+            refused[0] = found.connections >= limits.connectionsMax();
+            found.connections += refused[0] ? 0 : 1;
+            return found;
+        });
+        return refused[0] ? ClientLimiter.REFUSED : client;
+    }
+
+    /** One of its connections was closed. */
+    void leaves(ClientLimiter client) {
+        if (client == ClientLimiter.REFUSED) {
+            return;
+        }
+        byAddress.computeIfPresent(client.address, (address, known) -> {
+            known.connections--;
+            return known.connections == 0 ? null : known;
+        });
+    }
+
+    int size() {
+        return byAddress.size();
+    }
+}

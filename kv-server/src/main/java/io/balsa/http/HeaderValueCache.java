@@ -1,0 +1,39 @@
+package io.balsa.http;
+
+import io.netty.handler.codec.DateFormatter;
+import java.util.Date;
+import org.jspecify.annotations.Nullable;
+
+/** Values of headers that many answers share, each written once. Owned by one event loop. */
+final class HeaderValueCache {
+    /** Of short answers, which are the most. */
+    private final @Nullable CharSequence[] lengths = new @Nullable CharSequence[512];
+
+    private long secondOfDate = -1;
+    private CharSequence date = "";
+
+    /** The time, as {@code Date} says it; written once a second. */
+    @SuppressWarnings("JavaUtilDate") // What Netty's formatter takes; java.time's loads a locale.
+    CharSequence date() {
+        long millis = System.currentTimeMillis();
+        long second = millis / 1_000;
+        if (second != secondOfDate) {
+            secondOfDate = second;
+            date = Headers.of(DateFormatter.format(new Date(millis)));
+        }
+        return date;
+    }
+
+    /** Of a body, in bytes. */
+    CharSequence length(int bytes) {
+        if (bytes >= lengths.length) {
+            return Integer.toString(bytes);
+        }
+        CharSequence text = lengths[bytes];
+        if (text == null) {
+            text = Headers.of(Integer.toString(bytes));
+            lengths[bytes] = text;
+        }
+        return text;
+    }
+}

@@ -1,0 +1,13 @@
+package io.balsa.kv;
+
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What the state knows of a command that has an idempotency key.
+ *
+ * @param outcome of its first attempt; null: none is remembered
+ * @param forgotten whether there may have been one all the same
+ */
+public record IdempotencyLookup(@Nullable Outcome outcome, boolean forgotten) {
+    public static final IdempotencyLookup NONE = new IdempotencyLookup(null, false);
+}

@@ -1,0 +1,247 @@
+package io.balsa.kv.codec;
+
+import io.balsa.kv.Access;
+import io.balsa.kv.AccessCommand;
+import io.balsa.kv.Credential;
+import io.balsa.kv.Key;
+import io.balsa.kv.MalformedCommandException;
+import io.balsa.kv.Role;
+import io.balsa.kv.TokenDetails;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+
+/**
+ * The bodies of an {@link AccessCommand}, as {@link CommandCodec} has them, and the records of {@code AccessTable}.
+ *
+ * <pre>
+ *   kind:1 = 17  Switch       on:1 | credential
+ *   kind:1 = 18  PutRole      name | role
+ *   kind:1 = 19  DeleteRole   name
+ *   kind:1 = 20  PutUser      name | names
+ *   kind:1 = 21  DeleteUser   name
+ *   kind:1 = 22  PutToken     credential | name
+ *   kind:1 = 23  DeleteToken  id:8
+ *   kind:1 = 24  Switch       as 17 | details
+ *   kind:1 = 25  PutToken     as 22 | details
+ *
+ *   credential   kind:1 | length:1 | bytes     0 nobody; 1 a token: its SHA-256; 2 a certificate: the name in it; 3 the server itself
+ *   details      createdMillis:8 | expiresMillis:8 | length:1 | label, UTF-8
+ *   name         length:1 | ASCII
+ *   names        count:1 | name, so many times
+ *   role         cluster:1 | count:1 | (rights:1 | prefixLength:2 | prefix), so many times
+ * </pre>
+ */
+public final class AccessCodec implements AccessCommand.AccessHandler<ByteBuffer> {
+    static final byte SWITCH = 17;
+    private static final byte PUT_ROLE = 18;
+    private static final byte DELETE_ROLE = 19;
+    private static final byte PUT_USER = 20;
+    private static final byte DELETE_USER = 21;
+    private static final byte PUT_TOKEN = 22;
+    private static final byte DELETE_TOKEN = 23;
+    private static final byte DETAILED_SWITCH = 24;
+    private static final byte DETAILED_PUT_TOKEN = 25;
+    static final byte LAST_KIND = DETAILED_PUT_TOKEN;
+
+    private final byte[] head;
+
+    /** Writes behind a command's version and what else is in front of its body. */
+    AccessCodec(byte[] head) {
+        this.head = head;
+    }
+
+    private ByteBuffer begin(byte kind, int bytes) {
+        return ByteBuffer.allocate(head.length + 1 + bytes).put(head).put(kind);
+    }
+
+    private ByteBuffer named(byte kind, String name, byte... rest) {
+        ByteBuffer out = begin(kind, 1 + name.length() + rest.length);
+        writeName(name, out);
+        return out.put(rest);
+    }
+
+    @Override
+    public ByteBuffer onSwitch(AccessCommand.Switch command) {
+        byte[] details = record(command.details());
+        ByteBuffer out = begin(
+                details.length == 0 ? SWITCH : DETAILED_SWITCH,
+                1 + command.token().encodedBytes() + details.length);
+        command.token().writeTo(out.put((byte) (command.on() ? 1 : 0)));
+        return out.put(details);
+    }
+
+    @Override
+    public ByteBuffer onPutRole(AccessCommand.PutRole command) {
+        return named(PUT_ROLE, command.role().name(), record(command.role()));
+    }
+
+    @Override
+    public ByteBuffer onDeleteRole(AccessCommand.DeleteRole command) {
+        return named(DELETE_ROLE, command.name());
+    }
+
+    @Override
+    public ByteBuffer onPutUser(AccessCommand.PutUser command) {
+        return named(PUT_USER, command.name(), record(command.roles()));
+    }
+
+    @Override
+    public ByteBuffer onDeleteUser(AccessCommand.DeleteUser command) {
+        return named(DELETE_USER, command.name());
+    }
+
+    @Override
+    public ByteBuffer onPutToken(AccessCommand.PutToken command) {
+        byte[] details = record(command.details());
+        ByteBuffer out = begin(
+                details.length == 0 ? PUT_TOKEN : DETAILED_PUT_TOKEN,
+                command.token().encodedBytes() + 1 + command.user().length() + details.length);
+        command.token().writeTo(out);
+        writeName(command.user(), out);
+        return out.put(details);
+    }
+
+    @Override
+    public ByteBuffer onDeleteToken(AccessCommand.DeleteToken command) {
+        return begin(DELETE_TOKEN, 8).putLong(command.id());
+    }
+
+    /** @param in behind the kind */
+    static AccessCommand read(byte kind, ByteBuffer in) throws MalformedCommandException {
+        return switch (kind) {
+            case SWITCH, DETAILED_SWITCH -> {
+                boolean on = CommandCodec.readFlag(in, "on");
+                yield new AccessCommand.Switch(
+                        on, Credential.read(in), kind == SWITCH ? TokenDetails.NONE : readDetails(in));
+            }
+            case PUT_ROLE -> {
+                String name = readName(in);
+                yield new AccessCommand.PutRole(readRole(name, in));
+            }
+            case DELETE_ROLE -> new AccessCommand.DeleteRole(readName(in));
+            case PUT_USER -> {
+                String name = readName(in);
+                yield new AccessCommand.PutUser(name, readNames(in));
+            }
+            case DELETE_USER -> new AccessCommand.DeleteUser(readName(in));
+            case PUT_TOKEN, DETAILED_PUT_TOKEN -> {
+                Credential token = Credential.read(in);
+                yield new AccessCommand.PutToken(
+                        token, readName(in), kind == PUT_TOKEN ? TokenDetails.NONE : readDetails(in));
+            }
+            default -> new AccessCommand.DeleteToken(in.getLong());
+        };
+    }
+
+    /** All of a role but its name. */
+    public static byte[] record(Role role) {
+        int bytes = 2;
+        for (Role.Grant grant : role.grants()) {
+            bytes += 3 + grant.keys().start().length;
+        }
+        ByteBuffer out = ByteBuffer.allocate(bytes);
+        out.put(role.cluster().number).put((byte) role.grants().size());
+        for (Role.Grant grant : role.grants()) {
+            byte[] prefix = grant.keys().start();
+            out.put((byte) grant.rights()).putShort((short) prefix.length).put(prefix);
+        }
+        return out.array();
+    }
+
+    public static Role readRole(String name, ByteBuffer in) throws MalformedCommandException {
+        byte number = in.get();
+        Role.OfCluster cluster = Role.OfCluster.numbered(number);
+        if (cluster == null) {
+            throw new MalformedCommandException("no right on the cluster has the number " + number);
+        }
+        List<Role.Grant> grants = new ArrayList<>();
+        for (int left = Byte.toUnsignedInt(in.get()); left > 0; left--) {
+            byte rights = in.get();
+            byte[] prefix = new byte[Math.min(Short.toUnsignedInt(in.getShort()), Key.BYTES_MAX + 1)];
+            in.get(prefix);
+            grants.add(new Role.Grant(prefix, rights));
+        }
+        return new Role(name, grants, cluster);
+    }
+
+    /** The roles of a user. */
+    public static byte[] record(List<String> names) {
+        ByteBuffer out = ByteBuffer.allocate(
+                1 + names.stream().mapToInt(name -> 1 + name.length()).sum());
+        out.put((byte) names.size());
+        names.forEach(name -> writeName(name, out));
+        return out.array();
+    }
+
+    public static List<String> readNames(ByteBuffer in) {
+        List<String> names = new ArrayList<>();
+        for (int left = Byte.toUnsignedInt(in.get()); left > 0; left--) {
+            names.add(readName(in));
+        }
+        return names;
+    }
+
+    /** Empty for {@link TokenDetails#NONE}. */
+    private static byte[] record(TokenDetails details) {
+        if (details.equals(TokenDetails.NONE)) {
+            return new byte[0];
+        }
+        byte[] label = details.label().getBytes(StandardCharsets.UTF_8);
+        return ByteBuffer.allocate(17 + label.length)
+                .putLong(details.createdMillis())
+                .putLong(details.expiresMillis())
+                .put((byte) label.length)
+                .put(label)
+                .array();
+    }
+
+    /** Throws IllegalArgumentException for bytes that the encoder does not write. */
+    private static TokenDetails readDetails(ByteBuffer in) {
+        long created = in.getLong();
+        long expires = in.getLong();
+        byte[] label = new byte[Byte.toUnsignedInt(in.get())];
+        in.get(label);
+        TokenDetails details = new TokenDetails(new String(label, StandardCharsets.UTF_8), created, expires);
+        if (details.equals(TokenDetails.NONE)
+                || !Arrays.equals(label, details.label().getBytes(StandardCharsets.UTF_8))) {
+            throw new IllegalArgumentException("the details of a token are empty or not UTF-8");
+        }
+        return details;
+    }
+
+    public static byte[] record(Access.Token token) {
+        byte[] user = token.user().getBytes(StandardCharsets.US_ASCII);
+        byte[] details = record(token.details());
+        return details.length == 0
+                ? user
+                : ByteBuffer.allocate(user.length + 1 + details.length)
+                        .put(user)
+                        .put((byte) 0)
+                        .put(details)
+                        .array();
+    }
+
+    public static Access.Token readToken(byte[] record) {
+        String text = new String(record, StandardCharsets.US_ASCII);
+        int end = text.indexOf(0);
+        return end < 0
+                ? new Access.Token(text, TokenDetails.NONE)
+                : new Access.Token(
+                        text.substring(0, end),
+                        readDetails(ByteBuffer.wrap(record).position(end + 1)));
+    }
+
+    private static void writeName(String name, ByteBuffer out) {
+        out.put((byte) name.length()).put(name.getBytes(StandardCharsets.US_ASCII));
+    }
+
+    /** What is not ASCII is no name, as whoever gets it finds out. */
+    private static String readName(ByteBuffer in) {
+        byte[] name = new byte[Byte.toUnsignedInt(in.get())];
+        in.get(name);
+        return new String(name, StandardCharsets.US_ASCII);
+    }
+}

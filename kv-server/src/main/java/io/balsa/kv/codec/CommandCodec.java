@@ -1,0 +1,426 @@
+package io.balsa.kv.codec;
+
+import io.balsa.kv.AccessCommand;
+import io.balsa.kv.Command;
+import io.balsa.kv.Credential;
+import io.balsa.kv.IdempotencyKey;
+import io.balsa.kv.Key;
+import io.balsa.kv.KeyRange;
+import io.balsa.kv.LeaseCommand;
+import io.balsa.kv.MalformedCommandException;
+import io.balsa.kv.Precondition;
+import java.nio.BufferUnderflowException;
+import java.nio.ByteBuffer;
+import java.nio.charset.CharacterCodingException;
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Commands as the bytes that travel in the log; stateless, any thread. Numbers are big-endian.
+ *
+ * <pre>
+ *   command        version:1 | body             1: kinds 1 to 4; 2: 6 and 9; 3: 5, 10 to 15, and a Put in a Txn with a lease;
+ *                                               4: 16 to 23; 5: 24, 25, and a role with the backup permission
+ *
+ *   body           kind:1 = 1  Put          precondition | flags:1 | keyLength:2 | key | valueLength:4 | value
+ *                  kind:1 = 2  Delete       precondition | flags:1 | keyLength:2 | key
+ *                  kind:1 = 3  DeleteRange  keysMax:4 | startLength:2 | start | hasEnd:1 [ | endLength:2 | end ]
+ *                  kind:1 = 4  Once         idLength:1 | id, UTF-8 | body of another kind
+ *                  kind:1 = 5  Fenced       nameLength:2 | name | fence:8 | body of a kind that changes keys, or of 13
+ *                  kind:1 = 6  Txn          conditions and operations (TxnCodec, which has kinds 7 and 8)
+ *                  kind:1 = 9  Append       prefixLength:2 | prefix | valueLength:4 | value
+ *                  kind:1 = 10 Attached     lease:8 | ttlMillis:8 | body of a Put or Append
+ *                  kind:1 = 11 to 15        leases and locks (LeaseCodec)
+ *                  kind:1 = 16 By           credential (AccessCodec) | body of another kind
+ *                  kind:1 = 17 to 25        users, roles and tokens (AccessCodec)
+ *
+ *   precondition   tag:1  0 none, 1 absent, 2 present, 3 modRevision [ | expected:8 ]
+ *   flags          bit 0  return the previous value; the others are 0
+ * </pre>
+ *
+ * A command is never empty, since an empty entry is Raft's no-op. Each command has one form: what is decoded encodes to
+ * the same bytes again, so the same request has the same hash at each retry. The bytes are read on every server, from a
+ * log that the network has filled: whatever they are, the answer is a command or a {@link MalformedCommandException},
+ * and nothing is allocated on the word of a length that the bytes do not bear out.
+ *
+ * <p>A server that does not know a kind refuses the command where another one applies it. So a command has the version that
+ * its newest part began with, and enters the log only once every server of the cluster has said that it knows that version.
+ */
+public final class CommandCodec {
+    /** What one command may measure, in bytes: a value of 1 MiB with room to spare. */
+    public static final int COMMAND_BYTES_MAX = 2 << 20;
+
+    /** The newest version of commands that this build knows. */
+    public static final byte VERSION = 5;
+
+    /** Only commands of this version and later ones begin a ttl. */
+    public static final byte FIRST_VERSION_WITH_LEASES = 3;
+
+    public static final byte FIRST_VERSION_WITH_USERS = 4;
+
+    /** Once a cluster requires this version, older commands are applied by corrected rules too. */
+    public static final byte FIRST_VERSION_WITH_CORRECTED_RULES = 5;
+
+    private static final byte FIRST_VERSION = 1;
+
+    private static final byte PUT = 1;
+    private static final byte DELETE = 2;
+    private static final byte DELETE_RANGE = 3;
+    private static final byte ONCE = 4;
+    private static final byte FENCED = 5;
+    private static final byte TXN = 6;
+    private static final byte APPEND = 9;
+    private static final byte ATTACHED = 10;
+    private static final byte BY = 16;
+
+    private static final byte NONE = 0;
+    private static final byte ABSENT = 1;
+    private static final byte PRESENT = 2;
+    private static final byte MOD_REVISION = 3;
+
+    private static final byte RETURN_PREVIOUS = 1;
+
+    private CommandCodec() {}
+
+    /** Since which version commands like this one are known; looks at its first byte alone. */
+    public static int version(ByteBuffer command) {
+        return command.get(command.position());
+    }
+
+    /** A view of the idempotency key's bytes; null of a command without one. Looks at its beginning alone. */
+    public static @Nullable ByteBuffer idempotencyKey(ByteBuffer command) {
+        int at = bodyAt(command);
+        if (at + 1 >= command.limit() || command.get(at) != ONCE) {
+            return null;
+        }
+        int length = Byte.toUnsignedInt(command.get(at + 1));
+        return at + 2 + length > command.limit() ? null : command.slice(at + 2, length);
+    }
+
+    /** Where the body begins, or that within a {@link Command.By}. */
+    private static int bodyAt(ByteBuffer command) {
+        int at = command.position() + 1;
+        return at + 2 < command.limit() && command.get(at) == BY
+                ? at + 3 + Byte.toUnsignedInt(command.get(at + 2))
+                : at;
+    }
+
+    /** The bytes of what is asked for, whoever asks: for a command without a caller all of them. */
+    public static ByteBuffer withoutCaller(ByteBuffer command) {
+        int at = bodyAt(command);
+        return at == command.position() + 1 ? command : command.slice(at, command.limit() - at);
+    }
+
+    /** What {@link #withoutCaller} would return if {@code command} had a caller where it has none, and vice versa. */
+    public static ByteBuffer otherForm(ByteBuffer command, Command asked) {
+        return bodyAt(command) == command.position() + 1
+                ? command.slice(command.position() + 1, command.remaining() - 1)
+                : encode(asked);
+    }
+
+    /** What {@link #encode} makes of a {@link Command.By} with the command that {@code encoded} is. */
+    public static ByteBuffer by(Credential caller, ByteBuffer encoded) {
+        ByteBuffer body = encoded.duplicate();
+        byte version = (byte) Math.max(FIRST_VERSION_WITH_USERS, body.get());
+        ByteBuffer out = ByteBuffer.allocate(2 + caller.encodedBytes() + body.remaining());
+        caller.writeTo(out.put(version).put(BY));
+        return out.put(body).flip().asReadOnlyBuffer();
+    }
+
+    /** A read-only buffer, position 0 to limit. Throws IllegalArgumentException above {@link #COMMAND_BYTES_MAX}. */
+    public static ByteBuffer encode(Command command) {
+        return command.giveTo(Encoder.OF_VERSION[command.version()]).flip().asReadOnlyBuffer();
+    }
+
+    /** Reads from position to limit and moves neither; a value in the command is a view of these bytes, not a copy. */
+    public static Command decode(ByteBuffer bytes) throws MalformedCommandException {
+        ByteBuffer in = bytes.duplicate();
+        if (in.remaining() > COMMAND_BYTES_MAX) {
+            throw new MalformedCommandException(
+                    "a command has at most " + COMMAND_BYTES_MAX + " bytes; this one has " + in.remaining());
+        }
+        try {
+            byte version = in.get();
+            if (version < FIRST_VERSION || version > VERSION) {
+                throw new MalformedCommandException(
+                        "this server reads commands of versions 1 to " + VERSION + ", not of " + version);
+            }
+            Command command = readBody(in);
+            if (command.version() != version) {
+                throw new MalformedCommandException(
+                        "no command of version " + version + " says this; it is one of version " + command.version());
+            }
+            if (in.hasRemaining()) {
+                throw new MalformedCommandException("bytes left over behind the command: " + in.remaining());
+            }
+            return command;
+        } catch (BufferUnderflowException tooShort) {
+            throw new MalformedCommandException("the bytes end before the command does");
+        } catch (IllegalArgumentException outOfBounds) { // From the constructors of keys, conditions and commands.
+            throw new MalformedCommandException(String.valueOf(outOfBounds.getMessage()));
+        }
+    }
+
+    /** Writes a command of any kind behind its head: the version, and the id of a {@link Command.Once}. */
+    private static final class Encoder implements Command.Handler<ByteBuffer> {
+        /** By the version that they write; there is no version 0. */
+        static final Encoder[] OF_VERSION = {of(0), of(1), of(2), of(3), of(4), of(5)};
+
+        private final byte[] head;
+
+        private Encoder(byte[] head) {
+            this.head = head;
+        }
+
+        private static Encoder of(int version) {
+            return new Encoder(new byte[] {(byte) version});
+        }
+
+        /** @param bytes what follows the kind */
+        private ByteBuffer begin(byte kind, long bytes) {
+            long all = head.length + 1 + bytes;
+            if (all > COMMAND_BYTES_MAX) {
+                throw new IllegalArgumentException(
+                        "a command has at most " + COMMAND_BYTES_MAX + " bytes; this one has " + all);
+            }
+            return ByteBuffer.allocate((int) all).put(head).put(kind);
+        }
+
+        @Override
+        public ByteBuffer onPut(Command.Put put) {
+            int keyBytes = put.key().length();
+            ByteBuffer value = put.value();
+            int conditionBytes = preconditionBytes(put.precondition());
+            ByteBuffer out = begin(PUT, conditionBytes + 1L + 2 + keyBytes + 4 + value.remaining());
+            writePrecondition(put.precondition(), out);
+            out.put(put.returnPrevious() ? RETURN_PREVIOUS : 0);
+            writeBytes(put.key().shared(), keyBytes, out);
+            return out.putInt(value.remaining()).put(value.duplicate());
+        }
+
+        @Override
+        public ByteBuffer onDelete(Command.Delete delete) {
+            int keyBytes = delete.key().length();
+            ByteBuffer out = begin(DELETE, preconditionBytes(delete.precondition()) + 1L + 2 + keyBytes);
+            writePrecondition(delete.precondition(), out);
+            out.put(delete.returnPrevious() ? RETURN_PREVIOUS : 0);
+            writeBytes(delete.key().shared(), keyBytes, out);
+            return out;
+        }
+
+        @Override
+        public ByteBuffer onDeleteRange(Command.DeleteRange delete) {
+            byte[] start = delete.range().start();
+            byte[] end = delete.range().end();
+            ByteBuffer out = begin(DELETE_RANGE, 4L + boundBytes(start) + 1 + (end == null ? 0 : boundBytes(end)));
+            out.putInt(delete.keysMax());
+            writeBound(start, out);
+            out.put((byte) (end == null ? 0 : 1));
+            if (end != null) {
+                writeBound(end, out);
+            }
+            return out;
+        }
+
+        @Override
+        public ByteBuffer onOnce(Command.Once once) {
+            byte[] id = once.id().text().getBytes(StandardCharsets.UTF_8);
+            ByteBuffer within = ByteBuffer.wrap(longer(2 + id.length));
+            within.position(head.length).put(ONCE).put((byte) id.length).put(id);
+            return once.command().giveTo(new Encoder(within.array()));
+        }
+
+        @Override
+        public ByteBuffer onTxn(Command.Txn txn) {
+            ByteBuffer out = begin(TXN, TxnCodec.bytes(txn));
+            TxnCodec.write(txn, out);
+            return out;
+        }
+
+        @Override
+        public ByteBuffer onAppend(Command.Append append) {
+            int prefixBytes = append.prefix().length();
+            ByteBuffer value = append.value();
+            ByteBuffer out = begin(APPEND, 2L + prefixBytes + 4 + value.remaining());
+            writeBytes(append.prefix().shared(), prefixBytes, out);
+            return out.putInt(value.remaining()).put(value.duplicate());
+        }
+
+        @Override
+        public ByteBuffer onFenced(Command.Fenced fenced) {
+            int nameBytes = fenced.name().length();
+            ByteBuffer within = ByteBuffer.wrap(longer(3 + nameBytes + 8));
+            writeBytes(
+                    fenced.name().shared(),
+                    nameBytes,
+                    within.position(head.length).put(FENCED));
+            within.putLong(fenced.fence());
+            return fenced.command().giveTo(new Encoder(within.array()));
+        }
+
+        @Override
+        public ByteBuffer onAttached(Command.Attached attached) {
+            ByteBuffer within = ByteBuffer.wrap(longer(17));
+            within.position(head.length).put(ATTACHED);
+            within.putLong(attached.lease()).putLong(attached.ttlMillis());
+            return attached.command().giveTo(new Encoder(within.array()));
+        }
+
+        @Override
+        public ByteBuffer onBy(Command.By by) {
+            ByteBuffer within = ByteBuffer.wrap(longer(1 + by.caller().encodedBytes()));
+            by.caller().writeTo(within.position(head.length).put(BY));
+            return by.command().giveTo(new Encoder(within.array()));
+        }
+
+        @Override
+        public ByteBuffer onLease(LeaseCommand command) {
+            return command.giveTo(new LeaseCodec(head));
+        }
+
+        @Override
+        public ByteBuffer onAccess(AccessCommand command) {
+            return command.giveTo(new AccessCodec(head));
+        }
+
+        /** The head, with so much room behind it for that of what is within. */
+        private byte[] longer(int bytes) {
+            return Arrays.copyOf(head, head.length + bytes);
+        }
+    }
+
+    private static Command readBody(ByteBuffer in) throws MalformedCommandException {
+        byte kind = in.get();
+        return switch (kind) {
+            case PUT -> {
+                Precondition precondition = readPrecondition(in);
+                boolean returnPrevious = readFlag(in, "flags");
+                Key key = readKey(in);
+                yield new Command.Put(key, readValue(in), precondition, returnPrevious);
+            }
+            case DELETE -> {
+                Precondition precondition = readPrecondition(in);
+                boolean returnPrevious = readFlag(in, "flags");
+                Key key = readKey(in);
+                yield new Command.Delete(key, precondition, returnPrevious);
+            }
+            case DELETE_RANGE -> {
+                int keysMax = in.getInt();
+                byte[] start = readBytes(in, KeyRange.BOUND_BYTES_MAX);
+                byte[] end = readFlag(in, "hasEnd") ? readBytes(in, KeyRange.BOUND_BYTES_MAX) : null;
+                yield new Command.DeleteRange(new KeyRange(start, end), keysMax);
+            }
+            case ONCE -> new Command.Once(readId(in), readWithin(ONCE, in));
+            case FENCED -> new Command.Fenced(readKey(in), in.getLong(), readWithin(FENCED, in));
+            case TXN -> TxnCodec.read(in);
+            case APPEND -> new Command.Append(readKey(in), readValue(in));
+            case ATTACHED -> new Command.Attached(in.getLong(), in.getLong(), readWithin(ATTACHED, in));
+            case BY -> new Command.By(Credential.read(in), readWithin(BY, in));
+            default ->
+                kind > BY && kind <= AccessCodec.LAST_KIND ? AccessCodec.read(kind, in) : LeaseCodec.read(kind, in);
+        };
+    }
+
+    /** Looks before it reads: bytes that nest a million times must not be followed to their end. */
+    private static Command readWithin(byte outer, ByteBuffer in) throws MalformedCommandException {
+        byte inner = in.hasRemaining() ? in.get(in.position()) : 0;
+        if (inner == BY
+                || (outer != BY
+                        && (inner == ONCE
+                                || (outer != ONCE && inner == FENCED)
+                                || (outer == ATTACHED && inner == ATTACHED)))) {
+            throw new MalformedCommandException("a command of kind " + inner + " within one of kind " + outer);
+        }
+        return readBody(in);
+    }
+
+    private static int preconditionBytes(Precondition precondition) {
+        return precondition instanceof Precondition.ModRevision ? 9 : 1;
+    }
+
+    private static void writePrecondition(Precondition precondition, ByteBuffer out) {
+        if (precondition instanceof Precondition.None) {
+            out.put(NONE);
+        } else if (precondition instanceof Precondition.Absent) {
+            out.put(ABSENT);
+        } else if (precondition instanceof Precondition.Present) {
+            out.put(PRESENT);
+        } else if (precondition instanceof Precondition.ModRevision mod) {
+            out.put(MOD_REVISION).putLong(mod.expected());
+        } else {
+            throw new AssertionError("no format for " + precondition);
+        }
+    }
+
+    private static Precondition readPrecondition(ByteBuffer in) throws MalformedCommandException {
+        byte tag = in.get();
+        return switch (tag) {
+            case NONE -> Precondition.NONE;
+            case ABSENT -> Precondition.ABSENT;
+            case PRESENT -> Precondition.PRESENT;
+            case MOD_REVISION -> new Precondition.ModRevision(in.getLong());
+            default -> throw new MalformedCommandException("no precondition has the tag " + tag);
+        };
+    }
+
+    static boolean readFlag(ByteBuffer in, String field) throws MalformedCommandException {
+        byte flag = in.get();
+        if (flag != 0 && flag != 1) {
+            throw new MalformedCommandException(field + " is 0 or 1, not " + flag);
+        }
+        return flag == 1;
+    }
+
+    static ByteBuffer readValue(ByteBuffer in) throws MalformedCommandException {
+        int length = in.getInt();
+        if (length < 0 || length > in.remaining()) {
+            throw new MalformedCommandException(
+                    "a value of " + length + " bytes where " + in.remaining() + " are left");
+        }
+        ByteBuffer value = in.slice(in.position(), length).asReadOnlyBuffer();
+        in.position(in.position() + length);
+        return value;
+    }
+
+    private static IdempotencyKey readId(ByteBuffer in) throws MalformedCommandException {
+        byte[] id = new byte[Byte.toUnsignedInt(in.get())];
+        in.get(id);
+        try {
+            // A decoder of its own: the constructor of String would replace what is no UTF-8, and join two ids.
+            return new IdempotencyKey(StandardCharsets.UTF_8
+                    .newDecoder()
+                    .decode(ByteBuffer.wrap(id))
+                    .toString());
+        } catch (CharacterCodingException notText) {
+            throw new MalformedCommandException("an Idempotency-Key that is not UTF-8");
+        }
+    }
+
+    /** Beyond {@link KeyRange#BOUND_BYTES_MAX} a bound cannot tell keys apart: the rest of it is left out. */
+    private static int boundBytes(byte[] bound) {
+        return 2 + Math.min(bound.length, KeyRange.BOUND_BYTES_MAX);
+    }
+
+    private static void writeBound(byte[] bound, ByteBuffer out) {
+        writeBytes(bound, Math.min(bound.length, KeyRange.BOUND_BYTES_MAX), out);
+    }
+
+    private static void writeBytes(byte[] bytes, int length, ByteBuffer out) {
+        out.putShort((short) length).put(bytes, 0, length);
+    }
+
+    static Key readKey(ByteBuffer in) throws MalformedCommandException {
+        return Key.owning(readBytes(in, Key.BYTES_MAX));
+    }
+
+    private static byte[] readBytes(ByteBuffer in, int bytesMax) throws MalformedCommandException {
+        int length = Short.toUnsignedInt(in.getShort());
+        if (length > bytesMax) {
+            throw new MalformedCommandException("at most " + bytesMax + " bytes belong here, not " + length);
+        }
+        byte[] bytes = new byte[length];
+        in.get(bytes);
+        return bytes;
+    }
+}

@@ -1,0 +1,82 @@
+package io.balsa.kv.codec;
+
+import io.balsa.kv.LeaseCommand;
+import io.balsa.kv.MalformedCommandException;
+import java.nio.ByteBuffer;
+
+/**
+ * The bodies of a {@link LeaseCommand}, as {@link CommandCodec} has them.
+ *
+ * <pre>
+ *   kind:1 = 11  Grant      ttlMillis:8
+ *   kind:1 = 12  KeepAlive  lease:8 | waitMillis:8
+ *   kind:1 = 13  End        lease:8
+ *   kind:1 = 14  Acquire    nameLength:2 | name | ttlMillis:8 | waitMillis:8 | valueLength:4 | value
+ *   kind:1 = 15  Elapsed    millis:4
+ * </pre>
+ */
+final class LeaseCodec implements LeaseCommand.LeaseHandler<ByteBuffer> {
+    private static final byte GRANT = 11;
+    private static final byte KEEP_ALIVE = 12;
+    private static final byte END = 13;
+    private static final byte ACQUIRE = 14;
+    private static final byte ELAPSED = 15;
+
+    private final byte[] head;
+
+    /** Writes behind a command's version and what else is in front of its body. */
+    LeaseCodec(byte[] head) {
+        this.head = head;
+    }
+
+    private ByteBuffer begin(byte kind, int bytes) {
+        return ByteBuffer.allocate(head.length + 1 + bytes).put(head).put(kind);
+    }
+
+    @Override
+    public ByteBuffer onGrant(LeaseCommand.Grant grant) {
+        return begin(GRANT, 8).putLong(grant.ttlMillis());
+    }
+
+    @Override
+    public ByteBuffer onKeepAlive(LeaseCommand.KeepAlive keepAlive) {
+        return begin(KEEP_ALIVE, 16).putLong(keepAlive.lease()).putLong(keepAlive.waitMillis());
+    }
+
+    @Override
+    public ByteBuffer onEnd(LeaseCommand.End end) {
+        return begin(END, 8).putLong(end.lease());
+    }
+
+    @Override
+    public ByteBuffer onAcquire(LeaseCommand.Acquire acquire) {
+        byte[] name = acquire.name().shared();
+        ByteBuffer value = acquire.value();
+        return begin(ACQUIRE, 2 + name.length + 20 + value.remaining())
+                .putShort((short) name.length)
+                .put(name)
+                .putLong(acquire.ttlMillis())
+                .putLong(acquire.waitMillis())
+                .putInt(value.remaining())
+                .put(value.duplicate());
+    }
+
+    @Override
+    public ByteBuffer onElapsed(LeaseCommand.Elapsed elapsed) {
+        return begin(ELAPSED, 4).putInt(elapsed.millis());
+    }
+
+    /** @param in behind the kind */
+    static LeaseCommand read(byte kind, ByteBuffer in) throws MalformedCommandException {
+        return switch (kind) {
+            case GRANT -> new LeaseCommand.Grant(in.getLong());
+            case KEEP_ALIVE -> new LeaseCommand.KeepAlive(in.getLong(), in.getLong());
+            case END -> new LeaseCommand.End(in.getLong());
+            case ACQUIRE ->
+                new LeaseCommand.Acquire(
+                        CommandCodec.readKey(in), in.getLong(), in.getLong(), CommandCodec.readValue(in));
+            case ELAPSED -> new LeaseCommand.Elapsed(in.getInt());
+            default -> throw new MalformedCommandException("no command has the kind " + kind);
+        };
+    }
+}

@@ -1,0 +1,283 @@
+package io.balsa.kv.codec;
+
+import io.balsa.kv.Command;
+import io.balsa.kv.Key;
+import io.balsa.kv.KeyValue;
+import io.balsa.kv.MalformedCommandException;
+import io.balsa.kv.TxnCondition;
+import io.balsa.kv.TxnOperation;
+import io.balsa.kv.TxnResult;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The parts of a {@link Command.Txn} as bytes, and those of its outcome; stateless.
+ *
+ * <pre>
+ *   transaction    conditions | operations of "then" | operations of "else", each list behind its length:1
+ *
+ *   condition      keyLength:2 | key | kind:1 = 1  modRevision     expected:8
+ *                                      kind:1 = 2  createRevision  expected:8
+ *                                      kind:1 = 3  version         expected:8
+ *                                      kind:1 = 4  value           valueLength:4 | value
+ *                                      kind:1 = 5  exists          0 or 1:1
+ *
+ *   operation      keyLength:2 | key | kind:1 = 1  Put             valueLength:4 | value
+ *                                      kind:1 = 2  Delete
+ *                                      kind:1 = 7  Get
+ *                                      kind:1 = 8  Increment       by:8
+ *                                      kind:1 = 10 Put             lease:8 | valueLength:4 | value
+ *
+ *   result         kind:1 = 1  Written         version:8 | createRevision:8
+ *                  kind:1 = 2  Deleted         deleted:8
+ *                  kind:1 = 7  Found           0:1, or 1:1 | version:8 | createRevision:8 | modRevision:8
+ *                                              | keyLength:2 | key | valueLength:4 | value
+ *                                              or 2:1 | lease:8 | as with 1
+ *                  kind:1 = 8  Incremented     value:8 | version:8 | createRevision:8
+ * </pre>
+ */
+final class TxnCodec {
+    private static final byte MOD_REVISION = 1;
+    private static final byte CREATE_REVISION = 2;
+    private static final byte VERSION = 3;
+    private static final byte VALUE = 4;
+    private static final byte EXISTS = 5;
+
+    private static final byte PUT = 1;
+    private static final byte DELETE = 2;
+    private static final byte GET = 7;
+    private static final byte INCREMENT = 8;
+    private static final byte PUT_WITH_LEASE = 10;
+
+    private TxnCodec() {}
+
+    static long bytes(Command.Txn txn) {
+        long bytes = 3;
+        for (TxnCondition condition : txn.conditions()) {
+            bytes += 2 + condition.key().length() + 1;
+            bytes += condition instanceof TxnCondition.FieldIs
+                    ? 8
+                    : condition instanceof TxnCondition.ValueIs value
+                            ? 4 + value.expected().remaining()
+                            : 1;
+        }
+        return bytes + operationBytes(txn.then()) + operationBytes(txn.otherwise());
+    }
+
+    private static long operationBytes(List<TxnOperation> operations) {
+        long bytes = 0;
+        for (TxnOperation operation : operations) {
+            bytes += 2 + operation.key().length() + 1;
+            bytes += operation instanceof TxnOperation.Put put
+                    ? (put.lease() == 0 ? 4 : 12) + put.value().remaining()
+                    : operation instanceof TxnOperation.Increment ? 8 : 0;
+        }
+        return bytes;
+    }
+
+    static void write(Command.Txn txn, ByteBuffer out) {
+        out.put((byte) txn.conditions().size());
+        for (TxnCondition condition : txn.conditions()) {
+            writeKey(condition.key(), out);
+            if (condition instanceof TxnCondition.FieldIs number) {
+                out.put(kind(number.field())).putLong(number.expected());
+            } else if (condition instanceof TxnCondition.ValueIs value) {
+                writeValue(value.expected(), out.put(VALUE));
+            } else if (condition instanceof TxnCondition.Exists exists) {
+                out.put(EXISTS).put((byte) (exists.expected() ? 1 : 0));
+            }
+        }
+        write(txn.then(), out);
+        write(txn.otherwise(), out);
+    }
+
+    private static byte kind(TxnCondition.Field field) {
+        return switch (field) {
+            case MOD_REVISION -> MOD_REVISION;
+            case CREATE_REVISION -> CREATE_REVISION;
+            case VERSION -> VERSION;
+        };
+    }
+
+    private static void write(List<TxnOperation> operations, ByteBuffer out) {
+        Encoder encoder = new Encoder(out.put((byte) operations.size()));
+        for (TxnOperation operation : operations) {
+            writeKey(operation.key(), out);
+            operation.giveTo(encoder);
+        }
+    }
+
+    private record Encoder(ByteBuffer out) implements TxnOperation.Handler<ByteBuffer> {
+        @Override
+        public ByteBuffer onPut(TxnOperation.Put put) {
+            ByteBuffer kind =
+                    put.lease() == 0 ? out.put(PUT) : out.put(PUT_WITH_LEASE).putLong(put.lease());
+            return writeValue(put.value(), kind);
+        }
+
+        @Override
+        public ByteBuffer onDelete(TxnOperation.Delete delete) {
+            return out.put(DELETE);
+        }
+
+        @Override
+        public ByteBuffer onGet(TxnOperation.Get get) {
+            return out.put(GET);
+        }
+
+        @Override
+        public ByteBuffer onIncrement(TxnOperation.Increment increment) {
+            return out.put(INCREMENT).putLong(increment.by());
+        }
+    }
+
+    static Command.Txn read(ByteBuffer in) throws MalformedCommandException {
+        int conditionCount = count(in);
+        List<TxnCondition> conditions = new ArrayList<>(conditionCount);
+        for (int i = 0; i < conditionCount; i++) {
+            conditions.add(readCondition(CommandCodec.readKey(in), in.get(), in));
+        }
+        return new Command.Txn(conditions, readOperations(in), readOperations(in));
+    }
+
+    private static int count(ByteBuffer in) throws MalformedCommandException {
+        int count = Byte.toUnsignedInt(in.get());
+        if (count > Command.Txn.ENTRIES_MAX) {
+            throw new MalformedCommandException(
+                    "a list of a transaction has at most " + Command.Txn.ENTRIES_MAX + " entries, not " + count);
+        }
+        return count;
+    }
+
+    private static TxnCondition readCondition(Key key, byte kind, ByteBuffer in) throws MalformedCommandException {
+        return switch (kind) {
+            case MOD_REVISION -> new TxnCondition.FieldIs(key, TxnCondition.Field.MOD_REVISION, in.getLong());
+            case CREATE_REVISION -> new TxnCondition.FieldIs(key, TxnCondition.Field.CREATE_REVISION, in.getLong());
+            case VERSION -> new TxnCondition.FieldIs(key, TxnCondition.Field.VERSION, in.getLong());
+            case VALUE -> new TxnCondition.ValueIs(key, CommandCodec.readValue(in));
+            case EXISTS -> new TxnCondition.Exists(key, CommandCodec.readFlag(in, "exists"));
+            default -> throw new MalformedCommandException("no condition of a transaction has the kind " + kind);
+        };
+    }
+
+    private static List<TxnOperation> readOperations(ByteBuffer in) throws MalformedCommandException {
+        int count = count(in);
+        List<TxnOperation> operations = new ArrayList<>(count);
+        for (int i = 0; i < count; i++) {
+            Key key = CommandCodec.readKey(in);
+            byte kind = in.get();
+            operations.add(
+                    switch (kind) {
+                        case PUT -> new TxnOperation.Put(key, CommandCodec.readValue(in));
+                        case PUT_WITH_LEASE -> readLeased(key, in.getLong(), in);
+                        case DELETE -> new TxnOperation.Delete(key);
+                        case GET -> new TxnOperation.Get(key);
+                        case INCREMENT -> new TxnOperation.Increment(key, in.getLong());
+                        default ->
+                            throw new MalformedCommandException("no operation of a transaction has the kind " + kind);
+                    });
+        }
+        return operations;
+    }
+
+    private static TxnOperation readLeased(Key key, long lease, ByteBuffer in) throws MalformedCommandException {
+        if (lease == 0) {
+            throw new MalformedCommandException("a put with a lease that is none");
+        }
+        return new TxnOperation.Put(key, CommandCodec.readValue(in), lease);
+    }
+
+    static int resultBytes(List<TxnResult> results) {
+        int bytes = 1;
+        for (TxnResult result : results) {
+            if (result instanceof TxnResult.Found found) {
+                KeyValue keyValue = found.keyValue();
+                bytes += 2;
+                bytes += keyValue == null
+                        ? 0
+                        : (keyValue.lease() == 0 ? 24 : 32)
+                                + 2
+                                + keyValue.key().length()
+                                + 4
+                                + keyValue.value().remaining();
+            } else {
+                bytes += result instanceof TxnResult.Written ? 17 : result instanceof TxnResult.Deleted ? 9 : 25;
+            }
+        }
+        return bytes;
+    }
+
+    static void writeResults(List<TxnResult> results, ByteBuffer out) {
+        out.put((byte) results.size());
+        for (TxnResult result : results) {
+            if (result instanceof TxnResult.Written written) {
+                out.put(PUT).putLong(written.version()).putLong(written.createRevision());
+            } else if (result instanceof TxnResult.Deleted deleted) {
+                out.put(DELETE).putLong(deleted.deleted());
+            } else if (result instanceof TxnResult.Found found) {
+                writeFound(found.keyValue(), out.put(GET));
+            } else if (result instanceof TxnResult.Incremented incremented) {
+                out.put(INCREMENT).putLong(incremented.value());
+                out.putLong(incremented.version()).putLong(incremented.createRevision());
+            }
+        }
+    }
+
+    private static void writeFound(@Nullable KeyValue found, ByteBuffer out) {
+        if (found == null) {
+            out.put((byte) 0);
+            return;
+        }
+        if (found.lease() == 0) {
+            out.put((byte) 1);
+        } else {
+            out.put((byte) 2).putLong(found.lease());
+        }
+        out.putLong(found.version()).putLong(found.createRevision()).putLong(found.modRevision());
+        writeKey(found.key(), out);
+        writeValue(found.value(), out);
+    }
+
+    /** The bytes come from this server's own state: whatever is wrong with them is a bug, and an AssertionError. */
+    static List<TxnResult> readResults(ByteBuffer in) {
+        List<TxnResult> results = new ArrayList<>();
+        try {
+            for (int left = count(in); left > 0; left--) {
+                byte kind = in.get();
+                results.add(
+                        switch (kind) {
+                            case PUT -> new TxnResult.Written(in.getLong(), in.getLong());
+                            case DELETE -> new TxnResult.Deleted(in.getLong());
+                            case GET -> new TxnResult.Found(readFound(in.get(), in));
+                            case INCREMENT -> new TxnResult.Incremented(in.getLong(), in.getLong(), in.getLong());
+                            default -> throw new AssertionError("a result of kind " + kind + " in the state");
+                        });
+            }
+        } catch (MalformedCommandException broken) {
+            throw new AssertionError("a broken result in the state", broken);
+        }
+        return List.copyOf(results);
+    }
+
+    private static @Nullable KeyValue readFound(byte tag, ByteBuffer in) throws MalformedCommandException {
+        if (tag == 0) {
+            return null;
+        }
+        long lease = tag == 1 ? 0 : in.getLong();
+        long version = in.getLong();
+        long createRevision = in.getLong();
+        long modRevision = in.getLong();
+        Key key = CommandCodec.readKey(in);
+        return new KeyValue(key, CommandCodec.readValue(in), version, createRevision, modRevision, lease);
+    }
+
+    private static void writeKey(Key key, ByteBuffer out) {
+        out.putShort((short) key.length()).put(key.shared());
+    }
+
+    private static ByteBuffer writeValue(ByteBuffer value, ByteBuffer out) {
+        return out.putInt(value.remaining()).put(value.duplicate());
+    }
+}

@@ -1,0 +1,253 @@
+package io.balsa.kv.machine;
+
+import io.balsa.kv.Access;
+import io.balsa.kv.AccessCommand;
+import io.balsa.kv.Credential;
+import io.balsa.kv.MalformedCommandException;
+import io.balsa.kv.Outcome;
+import io.balsa.kv.Role;
+import io.balsa.kv.State;
+import io.balsa.kv.codec.AccessCodec;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+
+/**
+ * Keeps users, roles and tokens in the state, and all of them in memory as one {@link Access}. Call {@link #reload} first. Owned by the
+ * state machine's thread; anybody may ask for {@link #current}.
+ */
+final class AccessTable implements AccessCommand.AccessHandler<Outcome> {
+    private final Records records;
+    private final State state;
+    private final Revision revision;
+    private final VersionRules rules;
+    private Access current = Access.OFF;
+
+    /** As of the last complete command: other threads must not see the steps of one. */
+    private volatile Access published = Access.OFF;
+
+    AccessTable(Records records, State state, Revision revision, VersionRules rules) {
+        this.records = records;
+        this.state = state;
+        this.revision = revision;
+        this.rules = rules;
+    }
+
+    Access current() {
+        return published;
+    }
+
+    /** The state's content is another one. */
+    void reload() {
+        Map<String, Role> roles = new TreeMap<>();
+        Map<String, List<String>> users = new TreeMap<>();
+        Map<Credential, Access.Token> tokens = new TreeMap<>();
+        state.scan(Tables.accessFrom(), Tables.accessTo(), false, (key, record) -> {
+            byte[] name = Arrays.copyOfRange(key, 2, key.length);
+            switch (key[1]) {
+                case Tables.ROLE -> roles.put(text(name), role(text(name), record));
+                case Tables.USER -> users.put(text(name), List.copyOf(AccessCodec.readNames(ByteBuffer.wrap(record))));
+                default -> tokens.put(Credential.ofToken(name), AccessCodec.readToken(record));
+            }
+            return true;
+        });
+        current = Access.of(records.get(Tables.ACCESS_ON) != null, roles, users, tokens);
+        publish();
+    }
+
+    private void publish() {
+        // The older rules keep no record of it, but turning authentication on leaves the user operator behind.
+        boolean turnedOff = rules.corrected()
+                ? records.get(Tables.ACCESS_TURNED_OFF) != null
+                : !current.isOn() && current.users().containsKey(Role.OPERATOR);
+        current = current.turned(current.isOn(), turnedOff);
+        published = current;
+    }
+
+    /** Records what the older rules only implied. */
+    void migrate() {
+        if (current.isTurnedOff()) {
+            records.put(Tables.ACCESS_TURNED_OFF, new byte[0]);
+        }
+    }
+
+    private static Role role(String name, byte[] record) {
+        try {
+            return AccessCodec.readRole(name, ByteBuffer.wrap(record));
+        } catch (MalformedCommandException broken) {
+            throw new AssertionError("a broken role in the state", broken);
+        }
+    }
+
+    private static String text(byte[] ascii) {
+        return new String(ascii, StandardCharsets.US_ASCII);
+    }
+
+    private static byte[] bytes(String ascii) {
+        return ascii.getBytes(StandardCharsets.US_ASCII);
+    }
+
+    private Outcome done(Outcome.AccessChanged.Result result) {
+        publish();
+        return new Outcome.AccessChanged(revision.last(), result);
+    }
+
+    @Override
+    public Outcome onSwitch(AccessCommand.Switch command) {
+        if (command.on() == current.isOn()) {
+            return done(Outcome.AccessChanged.Result.NOTHING);
+        }
+        if (command.on()) {
+            if (command.token().kind != Credential.Kind.TOKEN) {
+                return done(Outcome.AccessChanged.Result.NO_SUCH_USER); // Else nobody could ever turn it off.
+            }
+            if (isRevoked(command.token())) {
+                return done(Outcome.AccessChanged.Result.REVOKED);
+            }
+            writeUser(Role.OPERATOR, List.of(Role.OPERATOR));
+            dropTokensOf(Role.OPERATOR);
+            writeToken(command.token(), new Access.Token(Role.OPERATOR, command.details()));
+            if (rules.corrected()) {
+                records.remove(Tables.ACCESS_TURNED_OFF);
+            }
+            records.put(Tables.ACCESS_ON, new byte[0]);
+        } else {
+            records.remove(Tables.ACCESS_ON);
+            if (rules.corrected()) {
+                records.put(Tables.ACCESS_TURNED_OFF, new byte[0]);
+            }
+        }
+        current = current.turned(command.on(), !command.on());
+        return done(Outcome.AccessChanged.Result.REPLACED);
+    }
+
+    @Override
+    public Outcome onPutRole(AccessCommand.PutRole command) {
+        Role role = command.role();
+        if (role.name().equals(Role.OPERATOR)) {
+            return done(Outcome.AccessChanged.Result.OPERATOR_STAYS);
+        }
+        boolean isNew = !current.roles().containsKey(role.name());
+        if (isNew && current.roles().size() >= AccessCommand.ROLES_MAX) {
+            return done(Outcome.AccessChanged.Result.FULL);
+        }
+        records.put(Tables.accessRecord(Tables.ROLE, bytes(role.name())), AccessCodec.record(role));
+        current = current.withRole(role.name(), role);
+        return done(isNew ? Outcome.AccessChanged.Result.CREATED : Outcome.AccessChanged.Result.REPLACED);
+    }
+
+    @Override
+    public Outcome onDeleteRole(AccessCommand.DeleteRole command) {
+        String name = command.name();
+        if (name.equals(Role.OPERATOR)) {
+            return done(Outcome.AccessChanged.Result.OPERATOR_STAYS);
+        }
+        if (!current.roles().containsKey(name)) {
+            return done(Outcome.AccessChanged.Result.NOTHING);
+        }
+        if (current.users().values().stream().anyMatch(roles -> roles.contains(name))) {
+            return done(Outcome.AccessChanged.Result.IN_USE);
+        }
+        records.remove(Tables.accessRecord(Tables.ROLE, bytes(name)));
+        current = current.withRole(name, null);
+        return done(Outcome.AccessChanged.Result.DELETED);
+    }
+
+    @Override
+    public Outcome onPutUser(AccessCommand.PutUser command) {
+        if (command.name().equals(Role.OPERATOR) && !command.roles().contains(Role.OPERATOR)) {
+            return done(Outcome.AccessChanged.Result.OPERATOR_STAYS);
+        }
+        if (command.roles().stream().anyMatch(role -> current.role(role) == null)) {
+            return done(Outcome.AccessChanged.Result.NO_SUCH_ROLE);
+        }
+        boolean isNew = !current.users().containsKey(command.name());
+        if (isNew && current.users().size() >= AccessCommand.USERS_MAX) {
+            return done(Outcome.AccessChanged.Result.FULL);
+        }
+        writeUser(command.name(), command.roles());
+        return done(isNew ? Outcome.AccessChanged.Result.CREATED : Outcome.AccessChanged.Result.REPLACED);
+    }
+
+    private void writeUser(String name, List<String> roles) {
+        records.put(Tables.accessRecord(Tables.USER, bytes(name)), AccessCodec.record(roles));
+        current = current.withUser(name, roles);
+    }
+
+    @Override
+    public Outcome onDeleteUser(AccessCommand.DeleteUser command) {
+        if (command.name().equals(Role.OPERATOR)) {
+            return done(Outcome.AccessChanged.Result.OPERATOR_STAYS);
+        }
+        if (!current.users().containsKey(command.name())) {
+            return done(Outcome.AccessChanged.Result.NOTHING);
+        }
+        dropTokensOf(command.name());
+        records.remove(Tables.accessRecord(Tables.USER, bytes(command.name())));
+        current = current.withUser(command.name(), null);
+        return done(Outcome.AccessChanged.Result.DELETED);
+    }
+
+    private List<Credential> tokensOf(String user) {
+        return current.tokens().entrySet().stream()
+                .filter(token -> token.getValue().user().equals(user))
+                .map(Map.Entry::getKey)
+                .toList();
+    }
+
+    private void dropTokensOf(String user) {
+        tokensOf(user).forEach(this::dropToken);
+    }
+
+    private void dropToken(Credential token) {
+        records.remove(Tables.accessRecord(Tables.TOKEN, token.shared()));
+        current = current.withToken(token, null);
+    }
+
+    @Override
+    public Outcome onPutToken(AccessCommand.PutToken command) {
+        if (!current.users().containsKey(command.user())) {
+            return done(Outcome.AccessChanged.Result.NO_SUCH_USER);
+        }
+        if (current.tokens().containsKey(command.token())) {
+            return done(Outcome.AccessChanged.Result.NOTHING);
+        }
+        if (isRevoked(command.token())) {
+            return done(Outcome.AccessChanged.Result.REVOKED);
+        }
+        if (tokensOf(command.user()).size() >= AccessCommand.TOKENS_OF_USER_MAX) {
+            return done(Outcome.AccessChanged.Result.FULL);
+        }
+        writeToken(command.token(), new Access.Token(command.user(), command.details()));
+        return done(Outcome.AccessChanged.Result.CREATED);
+    }
+
+    private void writeToken(Credential token, Access.Token stored) {
+        records.put(Tables.accessRecord(Tables.TOKEN, token.shared()), AccessCodec.record(stored));
+        current = current.withToken(token, stored);
+    }
+
+    @Override
+    public Outcome onDeleteToken(AccessCommand.DeleteToken command) {
+        List<Credential> named = current.tokens().keySet().stream()
+                .filter(token -> token.id() == command.id())
+                .toList();
+        named.forEach(this::revoke);
+        return done(named.isEmpty() ? Outcome.AccessChanged.Result.NOTHING : Outcome.AccessChanged.Result.DELETED);
+    }
+
+    /** Remembers the operator's tokens only: no others can be offered again, which a server does from its token file. */
+    private void revoke(Credential token) {
+        if (rules.corrected() && Role.OPERATOR.equals(current.userOf(token))) {
+            records.put(Tables.revokedTokenRecord(token), new byte[0]);
+        }
+        dropToken(token);
+    }
+
+    private boolean isRevoked(Credential token) {
+        return records.get(Tables.revokedTokenRecord(token)) != null;
+    }
+}

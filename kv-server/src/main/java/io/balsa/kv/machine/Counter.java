@@ -1,0 +1,42 @@
+package io.balsa.kv.machine;
+
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.OptionalLong;
+
+/**
+ * Numbers as the values of keys: a 64-bit integer in ASCII digits, with a minus in front if need be. The JDK's own parser also
+ * takes the digits of other scripts, and more of them in each version: two servers could read two numbers.
+ */
+final class Counter {
+    private static final int TEXT_BYTES_MAX = 64;
+
+    private Counter() {}
+
+    /** Empty when the text is no such number. */
+    static OptionalLong read(ByteBuffer value) {
+        int length = value.remaining();
+        if (length > TEXT_BYTES_MAX) {
+            return OptionalLong.empty();
+        }
+        for (int i = 0; i < length; i++) {
+            byte b = value.get(value.position() + i);
+            boolean isDigit = b >= '0' && b <= '9';
+            if (!isDigit && (i > 0 || b != '-')) {
+                return OptionalLong.empty();
+            }
+        }
+        byte[] digits = new byte[length];
+        value.get(value.position(), digits);
+        try {
+            return OptionalLong.of(Long.parseLong(new String(digits, StandardCharsets.US_ASCII)));
+        } catch (NumberFormatException noDigitsOrTooMany) {
+            return OptionalLong.empty();
+        }
+    }
+
+    static ByteBuffer write(long number) {
+        return ByteBuffer.wrap(Long.toString(number).getBytes(StandardCharsets.US_ASCII))
+                .asReadOnlyBuffer();
+    }
+}

@@ -1,0 +1,111 @@
+package io.balsa.kv.machine;
+
+import java.util.Arrays;
+import java.util.function.LongPredicate;
+
+/**
+ * Pairs of a deadline and a lease, the least first: a heap in two arrays, 16 bytes a pair, as there may be a million. Owned by the
+ * state machine's thread.
+ */
+final class DeadlineHeap {
+    private long[] deadlines = new long[16];
+    private long[] leases = new long[16];
+    private int size;
+    private int sweepAt;
+
+    void clear() {
+        size = 0;
+    }
+
+    int size() {
+        return size;
+    }
+
+    /** Examines the next {@code count} pairs, round-robin, and drops those of leases that are not wanted. */
+    void sweep(int count, LongPredicate wanted) {
+        for (int i = 0; i < count && size > 0; i++) {
+            sweepAt = sweepAt < size ? sweepAt : 0;
+            if (wanted.test(leases[sweepAt])) {
+                sweepAt++;
+            } else {
+                remove(sweepAt);
+            }
+        }
+    }
+
+    /** Moving its ancestors down by one level keeps the order, and vacates the first place. */
+    private void remove(int index) {
+        for (int at = index; at > 0; at = (at - 1) / 2) {
+            move((at - 1) / 2, at);
+        }
+        removeFirst();
+    }
+
+    boolean isEmpty() {
+        return size == 0;
+    }
+
+    /** Of the first pair, which must exist. */
+    long firstDeadline() {
+        return deadlines[0];
+    }
+
+    long firstLease() {
+        return leases[0];
+    }
+
+    void add(long deadline, long lease) {
+        if (size == deadlines.length) {
+            deadlines = Arrays.copyOf(deadlines, 2 * size);
+            leases = Arrays.copyOf(leases, 2 * size);
+        }
+        int at = size++;
+        while (at > 0 && isLess(deadline, lease, (at - 1) / 2)) {
+            move((at - 1) / 2, at);
+            at = (at - 1) / 2;
+        }
+        deadlines[at] = deadline;
+        leases[at] = lease;
+    }
+
+    void removeFirst() {
+        size--;
+        sink(deadlines[size], leases[size]);
+    }
+
+    /** The first pair's lease ends later. */
+    void postponeFirst(long deadline) {
+        sink(deadline, leases[0]);
+    }
+
+    /** Puts a pair where it belongs, from the first place downwards. */
+    private void sink(long deadline, long lease) {
+        int at = 0;
+        while (2 * at + 1 < size) {
+            int child = 2 * at + 1;
+            if (child + 1 < size && isLess(deadlines[child + 1], leases[child + 1], child)) {
+                child++;
+            }
+            if (!isLess(deadlines[child], leases[child], deadline, lease)) {
+                break;
+            }
+            move(child, at);
+            at = child;
+        }
+        deadlines[at] = deadline;
+        leases[at] = lease;
+    }
+
+    private void move(int from, int to) {
+        deadlines[to] = deadlines[from];
+        leases[to] = leases[from];
+    }
+
+    private boolean isLess(long deadline, long lease, int than) {
+        return isLess(deadline, lease, deadlines[than], leases[than]);
+    }
+
+    private static boolean isLess(long deadline, long lease, long thanDeadline, long thanLease) {
+        return deadline < thanDeadline || (deadline == thanDeadline && lease < thanLease);
+    }
+}

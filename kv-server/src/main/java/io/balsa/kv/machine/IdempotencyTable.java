@@ -1,0 +1,186 @@
+package io.balsa.kv.machine;
+
+import io.balsa.kv.Command;
+import io.balsa.kv.IdempotencyKey;
+import io.balsa.kv.IdempotencyLookup;
+import io.balsa.kv.Outcome;
+import io.balsa.kv.codec.CommandCodec;
+import io.balsa.kv.codec.OutcomeCodec;
+import java.nio.ByteBuffer;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.Arrays;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Which commands were applied under which idempotency key, and with what outcome; applies each once. Owned by the state machine's thread.
+ *
+ * <p>Bounded in records and in bytes. The oldest record goes first, by the order in which the commands were applied and
+ * never by a clock, so that every server forgets the same ones at the same place of the log. A command's outcome is kept
+ * whole, with the previous value if it has one: hence the bound in bytes. Each record is evicted once, so the cost of a
+ * command is constant on average; one large outcome may push out many small ones.
+ */
+final class IdempotencyTable {
+    private static final int HASH_BYTES = 16;
+    private static final int HASH_AT = 8;
+    private static final int OUTCOME_AT = HASH_AT + HASH_BYTES;
+
+    private final Records records;
+    private final Revision revision;
+    private final VersionRules rules;
+    private final int recordsMax;
+    private final long bytesMax;
+    private final MessageDigest digest;
+
+    private long oldestSequence;
+    private long nextSequence;
+    private long bytes;
+
+    IdempotencyTable(Records records, Revision revision, VersionRules rules, int recordsMax, long bytesMax) {
+        this.records = records;
+        this.revision = revision;
+        this.rules = rules;
+        this.recordsMax = recordsMax;
+        this.bytesMax = bytesMax;
+        try {
+            this.digest = MessageDigest.getInstance("SHA-256");
+        } catch (NoSuchAlgorithmException impossible) {
+            throw new AssertionError("every Java platform has SHA-256", impossible);
+        }
+    }
+
+    /** Reads the counters from the state; a new machine's are 0. */
+    void reload() {
+        byte[] counters = records.get(Tables.IDEMPOTENCY_COUNTERS);
+        oldestSequence = counters == null ? 0 : Tables.number(counters, 0);
+        nextSequence = counters == null ? 0 : Tables.number(counters, 8);
+        bytes = counters == null ? 0 : Tables.number(counters, 16);
+    }
+
+    /**
+     * Applies a command whose id was not used before; another attempt at it gets the outcome of the first.
+     *
+     * @param bytes the whole command
+     * @param user who sent it; null: anonymous
+     * @param application applies what is within
+     */
+    Outcome once(Command.Once once, ByteBuffer bytes, @Nullable String user, Command.Handler<Outcome> application) {
+        Outcome earlier = earlier(once, bytes, user);
+        if (earlier != null) {
+            return earlier;
+        }
+        Outcome outcome = once.command().giveTo(application);
+        remember(Tables.idempotencyId(scope(user), once.id()), hash(CommandCodec.withoutCaller(bytes)), outcome);
+        return outcome;
+    }
+
+    /** See {@link KvStateMachine#precedent}. */
+    IdempotencyLookup precedent(Command.Once once, ByteBuffer bytes, @Nullable String user, long since) {
+        Outcome earlier = earlier(once, bytes, user);
+        if (earlier == null) {
+            return forgets(since) ? new IdempotencyLookup(null, true) : IdempotencyLookup.NONE;
+        }
+        return new IdempotencyLookup(earlier, false);
+    }
+
+    private @Nullable String scope(@Nullable String user) {
+        return rules.corrected() ? user : null;
+    }
+
+    /** The response to a command whose id was used before; null: it is new. */
+    private @Nullable Outcome earlier(Command.Once once, ByteBuffer bytes, @Nullable String user) {
+        Attempt own = first(scope(user), once.id());
+        if (own != null) {
+            return isRetry(own, once, bytes) ? own.outcome() : new Outcome.IdempotencyKeyReused(revision.last());
+        }
+        // The first attempt may be from before the upgrade, or from before the client had a token.
+        Attempt shared = scope(user) == null ? null : first(null, once.id());
+        return shared != null && isRetry(shared, once, bytes) ? shared.outcome() : null;
+    }
+
+    private boolean isRetry(Attempt first, Command.Once once, ByteBuffer bytes) {
+        return first.isOf(hash(CommandCodec.withoutCaller(bytes)))
+                || (rules.corrected() && first.isOf(hash(CommandCodec.otherForm(bytes, once))));
+    }
+
+    /** Tells two commands apart that use one id; half of a SHA-256, since a client could search for collisions. */
+    private byte[] hash(ByteBuffer command) {
+        digest.update(command.duplicate());
+        return Arrays.copyOf(digest.digest(), HASH_BYTES);
+    }
+
+    /** What this id was first used for; null when it was not, or that is forgotten. */
+    private @Nullable Attempt first(@Nullable String user, IdempotencyKey id) {
+        byte[] record = records.get(Tables.idempotencyRecord(Tables.idempotencyId(user, id)));
+        return record == null ? null : new Attempt(record);
+    }
+
+    /**
+     * Whether a command that changed something behind revision {@code since} may be forgotten. The oldest go first, so whatever was
+     * applied behind the oldest that is kept is kept, too. One that changed nothing has left the store at {@code since}, and may as
+     * well be taken for new: else many such in a row would have every later command taken for forgotten.
+     */
+    private boolean forgets(long since) {
+        if (oldestSequence == 0) {
+            return false;
+        }
+        byte[] order = records.get(Tables.idempotencyOrderRecord(oldestSequence));
+        byte[] oldest = order == null
+                ? null
+                : records.get(Tables.idempotencyRecord(Arrays.copyOfRange(order, 4, order.length)));
+        if (oldest == null) {
+            throw new AssertionError("no idempotency record has the sequence " + oldestSequence);
+        }
+        return since < new Attempt(oldest).outcome().revision();
+    }
+
+    /** Keeps the outcome of the first attempt, and lets go of the oldest ones that are beyond the bounds. */
+    private void remember(byte[] idBytes, byte[] hash, Outcome outcome) {
+        byte[] recordKey = Tables.idempotencyRecord(idBytes);
+        ByteBuffer record = ByteBuffer.allocate(OUTCOME_AT + OutcomeCodec.bytes(outcome));
+        record.putLong(nextSequence).put(hash);
+        OutcomeCodec.encode(outcome, record);
+        byte[] orderKey = Tables.idempotencyOrderRecord(nextSequence);
+        ByteBuffer order = ByteBuffer.allocate(4 + idBytes.length);
+        int recordBytes = recordKey.length + record.capacity() + orderKey.length + order.capacity();
+        order.putInt(recordBytes).put(idBytes);
+        records.put(recordKey, record.array());
+        records.put(orderKey, order.array());
+        nextSequence++;
+        bytes += recordBytes;
+        evict();
+        records.put(Tables.IDEMPOTENCY_COUNTERS, Tables.numbers(oldestSequence, nextSequence, bytes));
+    }
+
+    private void evict() {
+        // The newest one stays whatever its size: its client may be about to ask for it again.
+        while (nextSequence - oldestSequence > recordsMax || (bytes > bytesMax && nextSequence - oldestSequence > 1)) {
+            byte[] orderKey = Tables.idempotencyOrderRecord(oldestSequence);
+            byte[] order = records.get(orderKey);
+            if (order == null) {
+                throw new AssertionError("no idempotency record has the sequence " + oldestSequence);
+            }
+            records.remove(Tables.idempotencyRecord(Arrays.copyOfRange(order, 4, order.length)));
+            records.remove(orderKey, order);
+            bytes -= ByteBuffer.wrap(order).getInt();
+            oldestSequence++;
+        }
+    }
+
+    /** The first use of an idempotency key, as it is stored. */
+    private static final class Attempt {
+        private final byte[] record;
+
+        private Attempt(byte[] record) {
+            this.record = record;
+        }
+
+        boolean isOf(byte[] hash) {
+            return Arrays.equals(record, HASH_AT, OUTCOME_AT, hash, 0, hash.length);
+        }
+
+        Outcome outcome() {
+            return OutcomeCodec.decode(ByteBuffer.wrap(record, OUTCOME_AT, record.length - OUTCOME_AT));
+        }
+    }
+}

@@ -1,0 +1,311 @@
+package io.balsa.kv.machine;
+
+import io.balsa.kv.ChangeListener;
+import io.balsa.kv.Command;
+import io.balsa.kv.Key;
+import io.balsa.kv.KeyValue;
+import io.balsa.kv.Outcome;
+import io.balsa.kv.Precondition;
+import io.balsa.kv.TxnCondition;
+import java.nio.ByteBuffer;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/** The clients' keys, and the commands that change them. Owned by the state machine's thread. */
+final class KeyTable {
+    private final Records records;
+    private final Revision revision;
+    private final Queries queries;
+    private final LeaseTable leases;
+    private final ChangeListener changes;
+    private final VersionRules rules;
+
+    /**
+     * Keys that the current entry has deleted, and whose records are still there. Each value must be read to take it out of the
+     * state's hash, which can be gigabytes for one entry.
+     */
+    private final ArrayDeque<Removal> removals = new ArrayDeque<>();
+
+    @SuppressWarnings("ArrayRecordComponent") // Never compared.
+    private record Removal(byte[] record, boolean detachesFromLease) {}
+
+    KeyTable(
+            Records records,
+            Revision revision,
+            Queries queries,
+            LeaseTable leases,
+            ChangeListener changes,
+            VersionRules rules) {
+        this.records = records;
+        this.revision = revision;
+        this.queries = queries;
+        this.leases = leases;
+        this.changes = changes;
+        this.rules = rules;
+    }
+
+    Outcome put(Command.Put put) {
+        return put(put, 0, 0);
+    }
+
+    /**
+     * @param lease the one with which the key is to end; 0: none
+     * @param ttlMillis of a new lease, for this key alone; 0: none
+     */
+    private Outcome put(Command.Put put, long lease, long ttlMillis) {
+        byte[] record = Tables.keyRecord(put.key());
+        byte[] previous = records.get(record);
+        if (!put.precondition().holds(modRevision(previous))) {
+            return new Outcome.PreconditionFailed(revision.last(), modRevision(previous));
+        }
+        long modRevision = revision.ofChange();
+        long version = previous == null ? 1 : Tables.version(previous) + 1;
+        long createRevision = previous == null ? modRevision : Tables.createRevision(previous);
+        long attached = ttlMillis == 0 ? lease : modRevision;
+        byte[] next = Tables.keyValueRecord(createRevision, modRevision, version, attached, put.value());
+        records.put(record, previous, next);
+        changes.changed(modRevision, record, next);
+        if (ttlMillis != 0) {
+            leases.add(StoredLease.of(put.key(), modRevision, leases.deadline(ttlMillis), ttlMillis));
+            moveLease(put.key(), lease(previous), 0);
+        } else {
+            moveLease(put.key(), lease(previous), lease);
+        }
+        return new Outcome.Written(
+                modRevision, version, createRevision, previous(put.key(), previous, put.returnPrevious()));
+    }
+
+    Outcome delete(Command.Delete delete) {
+        byte[] record = Tables.keyRecord(delete.key());
+        byte[] previous = records.get(record);
+        if (!delete.precondition().holds(modRevision(previous))) {
+            return new Outcome.PreconditionFailed(revision.last(), modRevision(previous));
+        }
+        if (previous == null) {
+            return new Outcome.Deleted(revision.last(), 0, null);
+        }
+        long deletedAt = revision.ofChange();
+        records.remove(record, previous);
+        changes.changed(deletedAt, record, null);
+        moveLease(delete.key(), lease(previous), 0);
+        return new Outcome.Deleted(deletedAt, 1, previous(delete.key(), previous, delete.returnPrevious()));
+    }
+
+    Outcome deleteRange(Command.DeleteRange delete) {
+        List<byte[]> found = new ArrayList<>();
+        queries.scanKeys(delete.range(), record -> {
+            found.add(record);
+            return found.size() <= delete.keysMax();
+        });
+        if (found.size() > delete.keysMax()) {
+            return new Outcome.RangeTooLarge(revision.last(), delete.keysMax());
+        }
+        if (found.isEmpty()) {
+            return new Outcome.Deleted(revision.last(), 0, null);
+        }
+        long deletedAt = revision.ofChange();
+        for (byte[] record : found) {
+            removals.add(new Removal(record, true));
+            changes.changed(deletedAt, record, null);
+        }
+        return new Outcome.Deleted(deletedAt, found.size(), null);
+    }
+
+    Outcome append(Command.Append append) {
+        return put(putOf(append));
+    }
+
+    private Command.Put putOf(Command.Append append) {
+        return new Command.Put(append.keyAt(revision.next()), append.value(), Precondition.ABSENT, false);
+    }
+
+    Outcome attached(Command.Attached attached) {
+        Command.Put put =
+                attached.command() instanceof Command.Append append ? putOf(append) : (Command.Put) attached.command();
+        long lease = attached.lease();
+        Outcome refusal = lease == 0 ? refusalOfNewLease(put.key()) : refusalOf(lease, find(put.key()));
+        return refusal == null ? put(put, lease, attached.ttlMillis()) : refusal;
+    }
+
+    private @Nullable Outcome refusalOfNewLease(Key key) {
+        return leases.isFull() && !(rules.corrected() && freesLease(key))
+                ? new Outcome.LeasesFull(revision.last(), leases.limits().leases(), false)
+                : null;
+    }
+
+    /** Whether the key's present lease ends when the key gets another one. */
+    private boolean freesLease(Key key) {
+        StoredLease present = leases.find(lease(records.get(Tables.keyRecord(key))));
+        return present != null && present.isOfKeys() && present.allKeys() == 1;
+    }
+
+    /** Why {@link #setAll} would attach too many keys to a lease; null: it would not. */
+    @Nullable
+    Outcome refusalOfAll(Map<Key, @Nullable KeyValue> changed) {
+        if (!rules.corrected()) {
+            return null;
+        }
+        Set<Long> targets = new TreeSet<>();
+        for (KeyValue next : changed.values()) {
+            if (next != null && next.lease() != 0) {
+                targets.add(next.lease());
+            }
+        }
+        int max = leases.limits().keys();
+        for (long id : targets) {
+            StoredLease lease = leases.find(id);
+            if (lease != null
+                    && lease.keys() + changed.size() > max
+                    && growth(lease, changed) > Math.max(0, max - lease.keys())) {
+                return new Outcome.LeasesFull(revision.last(), max, true);
+            }
+        }
+        return null;
+    }
+
+    private int growth(StoredLease lease, Map<Key, @Nullable KeyValue> changed) {
+        int growth = 0;
+        for (Map.Entry<Key, @Nullable KeyValue> change : changed.entrySet()) {
+            KeyValue next = change.getValue();
+            if (!Objects.equals(change.getKey(), lease.ownKey())) {
+                growth += next != null && next.lease() == lease.id() ? 1 : 0;
+                growth -= records.get(Tables.keyOfLeaseRecord(lease.id(), change.getKey())) == null ? 0 : 1;
+            }
+        }
+        return growth;
+    }
+
+    /** Why a key cannot end with this lease; null: it can. */
+    @Nullable
+    Outcome refusalOf(long lease, @Nullable KeyValue now) {
+        StoredLease found = leases.findAlive(lease);
+        if (found == null) {
+            return new Outcome.LeaseNotFound(revision.last(), lease);
+        }
+        boolean isNew = now == null || now.lease() != lease;
+        return isNew && found.keys() >= leases.limits().keys()
+                ? new Outcome.LeasesFull(revision.last(), leases.limits().keys(), true)
+                : null;
+    }
+
+    /** The key as it is; null when it does not exist. */
+    @Nullable
+    KeyValue find(Key key) {
+        byte[] record = records.get(Tables.keyRecord(key));
+        return record == null ? null : Tables.keyValue(key, record, true);
+    }
+
+    /** Like {@link #find}, with an empty value. */
+    @Nullable
+    KeyValue findMetadata(Key key) {
+        byte[] head = records.getHead(Tables.keyRecord(key));
+        return head == null ? null : Tables.keyValue(key, head, false);
+    }
+
+    boolean satisfies(TxnCondition condition) {
+        Key key = condition.key();
+        return condition instanceof TxnCondition.ValueIs value
+                ? records.mayHaveValueBytes(
+                                Tables.keyRecord(key), value.expected().remaining())
+                        && value.holds(find(key))
+                : condition.holds(findMetadata(key));
+    }
+
+    /** What {@code before} (null: nothing) becomes when its value is replaced at {@code modRevision}. */
+    static KeyValue next(Key key, @Nullable KeyValue before, ByteBuffer value, long modRevision, long lease) {
+        return before == null
+                ? new KeyValue(key, value, 1, modRevision, modRevision, lease)
+                : new KeyValue(key, value, before.version() + 1, before.createRevision(), modRevision, lease);
+    }
+
+    /**
+     * Makes keys as {@link #next} has said at {@link Revision#next}, or removes them. They get their leases before any loses its own:
+     * one that passes from key to key does not end on the way.
+     */
+    void setAll(Map<Key, @Nullable KeyValue> changed) {
+        Map<Key, Long> leftLeases = new TreeMap<>();
+        changed.forEach((key, next) -> {
+            long from = lease(replace(key, next));
+            long to = next == null ? 0 : next.lease();
+            if (from != to) {
+                moveLease(key, 0, to);
+                leftLeases.put(key, from);
+            }
+        });
+        leftLeases.forEach((key, from) -> moveLease(key, from, 0));
+    }
+
+    /** The key's lease has ended, and does not have it any more. */
+    void end(Key key, boolean ranOut) {
+        byte[] record = Tables.keyRecord(key);
+        long endedAt = revision.ofChange();
+        removals.add(new Removal(record, false));
+        if (ranOut) {
+            changes.expired(endedAt, record);
+        } else {
+            changes.changed(endedAt, record, null);
+        }
+    }
+
+    boolean hasPendingRemovals() {
+        return !removals.isEmpty();
+    }
+
+    /** Carries out one pending removal. */
+    void removeNext() {
+        Removal next = removals.remove();
+        byte[] before = records.get(next.record());
+        records.remove(next.record(), before);
+        if (next.detachesFromLease() && lease(before) != 0) {
+            leases.detach(lease(before), Tables.key(next.record()));
+        }
+    }
+
+    /** Returns the record before. */
+    private byte @Nullable [] replace(Key key, @Nullable KeyValue next) {
+        long changedAt = revision.ofChange();
+        byte[] record = Tables.keyRecord(key);
+        byte[] before = records.getHead(record);
+        byte[] keyValue = next == null
+                ? null
+                : Tables.keyValueRecord(next.createRevision(), changedAt, next.version(), next.lease(), next.value());
+        if (keyValue == null) {
+            records.remove(record, before);
+        } else {
+            records.put(record, before, keyValue);
+        }
+        changes.changed(changedAt, record, keyValue);
+        return before;
+    }
+
+    private void moveLease(Key key, long from, long to) {
+        if (from == to) {
+            return;
+        }
+        if (to != 0) {
+            leases.attach(to, key);
+        }
+        if (from != 0) {
+            leases.detach(from, key);
+        }
+    }
+
+    private static long lease(byte @Nullable [] keyValueRecord) {
+        return keyValueRecord == null ? 0 : Tables.lease(keyValueRecord);
+    }
+
+    private static long modRevision(byte @Nullable [] keyValueRecord) {
+        return keyValueRecord == null ? 0 : Tables.modRevision(keyValueRecord);
+    }
+
+    private static @Nullable KeyValue previous(Key key, byte @Nullable [] keyValueRecord, boolean asked) {
+        return asked && keyValueRecord != null ? Tables.keyValue(key, keyValueRecord, true) : null;
+    }
+}

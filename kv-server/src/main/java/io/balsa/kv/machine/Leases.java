@@ -1,0 +1,111 @@
+package io.balsa.kv.machine;
+
+import io.balsa.kv.Key;
+import io.balsa.kv.LeaseCommand;
+import io.balsa.kv.Outcome;
+
+/** Applies the commands about leases and locks. Owned by the state machine's thread. */
+final class Leases implements LeaseCommand.LeaseHandler<Outcome> {
+    /** What one {@link LeaseCommand.Elapsed} ends at most, so that it does not hold up all other commands. */
+    private static final int ENDED_MAX = 1_000;
+
+    private final LeaseTable leases;
+    private final LockTable locks;
+    private final KeyTable keys;
+    private final Revision revision;
+    private long expired;
+
+    Leases(LeaseTable leases, LockTable locks, KeyTable keys, Revision revision) {
+        this.leases = leases;
+        this.locks = locks;
+        this.keys = keys;
+        this.revision = revision;
+    }
+
+    @Override
+    public Outcome onGrant(LeaseCommand.Grant grant) {
+        if (leases.isFull()) {
+            return new Outcome.LeasesFull(revision.last(), leases.limits().leases(), false);
+        }
+        long id = revision.ofChange();
+        long ttl = grant.ttlMillis();
+        leases.add(StoredLease.plain(id, leases.deadline(ttl), ttl));
+        return new Outcome.Granted(id, id, ttl);
+    }
+
+    @Override
+    public Outcome onKeepAlive(LeaseCommand.KeepAlive keepAlive) {
+        StoredLease lease = leases.findAlive(keepAlive.lease());
+        if (lease == null) {
+            return new Outcome.LeaseNotFound(revision.last(), keepAlive.lease());
+        }
+        long deadline = leases.deadline(keepAlive.waitMillis() + lease.ttlMillis());
+        if (deadline > lease.deadline()) {
+            leases.change(lease, lease.until(deadline));
+        }
+        return new Outcome.Granted(revision.last(), lease.id(), lease.ttlMillis());
+    }
+
+    @Override
+    public Outcome onEnd(LeaseCommand.End end) {
+        StoredLease lease = leases.find(end.lease());
+        if (lease == null) {
+            return new Outcome.LeaseNotFound(revision.last(), end.lease());
+        }
+        return new Outcome.Ended(revision.ofChange(), 1, end(lease, false));
+    }
+
+    @Override
+    public Outcome onAcquire(LeaseCommand.Acquire acquire) {
+        long holder = locks.holder(acquire.name());
+        if (holder != 0 && acquire.waitMillis() == 0) {
+            return new Outcome.LockHeld(revision.last(), holder, locks.valueOf(holder));
+        }
+        if (leases.isFull()) {
+            return new Outcome.LeasesFull(revision.last(), leases.limits().leases(), false);
+        }
+        long id = revision.ofChange();
+        long ttl = acquire.ttlMillis();
+        long deadline = leases.deadline(holder == 0 ? ttl : acquire.waitMillis() + ttl);
+        StoredLease.Place place = locks.join(acquire.name(), id, acquire.value());
+        leases.add(StoredLease.at(place, id, deadline, ttl));
+        return holder == 0 ? new Outcome.Granted(id, id, ttl) : new Outcome.Waiting(id, id, ttl);
+    }
+
+    /** Each lease ends at a revision of its own. What is left at the bounds ends with the next such command. */
+    @Override
+    public Outcome onElapsed(LeaseCommand.Elapsed elapsed) {
+        leases.pass(elapsed.millis());
+        long ended = 0;
+        long keysEnded = 0;
+        StoredLease over = leases.nextOver();
+        while (over != null && ended < ENDED_MAX && (ended == 0 || keysEnded + over.keys() <= LeaseCommand.KEYS_MAX)) {
+            revision.nextEntry();
+            revision.ofChange();
+            keysEnded += end(over, true);
+            ended++;
+            over = leases.nextOver();
+        }
+        expired += ended;
+        return new Outcome.Ended(revision.last(), ended, keysEnded);
+    }
+
+    /** How many have ended because nobody kept them alive, since the start of this process. */
+    long expired() {
+        return expired;
+    }
+
+    /** Returns how many keys have ended with it. */
+    private int end(StoredLease lease, boolean ranOut) {
+        int ended = 0;
+        for (Key key : leases.forgetKeys(lease)) {
+            keys.end(key, ranOut);
+            ended++;
+        }
+        if (lease.place() != null) {
+            locks.leave(lease, revision.last());
+        }
+        leases.remove(lease.id());
+        return ended;
+    }
+}

@@ -1,0 +1,156 @@
+package io.balsa.kv.machine;
+
+import io.balsa.kv.ChangeListener;
+import io.balsa.kv.Holder;
+import io.balsa.kv.Key;
+import io.balsa.kv.LockListener;
+import io.balsa.kv.Waiter;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The locks. Each is a queue of leases, linked in both directions; the first one holds it, and its id is the fence. A lock that nobody
+ * holds leaves nothing behind. Owned by the state machine's thread.
+ */
+final class LockTable {
+    private static final int LAST_AT = 8;
+    private static final ByteBuffer NO_VALUE = ByteBuffer.allocate(0).asReadOnlyBuffer();
+
+    private final Records records;
+    private final LeaseTable leases;
+    private final ChangeListener changes;
+    private LockListener listener = LockListener.NONE;
+
+    LockTable(Records records, LeaseTable leases, ChangeListener changes) {
+        this.records = records;
+        this.leases = leases;
+        this.changes = changes;
+    }
+
+    void tell(LockListener newListener) {
+        listener = newListener;
+    }
+
+    /** The fence of the lease that holds the lock; 0: nobody does. */
+    long holder(Key name) {
+        byte[] queue = records.get(Tables.lockRecord(name));
+        return queue == null ? 0 : Tables.number(queue, 0);
+    }
+
+    /** What the holder of a lock says of itself. */
+    ByteBuffer valueOf(long holder) {
+        StoredLease lease = inQueue(holder);
+        return lease == null ? NO_VALUE : placeOf(lease).value();
+    }
+
+    /**
+     * Null also while the time of whoever holds it is over, which he is about to lose it for.
+     *
+     * @param queueMax how many of those who wait are told, too
+     */
+    @Nullable
+    Holder find(Key name, int queueMax) {
+        StoredLease lease = inQueue(holder(name));
+        return lease == null || leases.isOver(lease)
+                ? null
+                : new Holder(
+                        name,
+                        lease.id(),
+                        placeOf(lease).value(),
+                        lease.ttlMillis(),
+                        leases.remainingMillis(lease),
+                        queueBehind(lease, queueMax));
+    }
+
+    private List<Waiter> queueBehind(StoredLease holder, int max) {
+        if (max == 0) {
+            return List.of();
+        }
+        List<Waiter> queue = new ArrayList<>();
+        StoredLease next = inQueue(placeOf(holder).next());
+        for (int seen = 0; next != null && seen < max; seen++) {
+            if (!leases.isOver(next)) {
+                queue.add(new Waiter(next.id(), placeOf(next).value(), next.ttlMillis(), leases.remainingMillis(next)));
+            }
+            next = inQueue(placeOf(next).next());
+        }
+        return queue;
+    }
+
+    /** A place at the end of the lock's queue for the lease {@code id}, which is about to be made. */
+    StoredLease.Place join(Key name, long id, ByteBuffer value) {
+        byte[] record = Tables.lockRecord(name);
+        byte[] queue = records.get(record);
+        StoredLease last = queue == null ? null : inQueue(Tables.number(queue, LAST_AT));
+        if (queue == null || last == null) {
+            records.put(record, queue, Tables.numbers(id, id));
+            changes.lockChanged(id, record, id, value);
+            return new StoredLease.Place(0, 0, name, value);
+        }
+        leases.change(last, last.movedTo(placeOf(last).before(id)));
+        records.put(record, queue, Tables.numbers(Tables.number(queue, 0), id));
+        return new StoredLease.Place(last.id(), 0, name, value);
+    }
+
+    /**
+     * Takes a lease out of its queue. Who holds the lock now has a ttl from now on at most: he may have been given the time of a long
+     * wait. It is not made longer, since he may be gone by now.
+     *
+     * @param revision at which it leaves
+     */
+    void leave(StoredLease lease, long revision) {
+        StoredLease.Place place = placeOf(lease);
+        StoredLease previous = inQueue(place.previous());
+        StoredLease next = inQueue(place.next());
+        if (previous != null) {
+            leases.change(previous, previous.movedTo(placeOf(previous).before(place.next())));
+        }
+        if (next != null) {
+            StoredLease moved = next.movedTo(placeOf(next).behind(place.previous()));
+            boolean holds = previous == null && !leases.isOver(next);
+            long deadline = Math.min(next.deadline(), leases.deadline(next.ttlMillis()));
+            leases.change(next, holds ? moved.until(deadline) : moved);
+            if (holds) {
+                listener.moved(next.id());
+                changes.lockChanged(
+                        revision,
+                        Tables.lockRecord(place.name()),
+                        next.id(),
+                        placeOf(next).value());
+            }
+        }
+        listener.moved(lease.id());
+        if (previous == null && next == null) {
+            changes.lockChanged(revision, Tables.lockRecord(place.name()), 0, NO_VALUE);
+        }
+        if (previous == null || next == null) {
+            write(place.name(), previous, next);
+        }
+    }
+
+    /** The queue has lost its first lease or its last one, or both. */
+    private void write(Key name, @Nullable StoredLease previous, @Nullable StoredLease next) {
+        byte[] record = Tables.lockRecord(name);
+        byte[] queue = records.get(record);
+        if (queue == null || (previous == null && next == null)) {
+            records.remove(record, queue);
+            return;
+        }
+        long first = previous == null && next != null ? next.id() : Tables.number(queue, 0);
+        long last = next == null && previous != null ? previous.id() : Tables.number(queue, LAST_AT);
+        records.put(record, queue, Tables.numbers(first, last));
+    }
+
+    /** Null for 0, and for one that this state has lost: the servers find that out by comparing theirs, and it is replaced. */
+    private @Nullable StoredLease inQueue(long lease) {
+        StoredLease found = lease == 0 ? null : leases.find(lease);
+        return found == null || found.place() == null ? null : found;
+    }
+
+    private static StoredLease.Place placeOf(StoredLease lease) {
+        return Objects.requireNonNull(lease.place());
+    }
+}

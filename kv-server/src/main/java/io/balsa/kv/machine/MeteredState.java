@@ -1,0 +1,88 @@
+package io.balsa.kv.machine;
+
+import io.balsa.kv.State;
+import org.jspecify.annotations.Nullable;
+
+/** Counts the work that is done on a {@link State}: the bytes read and written, and a fixed amount for each record. */
+final class MeteredState implements State {
+    /** Finding a record takes about as long as copying this many bytes. */
+    private static final int RECORD_WORK = 512;
+
+    private final State state;
+    private long work;
+
+    MeteredState(State state) {
+        this.state = state;
+    }
+
+    long work() {
+        return work;
+    }
+
+    /** Counts work on data that is cached in memory. */
+    void addWork(long more) {
+        work += more;
+    }
+
+    @Override
+    public byte @Nullable [] get(byte[] key) {
+        byte[] value = state.get(key);
+        work += RECORD_WORK + (value == null ? 0 : value.length);
+        return value;
+    }
+
+    @Override
+    public void put(byte[] key, byte[] value) {
+        work += RECORD_WORK + value.length;
+        state.put(key, value);
+    }
+
+    @Override
+    public void remove(byte[] key) {
+        work += RECORD_WORK;
+        state.remove(key);
+    }
+
+    @Override
+    public void scan(byte[] start, byte @Nullable [] end, boolean reverse, Visitor visitor) {
+        state.scan(start, end, reverse, metered(visitor));
+    }
+
+    @Override
+    public void scanHeads(byte[] start, byte @Nullable [] end, boolean reverse, int headBytes, Visitor visitor) {
+        state.scanHeads(start, end, reverse, headBytes, metered(visitor));
+    }
+
+    private Visitor metered(Visitor visitor) {
+        work += RECORD_WORK;
+        return (key, value) -> {
+            work += RECORD_WORK + key.length + value.length;
+            return visitor.visit(key, value);
+        };
+    }
+
+    @Override
+    public void applied(long index) {
+        state.applied(index);
+    }
+
+    @Override
+    public boolean hasRoom() {
+        return state.hasRoom();
+    }
+
+    @Override
+    public long lastApplied() {
+        return state.lastApplied();
+    }
+
+    @Override
+    public long durableIndex() {
+        return state.durableIndex();
+    }
+
+    @Override
+    public long liveBytes() {
+        return state.liveBytes();
+    }
+}

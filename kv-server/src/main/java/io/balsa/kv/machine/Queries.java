@@ -1,0 +1,210 @@
+package io.balsa.kv.machine;
+
+import io.balsa.kv.Access;
+import io.balsa.kv.Holder;
+import io.balsa.kv.IdempotencyLookup;
+import io.balsa.kv.Key;
+import io.balsa.kv.KeyRange;
+import io.balsa.kv.Query;
+import io.balsa.kv.QueryResult;
+import io.balsa.kv.State;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/** Answers queries from a {@link State} without changing it. Owned by the state machine's thread. */
+final class Queries implements Query.Handler<QueryResult> {
+    private final MeteredState state;
+    private final Revision revision;
+    private final LeaseTable leases;
+    private final LockTable locks;
+    private final AccessTable access;
+    private final VersionRules rules;
+    private final Function<Query.EarlierAttempt, IdempotencyLookup> precedents;
+    private final KeyCounter counter;
+    private long sliceWork = Long.MAX_VALUE;
+
+    Queries(
+            MeteredState state,
+            Revision revision,
+            LeaseTable leases,
+            LockTable locks,
+            AccessTable access,
+            VersionRules rules,
+            Function<Query.EarlierAttempt, IdempotencyLookup> precedents) {
+        this.state = state;
+        this.revision = revision;
+        this.leases = leases;
+        this.locks = locks;
+        this.access = access;
+        this.rules = rules;
+        this.precedents = precedents;
+        this.counter = new KeyCounter(state);
+    }
+
+    /** See {@link KvStateMachine#querySlice}. */
+    @Nullable
+    QueryResult slice(Query query, long workMax) {
+        sliceWork = workMax;
+        QueryResult result = query.giveTo(this);
+        sliceWork = Long.MAX_VALUE;
+        return result instanceof QueryResult.Count && query.isScan() && counter.isUnfinished() ? null : result;
+    }
+
+    @Override
+    public QueryResult onGet(Query.Get get) {
+        byte[] record = state.get(Tables.keyRecord(get.key()));
+        return new QueryResult.One(revision.last(), record == null ? null : Tables.keyValue(get.key(), record, true));
+    }
+
+    @Override
+    public QueryResult onPage(Query.Page page) {
+        return new PageReader(state, page).read(revision.last());
+    }
+
+    @Override
+    public QueryResult onCount(Query.Count query) {
+        // An empty count runs between the slices of a long one, and must not restart it.
+        return (query.isScan() ? counter : new KeyCounter(state)).count(query, revision.last(), sliceWork);
+    }
+
+    @Override
+    public QueryResult onLease(Query.Lease query) {
+        StoredLease lease = leases.findAlive(query.id());
+        return lease == null
+                ? new QueryResult.Lease(revision.last(), 0, 0, 0)
+                : new QueryResult.Lease(
+                        revision.last(), lease.ttlMillis(), leases.remainingMillis(lease), lease.allKeys());
+    }
+
+    @Override
+    public QueryResult onLeases(Query.Leases query) {
+        return list(query, lease -> true);
+    }
+
+    private QueryResult list(Query.Leases query, Predicate<StoredLease> visible) {
+        List<StoredLease> found = leases.list(query.after(), query.limit() + 1);
+        List<QueryResult.Leases.Item> items = found.stream()
+                .limit(query.limit())
+                .filter(lease -> !leases.isOver(lease) && visible.test(lease))
+                .map(this::item)
+                .toList();
+        return new QueryResult.Leases(
+                revision.last(),
+                items,
+                found.size() > query.limit() ? found.get(query.limit() - 1).id() : 0);
+    }
+
+    private QueryResult.Leases.Item item(StoredLease lease) {
+        StoredLease.Place place = lease.place();
+        return new QueryResult.Leases.Item(
+                lease.id(),
+                lease.ttlMillis(),
+                leases.remainingMillis(lease),
+                lease.allKeys(),
+                lease.owner(),
+                place == null ? null : place.name(),
+                place != null && place.previous() != 0);
+    }
+
+    @Override
+    public QueryResult onLock(Query.Lock query) {
+        return new QueryResult.Lock(revision.last(), locks.find(query.name(), query.queueMax()));
+    }
+
+    @Override
+    public QueryResult onLocks(Query.Locks query) {
+        Key after = query.after();
+        List<Key> names = new ArrayList<>();
+        scan(
+                state,
+                Tables.locksFrom(after == null ? query.range().start() : after.toBytes()),
+                Tables.locksTo(query.range().end()),
+                false,
+                0,
+                (record, none) -> {
+                    Key name = Tables.key(record);
+                    if (after == null || !name.equals(after)) {
+                        names.add(name);
+                    }
+                    return names.size() <= query.limit();
+                });
+        boolean more = names.size() > query.limit();
+        List<Holder> holders = new ArrayList<>();
+        for (Key name : more ? names.subList(0, query.limit()) : names) {
+            Holder holder = locks.find(name, query.queueMax());
+            if (holder != null) {
+                holders.add(holder);
+            }
+        }
+        return new QueryResult.Locks(revision.last(), holders, more ? names.get(query.limit() - 1) : null);
+    }
+
+    @Override
+    public QueryResult onPlace(Query.Place query) {
+        StoredLease lease = leases.findAlive(query.lease());
+        StoredLease.Place place = lease == null ? null : lease.place();
+        return lease == null || place == null
+                ? new QueryResult.Place(revision.last(), query.lease(), 0, 0, null)
+                : new QueryResult.Place(
+                        revision.last(),
+                        query.lease(),
+                        lease.ttlMillis(),
+                        lease.deadline() - leases.now(),
+                        locks.find(place.name(), 0));
+    }
+
+    @Override
+    public QueryResult onBy(Query.By by) {
+        Access now = access.current();
+        if (now.isOn()) {
+            String user = now.userOf(by.caller());
+            Authorizer rights = user == null ? null : new Authorizer(now, user, leases, rules);
+            if (rights == null || !by.query().giveTo(rights)) {
+                return new QueryResult.Denied(revision.last(), user != null);
+            }
+            if (by.query() instanceof Query.Leases listing) {
+                return list(listing, rights::sees);
+            }
+        }
+        return by.query().giveTo(this);
+    }
+
+    @Override
+    public QueryResult onMay(Query.May may) {
+        return new QueryResult.Allowed(revision.last());
+    }
+
+    @Override
+    public QueryResult onAccess(Query.AccessNow query) {
+        state.addWork(access.current().estimatedBytes());
+        return new QueryResult.AccessNow(revision.last(), access.current());
+    }
+
+    @Override
+    public QueryResult onEarlierAttempt(Query.EarlierAttempt query) {
+        return new QueryResult.EarlierAttempt(revision.last(), precedents.apply(query));
+    }
+
+    /** Visits the records of the keys table that belong to the range, in order, without reading their values. */
+    void scanKeys(KeyRange range, Predicate<byte[]> visitor) {
+        scan(
+                state,
+                Tables.keysFrom(range.start()),
+                Tables.keysTo(range.end()),
+                false,
+                0,
+                (record, none) -> visitor.test(record));
+    }
+
+    /** As {@link State#scanHeads}, for bounds in any order: a range that ends before it begins is empty. */
+    static void scan(
+            State state, byte[] start, byte @Nullable [] end, boolean reverse, int headBytes, State.Visitor visitor) {
+        if (end == null || Arrays.compareUnsigned(start, end) < 0) {
+            state.scanHeads(start, end, reverse, headBytes, visitor);
+        }
+    }
+}

@@ -1,0 +1,155 @@
+package io.balsa.kv.machine;
+
+import io.balsa.kv.Key;
+import io.balsa.kv.Role;
+import io.balsa.kv.codec.OutcomeCodec;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A lease as the state has it.
+ *
+ * <pre>
+ *   deadline:8 | ttlMillis:8 | keys:4 | kind:1 = 0
+ *                                       kind:1 = 1  ownKey, to the end; none: it has lost that one, and has others
+ *                                       kind:1 = 2  previous:8 | next:8 | nameLength:2 | name | value, to the end
+ *                                       kind:1 + 4  ownerLength:1 | owner | as without the 4
+ * </pre>
+ *
+ * @param deadline on the clock of {@link LeaseTable#now}
+ * @param keys how many have a row of their own: {@code ownKey} is not among them
+ * @param isOfKeys it was made for a key, and ends when no key has it
+ * @param ownKey that key, while it has the lease; null: none
+ * @param place in a lock's queue; null: none
+ * @param owner the user who alone may keep it alive and end it; null: everybody may
+ */
+record StoredLease(
+        long id,
+        long deadline,
+        long ttlMillis,
+        int keys,
+        boolean isOfKeys,
+        @Nullable Key ownKey,
+        @Nullable Place place,
+        @Nullable String owner) {
+    private static final byte PLAIN = 0;
+    private static final byte OF_KEYS = 1;
+    private static final byte IN_A_QUEUE = 2;
+    private static final byte IS_OWNED = 4;
+    private static final int FIXED_BYTES = 21;
+
+    /** Between two other leases; 0: first, or last. */
+    record Place(long previous, long next, Key name, ByteBuffer value) {
+        Place behind(long other) {
+            return new Place(other, next, name, value);
+        }
+
+        Place before(long other) {
+            return new Place(previous, other, name, value);
+        }
+    }
+
+    static StoredLease plain(long id, long deadline, long ttlMillis) {
+        return new StoredLease(id, deadline, ttlMillis, 0, false, null, null, null);
+    }
+
+    static StoredLease of(Key ownKey, long id, long deadline, long ttlMillis) {
+        return new StoredLease(id, deadline, ttlMillis, 0, true, ownKey, null, null);
+    }
+
+    static StoredLease at(Place place, long id, long deadline, long ttlMillis) {
+        return new StoredLease(id, deadline, ttlMillis, 0, false, null, place, null);
+    }
+
+    /** How many keys end with it. */
+    int allKeys() {
+        return keys + (ownKey == null ? 0 : 1);
+    }
+
+    StoredLease until(long newDeadline) {
+        return new StoredLease(id, newDeadline, ttlMillis, keys, isOfKeys, ownKey, place, owner);
+    }
+
+    StoredLease withKeys(int count) {
+        return new StoredLease(id, deadline, ttlMillis, count, isOfKeys, ownKey, place, owner);
+    }
+
+    StoredLease withoutOwnKey() {
+        return new StoredLease(id, deadline, ttlMillis, keys, isOfKeys, null, place, owner);
+    }
+
+    StoredLease movedTo(Place newPlace) {
+        return new StoredLease(id, deadline, ttlMillis, keys, isOfKeys, ownKey, newPlace, owner);
+    }
+
+    StoredLease ownedBy(@Nullable String user) {
+        return new StoredLease(id, deadline, ttlMillis, keys, isOfKeys, ownKey, place, user);
+    }
+
+    byte[] toRecord() {
+        ByteBuffer record = ByteBuffer.allocate(FIXED_BYTES + restBytes());
+        record.putLong(deadline).putLong(ttlMillis).putInt(keys);
+        byte kind = isOfKeys ? OF_KEYS : place == null ? PLAIN : IN_A_QUEUE;
+        if (owner == null) {
+            record.put(kind);
+        } else {
+            record.put((byte) (kind | IS_OWNED)).put((byte) owner.length());
+            record.put(owner.getBytes(StandardCharsets.US_ASCII));
+        }
+        if (isOfKeys) {
+            record.put(ownKey == null ? new byte[0] : ownKey.shared());
+        } else if (place != null) {
+            record.putLong(place.previous).putLong(place.next);
+            record.putShort((short) place.name.length()).put(place.name.shared());
+            record.put(place.value.duplicate());
+        }
+        return record.array();
+    }
+
+    private int restBytes() {
+        int ownerBytes = owner == null ? 0 : 1 + owner.length();
+        if (place != null) {
+            return ownerBytes + 18 + place.name.length() + place.value.remaining();
+        }
+        return ownerBytes + (ownKey == null ? 0 : ownKey.length());
+    }
+
+    static StoredLease read(long id, byte[] record) {
+        ByteBuffer in = ByteBuffer.wrap(record);
+        long deadline = in.getLong();
+        long ttlMillis = in.getLong();
+        int keys = in.getInt();
+        byte kind = in.get();
+        String owner = null;
+        if ((kind & IS_OWNED) != 0) {
+            byte[] name = new byte[in.get()];
+            in.get(name);
+            owner = new String(name, StandardCharsets.US_ASCII);
+            if (!Role.isName(owner)) {
+                throw new AssertionError("an owner of a lease in the state who has no user's name");
+            }
+        }
+        return read(kind & ~IS_OWNED, id, deadline, ttlMillis, keys, in).ownedBy(owner);
+    }
+
+    private static StoredLease read(int kind, long id, long deadline, long ttlMillis, int keys, ByteBuffer in) {
+        return switch (kind) {
+            case PLAIN -> plain(id, deadline, ttlMillis).withKeys(keys);
+            case OF_KEYS -> {
+                Key ownKey = in.hasRemaining() ? Key.owning(OutcomeCodec.rest(in)) : null;
+                yield new StoredLease(id, deadline, ttlMillis, keys, true, ownKey, null, null);
+            }
+            case IN_A_QUEUE -> {
+                long previous = in.getLong();
+                long next = in.getLong();
+                byte[] name = new byte[Short.toUnsignedInt(in.getShort())];
+                in.get(name);
+                Place place =
+                        new Place(previous, next, Key.owning(name), in.slice().asReadOnlyBuffer());
+                yield at(place, id, deadline, ttlMillis).withKeys(keys);
+            }
+            default -> throw new AssertionError("a lease of kind " + kind + " in the state");
+        };
+    }
+}

@@ -1,0 +1,255 @@
+package io.balsa.kv.machine;
+
+import io.balsa.kv.Credential;
+import io.balsa.kv.IdempotencyKey;
+import io.balsa.kv.Key;
+import io.balsa.kv.KeyRange;
+import io.balsa.kv.KeyValue;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Where the state machine keeps what, in its {@code State}: one byte names the table. Numbers are big-endian, so that
+ * they sort as they count.
+ *
+ * <pre>
+ *   table              key                       value
+ *   keys               01 | key, 1 to 480        createRevision:8 | modRevision:8 | version:8 | the client's bytes
+ *                                                where the top bit of createRevision is set, lease:8 is behind version
+ *   idempotency        02 | id, UTF-8, 1 to 128  sequence:8 | hash of the command:16 | outcome (OutcomeCodec)
+ *                      02 | user | ff | id       the same, for one user
+ *   idempotency order  03 | sequence:8           bytes of the two records:4 | id
+ *   meta               04 | 01                   revision:8
+ *                      04 | 02                   oldest sequence:8 | next sequence:8 | bytes of all records:8
+ *                      04 | 03                   the cluster's membership: index of its entry:8 | the entry's command
+ *                      04 | 04                   index of the last entry:8 | StateHash of all other records behind it:8
+ *                      04 | 05                   milliseconds that have passed for leases:8 | leases:8
+ *                      04 | 06                   empty; there while access is limited
+ *                      04 | 07                   empty; there once the rules of command version 5 apply
+ *                      04 | 08                   empty; there while authentication is explicitly turned off
+ *   leases             05 | lease:8              StoredLease
+ *   keys of a lease    06 | lease:8 | key        empty
+ *   locks              07 | name, 1 to 255       first lease of the queue, which holds it:8 | last:8
+ *   access             08 | 01 | name            a role (AccessCodec)
+ *                      08 | 02 | name            a user's roles: names (AccessCodec)
+ *                      08 | 03 | SHA-256:32      a token: its user [ | 00 | details (AccessCodec) ]
+ *   revoked tokens     09 | SHA-256:32           empty; a deleted token of the user operator
+ * </pre>
+ */
+public final class Tables {
+
+    /** What precedes the value in a key's record, at most. */
+    static final int KEY_METADATA_BYTES = 32;
+
+    static final byte[] REVISION = {4, 1};
+    static final byte[] IDEMPOTENCY_COUNTERS = {4, 2};
+    static final byte[] MEMBERSHIP = {4, 3};
+    static final byte[] STATE_HASH = {4, 4};
+    static final byte[] LEASE_TIME = {4, 5};
+    static final byte[] ACCESS_ON = {4, 6};
+    static final byte[] CORRECTED_RULES = {4, 7};
+    static final byte[] ACCESS_TURNED_OFF = {4, 8};
+
+    static final byte ROLE = 1;
+    static final byte USER = 2;
+    static final byte TOKEN = 3;
+
+    private static final byte KEYS = 1;
+    private static final byte IDEMPOTENCY = 2;
+    private static final byte IDEMPOTENCY_ORDER = 3;
+    private static final byte LEASES = 5;
+    private static final byte KEYS_OF_A_LEASE = 6;
+    private static final byte LOCKS = 7;
+    private static final byte ACCESS = 8;
+    private static final byte REVOKED_TOKENS = 9;
+
+    /** Occurs in no UTF-8 text. */
+    private static final byte USER_SEPARATOR = (byte) 0xff;
+
+    /** In a createRevision. */
+    private static final long IS_LEASED = Long.MIN_VALUE;
+
+    private static final int CREATE_REVISION_AT = 0;
+    private static final int MOD_REVISION_AT = 8;
+    private static final int VERSION_AT = 16;
+    private static final int VALUE_AT = 24;
+    private static final int LEASE_AT = 24;
+
+    private Tables() {}
+
+    static byte[] keyRecord(Key key) {
+        return prefixed(KEYS, key.shared(), key.length());
+    }
+
+    /** Where a scan of the keys begins that must see {@code start} and what is behind it. */
+    static byte[] keysFrom(byte[] start) {
+        return prefixed(KEYS, start, Math.min(start.length, KeyRange.BOUND_BYTES_MAX));
+    }
+
+    /** Where a scan of the keys ends that must not see {@code end}; null: behind the last key. */
+    static byte[] keysTo(byte @Nullable [] end) {
+        return end == null ? new byte[] {KEYS + 1} : keysFrom(end);
+    }
+
+    /** Also the name of a lock. */
+    static Key key(byte[] keyRecord) {
+        return Key.owning(Arrays.copyOfRange(keyRecord, 1, keyRecord.length));
+    }
+
+    /** @param lease 0: the key has none */
+    static byte[] keyValueRecord(long createRevision, long modRevision, long version, long lease, ByteBuffer value) {
+        byte[] bytes = new byte[(lease == 0 ? VALUE_AT : VALUE_AT + 8) + value.remaining()];
+        ByteBuffer record = ByteBuffer.wrap(bytes)
+                .putLong(lease == 0 ? createRevision : createRevision | IS_LEASED)
+                .putLong(modRevision)
+                .putLong(version);
+        if (lease != 0) {
+            record.putLong(lease);
+        }
+        record.put(value.duplicate());
+        return bytes;
+    }
+
+    static long createRevision(byte[] keyValueRecord) {
+        return number(keyValueRecord, CREATE_REVISION_AT) & ~IS_LEASED;
+    }
+
+    /** 0: none. */
+    static long lease(byte[] keyValueRecord) {
+        return keyValueRecord[0] < 0 ? number(keyValueRecord, LEASE_AT) : 0;
+    }
+
+    static long modRevision(byte[] keyValueRecord) {
+        return number(keyValueRecord, MOD_REVISION_AT);
+    }
+
+    static long version(byte[] keyValueRecord) {
+        return number(keyValueRecord, VERSION_AT);
+    }
+
+    static int valueBytes(byte[] keyValueRecord) {
+        return keyValueRecord.length - valueAt(keyValueRecord);
+    }
+
+    private static int valueAt(byte[] keyValueRecord) {
+        return keyValueRecord[0] < 0 ? VALUE_AT + 8 : VALUE_AT;
+    }
+
+    /** The value in it is a view: records do not change once they are in the state. */
+    static KeyValue keyValue(Key key, byte[] record, boolean withValue) {
+        ByteBuffer value = ByteBuffer.wrap(record, valueAt(record), withValue ? valueBytes(record) : 0)
+                .slice()
+                .asReadOnlyBuffer();
+        return new KeyValue(key, value, version(record), createRevision(record), modRevision(record), lease(record));
+    }
+
+    /** @param user null: the id is shared by all anonymous callers */
+    static byte[] idempotencyId(@Nullable String user, IdempotencyKey id) {
+        byte[] text = id.text().getBytes(StandardCharsets.UTF_8);
+        return user == null
+                ? text
+                : ByteBuffer.allocate(user.length() + 1 + text.length)
+                        .put(user.getBytes(StandardCharsets.US_ASCII))
+                        .put(USER_SEPARATOR)
+                        .put(text)
+                        .array();
+    }
+
+    static byte[] idempotencyRecord(byte[] id) {
+        return prefixed(IDEMPOTENCY, id, id.length);
+    }
+
+    static byte[] idempotencyOrderRecord(long sequence) {
+        return ByteBuffer.allocate(9).put(IDEMPOTENCY_ORDER).putLong(sequence).array();
+    }
+
+    static byte[] leaseRecord(long lease) {
+        return ByteBuffer.allocate(9).put(LEASES).putLong(lease).array();
+    }
+
+    /** Where a scan of all leases begins and ends. */
+    static byte[] leasesFrom() {
+        return new byte[] {LEASES};
+    }
+
+    static byte[] leasesTo() {
+        return new byte[] {LEASES + 1};
+    }
+
+    /** @param key null: where a scan of the lease's keys begins */
+    static byte[] keyOfLeaseRecord(long lease, @Nullable Key key) {
+        byte[] bytes = key == null ? new byte[0] : key.shared();
+        return ByteBuffer.allocate(9 + bytes.length)
+                .put(KEYS_OF_A_LEASE)
+                .putLong(lease)
+                .put(bytes)
+                .array();
+    }
+
+    /** Where a scan of the lease's keys continues after {@code range}. */
+    static byte[] keysOfLeaseAfter(long lease, KeyRange range) {
+        byte[] end = range.end();
+        return end == null ? keyOfLeaseRecord(lease + 1, null) : keyOfLeaseRecord(lease, Key.owning(end));
+    }
+
+    static Key keyOfLease(byte[] keyOfLeaseRecord) {
+        return Key.owning(Arrays.copyOfRange(keyOfLeaseRecord, 9, keyOfLeaseRecord.length));
+    }
+
+    static byte[] lockRecord(Key name) {
+        return prefixed(LOCKS, name.shared(), name.length());
+    }
+
+    /** Where a scan of the locks begins that must see {@code start} and what is behind it. */
+    static byte[] locksFrom(byte[] start) {
+        return prefixed(LOCKS, start, Math.min(start.length, KeyRange.BOUND_BYTES_MAX));
+    }
+
+    /** Where a scan of the locks ends that must not see {@code end}; null: behind the last one. */
+    static byte[] locksTo(byte @Nullable [] end) {
+        return end == null ? new byte[] {LOCKS + 1} : locksFrom(end);
+    }
+
+    /** @param kind {@link #ROLE}, {@link #USER} or {@link #TOKEN} */
+    static byte[] accessRecord(byte kind, byte[] name) {
+        return ByteBuffer.allocate(2 + name.length)
+                .put(ACCESS)
+                .put(kind)
+                .put(name)
+                .array();
+    }
+
+    /** Where a scan of all that begins and ends. */
+    static byte[] accessFrom() {
+        return new byte[] {ACCESS};
+    }
+
+    static byte[] accessTo() {
+        return new byte[] {ACCESS + 1};
+    }
+
+    static byte[] revokedTokenRecord(Credential token) {
+        return prefixed(REVOKED_TOKENS, token.shared(), Credential.HASH_BYTES);
+    }
+
+    static byte[] numbers(long... numbers) {
+        ByteBuffer bytes = ByteBuffer.allocate(8 * numbers.length);
+        for (long number : numbers) {
+            bytes.putLong(number);
+        }
+        return bytes.array();
+    }
+
+    static long number(byte[] bytes, int at) {
+        return ByteBuffer.wrap(bytes).getLong(at);
+    }
+
+    private static byte[] prefixed(byte table, byte[] bytes, int length) {
+        byte[] record = new byte[1 + length];
+        record[0] = table;
+        System.arraycopy(bytes, 0, record, 1, length);
+        return record;
+    }
+}

@@ -1,0 +1,65 @@
+package io.balsa.kv.machine;
+
+import io.balsa.kv.Command;
+import io.balsa.kv.MalformedCommandException;
+import io.balsa.kv.TxnOperation;
+import io.balsa.kv.codec.CommandCodec;
+import java.nio.ByteBuffer;
+import java.util.List;
+
+/**
+ * Which rules commands are applied by. Command version 5 corrects what some older commands do. The corrections start at the
+ * membership entry that requires that version, so all servers switch at the same index and older logs replay unchanged. Call
+ * {@link #reload} first. Owned by the state machine's thread.
+ */
+final class VersionRules {
+    private final Records records;
+    private boolean corrected;
+
+    VersionRules(Records records) {
+        this.records = records;
+    }
+
+    void reload() {
+        corrected = records.get(Tables.CORRECTED_RULES) != null;
+    }
+
+    /** Whether the rules of version 5 are in force. */
+    boolean corrected() {
+        return corrected;
+    }
+
+    void correct() {
+        records.put(Tables.CORRECTED_RULES, new byte[0]);
+        corrected = true;
+    }
+
+    /** Whether the corrections could change the result of a command that is proposed now. */
+    static boolean affect(ByteBuffer command, LeaseTable leases) {
+        int version = CommandCodec.version(command);
+        if (version < CommandCodec.FIRST_VERSION_WITH_LEASES) {
+            return false;
+        }
+        // Half of the limit leaves room for all commands that are proposed but not yet applied.
+        if (version >= CommandCodec.FIRST_VERSION_WITH_USERS
+                || leases.count() >= leases.limits().leases() / 2) {
+            return true;
+        }
+        try {
+            return attachesSeveralKeys(CommandCodec.decode(command));
+        } catch (MalformedCommandException malformed) {
+            return false;
+        }
+    }
+
+    private static boolean attachesSeveralKeys(Command command) {
+        return command.unwrapped() instanceof Command.Txn txn
+                && (leasedPuts(txn.then()) > 1 || leasedPuts(txn.otherwise()) > 1);
+    }
+
+    private static long leasedPuts(List<TxnOperation> operations) {
+        return operations.stream()
+                .filter(operation -> operation instanceof TxnOperation.Put put && put.lease() != 0)
+                .count();
+    }
+}

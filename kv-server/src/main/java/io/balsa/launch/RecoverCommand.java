@@ -1,0 +1,143 @@
+package io.balsa.launch;
+
+import io.balsa.cli.support.RawArguments;
+import io.balsa.kv.Outcome;
+import io.balsa.kv.State;
+import io.balsa.kv.machine.KvStateMachine;
+import io.balsa.node.Storage;
+import io.balsa.node.StorageException;
+import io.balsa.raft.LogEntry;
+import io.balsa.storage.Store;
+import io.balsa.storage.datadir.DataDirectory;
+import io.balsa.storage.datadir.IncompleteMarker;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Spec;
+
+/**
+ * {@code balsa recover}: makes one surviving data directory the beginning of a new cluster of one, after so many servers were
+ * lost for good that the old one can never elect a leader again.
+ */
+@Command(
+        name = "recover",
+        mixinStandardHelpOptions = true,
+        description = {
+            "Make a data directory the beginning of a new cluster of one server, when most of the old cluster is lost for good.",
+            "The server must be stopped. What this directory does not hold is lost; what it holds and was never confirmed"
+                    + " counts from now on. Choose the directory whose log ends with the highest term, then the highest"
+                    + " entry. The new cluster has a new id, so what is left of the old one can never mix with it.",
+            "Locks, leases and keys with a TTL are removed, and revisions jump ahead so that none is issued twice."
+        },
+        footer = {
+            "",
+            "Example:",
+            "  balsa recover --data-dir data/n2 --raft 127.0.0.1:9082 --yes",
+            "  balsa server --id n2 --data-dir data/n2 --raft 127.0.0.1:9082",
+            "Then take other servers in, with empty directories, by balsa member add.",
+            "",
+            "Exit codes: 0 it worked, 2 wrong usage, 4 the directory cannot be used."
+        })
+public final class RecoverCommand implements Callable<Integer> {
+    private static final int EXIT_UNUSABLE = 4;
+    private static final long READ_BYTES = 1 << 20;
+
+    @Spec
+    @SuppressWarnings("NullAway.Init") // Set by picocli.
+    private CommandSpec spec;
+
+    @Option(
+            names = "--data-dir",
+            required = true,
+            paramLabel = "DIR",
+            converter = RawArguments.Directory.class,
+            description = "The surviving data directory.")
+    private Path dataDirectory = Path.of("");
+
+    @Option(
+            names = "--raft",
+            required = true,
+            paramLabel = "HOST:PORT",
+            description = "Where other servers will reach this one.")
+    private String raft = "";
+
+    @Option(names = "--new-cluster-id", paramLabel = "NAME", description = "Default: the old one with a random suffix.")
+    private @Nullable String newClusterId;
+
+    @Option(names = "--yes", description = "Really do it; without it, only say what would be done.")
+    private boolean yes;
+
+    @Mixin
+    private RevisionOptions revisions = new RevisionOptions();
+
+    @Override
+    public Integer call() {
+        if (!SingleNodeCluster.isAddress(raft)) {
+            throw new ParameterException(
+                    spec.commandLine(), "--raft: '" + raft + "' does not look like 127.0.0.1:9082");
+        }
+        PrintWriter out = spec.commandLine().getOut();
+        try (Store store = Store.openExisting(dataDirectory)) {
+            recover(store, SingleNodeCluster.of(store.directory().clusterId(), newClusterId, raft, spec), out);
+            return 0;
+        } catch (IOException | StorageException failure) {
+            spec.commandLine().getErr().println("balsa: " + SingleNodeCluster.describe(failure));
+            return EXIT_UNUSABLE;
+        }
+    }
+
+    private void recover(Store store, SingleNodeCluster cluster, PrintWriter out) throws IOException {
+        DataDirectory directory = store.directory();
+        Storage log = store.log();
+        State state = store.state();
+        KvStateMachine machine = new KvStateMachine(state);
+        out.println(directory.node() + " of cluster " + directory.clusterId() + " in " + directory.path());
+        out.println("  its state holds revision " + machine.revision() + ", as of log entry " + state.lastApplied());
+        out.println("  its log ends with entry " + log.last().index() + ", of term "
+                + log.last().term() + ": all of it counts from now on");
+        // Before any change, so that a dry run also reports a wrong clock or minimum.
+        long unused = revisions.firstRevision(machine.revision(), Instant.EPOCH, Instant.now());
+        if (!yes) {
+            out.println("Nothing was changed. With --yes it becomes a cluster of one, " + cluster.id());
+            return;
+        }
+        IncompleteMarker.RECOVER.set(directory.path());
+        store.finishInstall();
+        applyLog(store, machine);
+        long firstRevision = revisions.firstRevision(machine.revision(), Instant.EPOCH, Instant.now());
+        long term = Math.max(log.hardState().currentTerm(), log.last().term()) + 1;
+        cluster.begin(store, machine, firstRevision, term);
+        IncompleteMarker.RECOVER.clear(directory.path());
+        RevisionOptions.report(out, firstRevision);
+        cluster.tellHowToStart(out, directory.node(), dataDirectory);
+    }
+
+    private static void applyLog(Store store, KvStateMachine machine) {
+        long last = store.log().last().index();
+        while (machine.lastApplied() < last) {
+            for (LogEntry entry : store.log().read(machine.lastApplied() + 1, last, READ_BYTES)) {
+                if (!machine.hasRoom()) {
+                    store.checkpoint();
+                }
+                if (entry.isNoOp()) {
+                    machine.applyNoOp(entry.index());
+                } else {
+                    Outcome unused = entry.kind() == LogEntry.Kind.MEMBERSHIP
+                            ? machine.applyMembership(
+                                    entry.index(),
+                                    entry.command(),
+                                    entry.membership().commandVersion())
+                            : machine.apply(entry.index(), entry.command());
+                }
+            }
+        }
+    }
+}

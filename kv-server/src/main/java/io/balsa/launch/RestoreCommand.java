@@ -1,0 +1,151 @@
+package io.balsa.launch;
+
+import io.balsa.backup.BackupHead;
+import io.balsa.backup.BackupReader;
+import io.balsa.cli.support.RawArguments;
+import io.balsa.kv.machine.KvStateMachine;
+import io.balsa.node.SnapshotDecoder;
+import io.balsa.node.StorageException;
+import io.balsa.raft.EntryId;
+import io.balsa.raft.NodeId;
+import io.balsa.storage.Store;
+import io.balsa.storage.datadir.RestoreTarget;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** {@code balsa restore}: makes a data directory of a backup, for the first server of a new cluster. */
+@Command(
+        name = "restore",
+        mixinStandardHelpOptions = true,
+        description = {
+            "Make a new data directory of a backup, for a new cluster of one server; others join it.",
+            "Users, roles and tokens are restored. Locks, leases and keys with a TTL are not, and revisions jump ahead"
+                    + " so that none is issued twice."
+        },
+        footer = {
+            "",
+            "Example:",
+            "  balsa restore balsa.backup --check",
+            "  balsa restore balsa.backup --data-dir data/n1 --id n1 --raft 127.0.0.1:9081",
+            "Then start the server as it says, and take others in, with empty directories, by balsa member add.",
+            "",
+            "Exit codes: 0 it worked, 2 wrong usage, 4 the backup or the directory cannot be used."
+        })
+public final class RestoreCommand implements Callable<Integer> {
+    private static final int EXIT_UNUSABLE = 4;
+    /** The first term of the new cluster's life. */
+    private static final long TERM = 1;
+
+    @Spec
+    @SuppressWarnings("NullAway.Init") // Set by picocli.
+    private CommandSpec spec;
+
+    @Parameters(paramLabel = "FILE", description = "What 'balsa backup' wrote.")
+    private String file = "";
+
+    @Option(names = "--check", description = "Only read all of it, and say whether it is whole.")
+    private boolean checkOnly;
+
+    @Option(
+            names = "--data-dir",
+            paramLabel = "DIR",
+            converter = RawArguments.Directory.class,
+            description = "The new server's directory; not there yet, or empty.")
+    private @Nullable Path dataDirectory;
+
+    @Option(names = "--id", paramLabel = "nN", description = "The new server's id. Default: n1")
+    private String id = "n1";
+
+    @Option(names = "--raft", paramLabel = "HOST:PORT", description = "Where other servers will reach this one.")
+    private @Nullable String raft;
+
+    @Option(
+            names = "--new-cluster-id",
+            paramLabel = "NAME",
+            description = "Default: that of the backup with a random suffix, so that the two clusters never mix.")
+    private @Nullable String newClusterId;
+
+    @Mixin
+    private RevisionOptions revisions = new RevisionOptions();
+
+    @Override
+    public Integer call() {
+        PrintWriter out = spec.commandLine().getOut();
+        try {
+            if (checkOnly) {
+                long records = BackupReader.check(RawArguments.file(file));
+                try (BackupReader backup = BackupReader.open(RawArguments.file(file))) {
+                    out.println(file + " is whole: " + records + " records of cluster "
+                            + backup.head().cluster() + ", as of "
+                            + backup.head().time());
+                }
+                return 0;
+            }
+            restore(out);
+            return 0;
+        } catch (IOException | SnapshotDecoder.RefusedException | StorageException failure) {
+            spec.commandLine().getErr().println("balsa: " + file + ": " + SingleNodeCluster.describe(failure));
+            return EXIT_UNUSABLE;
+        }
+    }
+
+    private void restore(PrintWriter out) throws IOException, SnapshotDecoder.RefusedException {
+        if (dataDirectory == null || raft == null || !SingleNodeCluster.isAddress(raft)) {
+            throw new ParameterException(
+                    spec.commandLine(), "say where the new server is: --data-dir DIR and --raft HOST:PORT");
+        }
+        NodeId node;
+        try {
+            node = NodeId.parse(id);
+        } catch (IllegalArgumentException wrong) {
+            throw new ParameterException(spec.commandLine(), "--id: " + wrong.getMessage(), wrong);
+        }
+        SingleNodeCluster cluster;
+        long firstRevision;
+        try (BackupReader backup = BackupReader.open(RawArguments.file(file))) {
+            BackupHead head = backup.head();
+            cluster = SingleNodeCluster.of(head.cluster(), newClusterId, raft, spec);
+            try (RestoreTarget target = RestoreTarget.claim(dataDirectory)) {
+                try (Store store = Store.openNew(dataDirectory, cluster.id(), node)) {
+                    fill(store, backup);
+                    KvStateMachine machine = new KvStateMachine(store.state());
+                    firstRevision = revisions.firstRevision(machine.revision(), head.time(), Instant.now());
+                    cluster.begin(store, machine, firstRevision, TERM);
+                }
+                target.commit();
+            }
+        }
+        RevisionOptions.report(out, firstRevision);
+        cluster.tellHowToStart(out, node, dataDirectory);
+    }
+
+    private static void fill(Store store, BackupReader backup) throws IOException, SnapshotDecoder.RefusedException {
+        store.fill(new EntryId(backup.head().index(), TERM), new Store.Chunks() {
+            @Override
+            public ByteBuffer next() throws IOException {
+                ByteBuffer chunk = backup.next();
+                if (chunk == null) {
+                    throw new IOException("it is empty");
+                }
+                return chunk;
+            }
+
+            @Override
+            public boolean isOver() {
+                return backup.isLast();
+            }
+        });
+    }
+}

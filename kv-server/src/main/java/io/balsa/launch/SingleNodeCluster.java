@@ -1,0 +1,105 @@
+package io.balsa.launch;
+
+import io.balsa.kv.Outcome;
+import io.balsa.kv.codec.CommandCodec;
+import io.balsa.kv.machine.KvStateMachine;
+import io.balsa.logging.ShellWords;
+import io.balsa.raft.EntryId;
+import io.balsa.raft.HardState;
+import io.balsa.raft.LogEntry;
+import io.balsa.raft.Member;
+import io.balsa.raft.Membership;
+import io.balsa.raft.MembershipCodec;
+import io.balsa.raft.NodeId;
+import io.balsa.storage.Store;
+import io.balsa.storage.datadir.DataDirectory;
+import io.vertx.core.net.HostAndPort;
+import java.io.PrintWriter;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.util.HexFormat;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.ParameterException;
+
+/**
+ * The new cluster that {@code balsa recover} and {@code balsa restore} make of old data. Its id is another one, so that what is
+ * left of the old cluster can never mix with it.
+ *
+ * @param raft where other servers will reach its first one
+ */
+record SingleNodeCluster(String id, String raft) {
+    private static final int SUFFIX_BYTES = 4;
+
+    /** @param newId null: the old one with a random suffix */
+    static SingleNodeCluster of(String oldId, @Nullable String newId, String raft, CommandSpec command) {
+        String id = newId == null ? oldId + "-" + suffix() : newId;
+        if (id.isBlank() || id.equals(oldId)) {
+            throw new ParameterException(
+                    command.commandLine(), "--new-cluster-id must be another one than '" + oldId + "'");
+        }
+        return new SingleNodeCluster(id, raft);
+    }
+
+    private static String suffix() {
+        byte[] random = new byte[SUFFIX_BYTES];
+        new SecureRandom().nextBytes(random);
+        return HexFormat.of().formatHex(random);
+    }
+
+    /** Describes a failure; the JDK gives only the path when permission is denied. */
+    static String describe(Exception failure) {
+        return failure.getMessage() + (failure instanceof AccessDeniedException ? ": permission denied" : "");
+    }
+
+    static boolean isAddress(@Nullable String raft) {
+        HostAndPort address = raft == null ? null : HostAndPort.parseAuthority(raft, -1);
+        return address != null && address.port() > 0;
+    }
+
+    /**
+     * Makes the store the first of this cluster. The log is cut after the change to the state, so joining servers receive the result
+     * as a snapshot and never replay the old history. Not atomic, but repeatable: the caller keeps servers out until it returns.
+     *
+     * @param machine has applied the store's whole log
+     */
+    void begin(Store store, KvStateMachine machine, long firstRevision, long term) {
+        long index = machine.lastApplied() + 1;
+        LogEntry membership = membership(store.directory(), index + 1, term);
+        machine.beginAnew(index, firstRevision);
+        Outcome unused = machine.applyMembership(membership.index(), membership.command(), CommandCodec.VERSION);
+        store.checkpoint();
+        store.log().write(new HardState(term, null), List.of());
+        store.log().reset(new EntryId(index, term));
+        store.log().write(null, List.of(membership));
+        store.directory().rename(id);
+    }
+
+    /** The entry by which the directory's server is the only one. */
+    private LogEntry membership(DataDirectory directory, long index, long term) {
+        Member self = new Member(directory.node(), Member.Standing.VOTER, directory.id(), raft);
+        Membership alone = new Membership(0, id, CommandCodec.VERSION, List.of(self));
+        return new LogEntry(index, term, LogEntry.Kind.MEMBERSHIP, MembershipCodec.encode(alone));
+    }
+
+    void tellHowToStart(PrintWriter out, NodeId node, Path dataDirectory) {
+        out.println("To add a server, start it with --join on an empty directory, then run 'balsa member add'.");
+        out.println("On every server, remove the old peers and cluster-id settings. Setting the new id is optional.");
+        out.println("It is a cluster of one now, " + id
+                + ". Start it with its usual --config, or add its HTTP and TLS options to:");
+        out.println("  "
+                + ShellWords.command(
+                        "balsa",
+                        "server",
+                        "--id",
+                        node.toString(),
+                        "--data-dir",
+                        dataDirectory.toString(),
+                        "--raft",
+                        raft,
+                        "--cluster-id",
+                        id));
+    }
+}

@@ -1,0 +1,49 @@
+package io.balsa.leadership;
+
+import java.nio.ByteBuffer;
+import java.util.Comparator;
+import java.util.List;
+
+/**
+ * What a journal of elections is asked for.
+ *
+ * @param term of the one election that is wanted; 0: the latest ones
+ * @param limit how many at most; 0: all
+ */
+public record JournalQuery(long term, int limit) {
+    private static final int BYTES = Long.BYTES + Integer.BYTES;
+
+    public static JournalQuery of(long term) {
+        return new JournalQuery(term, 0);
+    }
+
+    public static JournalQuery latest(int limit) {
+        return new JournalQuery(0, limit);
+    }
+
+    /** The answer of a server that knows of {@code elections}. */
+    public List<Election> answer(List<Election> elections) {
+        return elections.stream()
+                .filter(election -> term == 0 || election.term() == term)
+                .sorted(Comparator.comparingLong(Election::term).reversed())
+                .limit(limit == 0 ? Long.MAX_VALUE : limit)
+                .toList();
+    }
+
+    public byte[] encode() {
+        return ByteBuffer.allocate(BYTES).putLong(term).putInt(limit).array();
+    }
+
+    /** Throws IllegalArgumentException for what no server asks. */
+    public static JournalQuery decode(byte[] bytes) {
+        if (bytes.length != BYTES) {
+            throw new IllegalArgumentException("a question for elections has " + BYTES + " bytes, not " + bytes.length);
+        }
+        ByteBuffer in = ByteBuffer.wrap(bytes);
+        JournalQuery question = new JournalQuery(in.getLong(), in.getInt());
+        if (question.term < 0 || question.limit < 0) {
+            throw new IllegalArgumentException("no server asks for " + question);
+        }
+        return question;
+    }
+}

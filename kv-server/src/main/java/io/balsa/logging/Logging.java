@@ -1,0 +1,134 @@
+package io.balsa.logging;
+
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.LoggerContext;
+import ch.qos.logback.classic.spi.Configurator;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.classic.spi.IThrowableProxy;
+import ch.qos.logback.classic.spi.ThrowableProxyUtil;
+import ch.qos.logback.core.ConsoleAppender;
+import ch.qos.logback.core.LayoutBase;
+import ch.qos.logback.core.encoder.LayoutWrappingEncoder;
+import ch.qos.logback.core.spi.ContextAwareBase;
+import ch.qos.logback.core.status.NopStatusListener;
+import java.io.PrintStream;
+import java.nio.charset.StandardCharsets;
+import java.time.OffsetDateTime;
+import java.time.ZoneId;
+import java.time.format.DateTimeFormatter;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The log: lines on standard output, or for {@link #ofACommand a command} on standard error, from {@code BALSA_LOG_LEVEL} (INFO) on. Here and not in a logback.xml, since reading
+ * that takes a good part of a server's start; but where there is one, or {@code -Dlogback.configurationFile} names one, it
+ * is used instead. Logback finds this class as a service.
+ */
+public final class Logging extends ContextAwareBase implements Configurator {
+    private static final String LEVEL = "BALSA_LOG_LEVEL";
+    private static final String OF_A_COMMAND = "balsa.log.command";
+
+    private static volatile Format format = Format.TEXT;
+
+    /** The values of {@code --log-format}. */
+    public enum Format {
+        TEXT,
+        JSON
+    }
+
+    /**
+     * Sets the format of all later records.
+     *
+     * @throws IllegalArgumentException if a Logback configuration file would override it
+     */
+    public static void use(Format wanted) {
+        if (wanted == Format.JSON && hasConfigurationFile()) {
+            throw new IllegalArgumentException(
+                    "--log-format json cannot be combined with a Logback configuration file");
+        }
+        format = wanted;
+    }
+
+    /** Returns the stream for output that is not a log record, such as the operator token. A JSON log has standard output to itself. */
+    public static PrintStream console() {
+        return format == Format.JSON ? System.err : System.out;
+    }
+
+    private static boolean hasConfigurationFile() {
+        return System.getProperty("logback.configurationFile") != null
+                || Logging.class.getResource("/logback.xml") != null
+                || Logging.class.getResource("/logback-test.xml") != null;
+    }
+
+    /**
+     * Before the first logger: this process answers one command, and standard output belongs to the answer. What it logs, from
+     * WARN on, goes to standard error, and nothing of what the network's libraries have to say of a busy machine.
+     */
+    public static void ofACommand() {
+        System.setProperty(OF_A_COMMAND, "true");
+    }
+
+    @Override
+    public ExecutionStatus configure(LoggerContext context) {
+        if (hasConfigurationFile()) {
+            return ExecutionStatus.INVOKE_NEXT_IF_ANY;
+        }
+        // Logback's own start-up report would come before the first event.
+        context.getStatusManager().add(new NopStatusListener());
+        Line line = new Line();
+        line.setContext(context);
+        line.start();
+        LayoutWrappingEncoder<ILoggingEvent> encoder = new LayoutWrappingEncoder<>();
+        encoder.setContext(context);
+        encoder.setCharset(StandardCharsets.UTF_8);
+        encoder.setLayout(line);
+        encoder.start();
+        boolean ofACommand = Boolean.getBoolean(OF_A_COMMAND);
+        ConsoleAppender<ILoggingEvent> console = new ConsoleAppender<>();
+        console.setContext(context);
+        console.setName(ofACommand ? "stderr" : "stdout");
+        console.setTarget(ofACommand ? "System.err" : "System.out");
+        console.setEncoder(encoder);
+        console.start();
+        context.getLogger("io.netty").setLevel(ofACommand ? Level.OFF : Level.WARN);
+        context.getLogger("io.vertx").setLevel(ofACommand ? Level.OFF : Level.WARN);
+        Logger root = context.getLogger(Logger.ROOT_LOGGER_NAME);
+        root.setLevel(Level.toLevel(level(), ofACommand ? Level.WARN : Level.INFO));
+        root.addAppender(console);
+        return ExecutionStatus.DO_NOT_INVOKE_NEXT_IF_ANY;
+    }
+
+    private static @Nullable String level() {
+        String property = System.getProperty(LEVEL);
+        return property == null ? System.getenv(LEVEL) : property;
+    }
+
+    /**
+     * {@code 2026-11-02T09:15:04.012+01:00 INFO  [raft] RaftLoop: ...}, and a stack trace below. Not a Logback pattern, since all
+     * that those may contain is made ready for the first one.
+     */
+    public static final class Line extends LayoutBase<ILoggingEvent> {
+        private static final DateTimeFormatter TIME = DateTimeFormatter.ofPattern("yyyy-MM-dd'T'HH:mm:ss.SSSXXX");
+        private static final int LEVEL_WIDTH = 5;
+
+        @Override
+        public String doLayout(ILoggingEvent event) {
+            if (format == Format.JSON) {
+                return JsonLogRecord.of(event);
+            }
+            StringBuilder line = new StringBuilder(160);
+            TIME.formatTo(OffsetDateTime.ofInstant(event.getInstant(), ZoneId.systemDefault()), line);
+            String level = event.getLevel().toString();
+            line.append(' ').append(level).append(" ".repeat(Math.max(0, LEVEL_WIDTH - level.length())));
+            line.append(" [").append(event.getThreadName()).append("] ");
+            String logger = event.getLoggerName();
+            line.append(logger, logger.lastIndexOf('.') + 1, logger.length()).append(": ");
+            line.append(event.getFormattedMessage()).append(System.lineSeparator());
+            IThrowableProxy thrown = event.getThrowableProxy();
+            if (thrown != null) {
+                line.append(ThrowableProxyUtil.asString(thrown));
+            }
+            return line.toString();
+        }
+    }
+}

@@ -1,0 +1,64 @@
+package io.balsa.node;
+
+import io.balsa.kv.Access;
+import io.balsa.kv.Query;
+import io.balsa.raft.MembershipChange;
+import io.balsa.raft.NodeId;
+import java.nio.ByteBuffer;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** Passes on all that a node is asked. Who wants something in between overrides that. */
+public class DelegatingNode implements Node {
+    protected final Node node;
+
+    protected DelegatingNode(Node node) {
+        this.node = node;
+    }
+
+    @Override
+    public void write(ByteBuffer command, long timeoutMillis, Consumer<WriteResult> reply) {
+        node.write(command, timeoutMillis, reply);
+    }
+
+    @Override
+    public void writeOnce(ByteBuffer command, long since, long timeoutMillis, Consumer<WriteResult> reply) {
+        node.writeOnce(command, since, timeoutMillis, reply);
+    }
+
+    @Override
+    public void read(Query query, Consistency consistency, long timeoutMillis, Consumer<ReadResult> reply) {
+        node.read(query, consistency, timeoutMillis, reply);
+    }
+
+    @Override
+    public void awaitLock(long lease, boolean keepsPlace, long timeoutMillis, Consumer<ReadResult> reply) {
+        node.awaitLock(lease, keepsPlace, timeoutMillis, reply);
+    }
+
+    @Override
+    public void transferLeadership(@Nullable NodeId target, Consumer<Boolean> reply) {
+        node.transferLeadership(target, reply);
+    }
+
+    @Override
+    public void change(
+            MembershipChange change, long expectedRevision, long timeoutMillis, Consumer<ChangeResult> reply) {
+        node.change(change, expectedRevision, timeoutMillis, reply);
+    }
+
+    @Override
+    public NodeStatus status() {
+        return node.status();
+    }
+
+    @Override
+    public Access access() {
+        return node.access();
+    }
+
+    @Override
+    public boolean forwards() {
+        return node.forwards();
+    }
+}

@@ -1,0 +1,34 @@
+package io.balsa.server;
+
+import static io.balsa.logging.ServerLog.LOG;
+
+import io.balsa.raft.NodeId;
+import java.util.ArrayDeque;
+import java.util.Deque;
+
+/** What a server has opened, to be closed in the reverse order. Owned by whoever starts the server, then by whoever ends it. */
+final class CloseStack {
+    private final NodeId self;
+    private final Deque<AutoCloseable> resources = new ArrayDeque<>();
+
+    CloseStack(NodeId self) {
+        this.self = self;
+    }
+
+    <T extends AutoCloseable> T closeLater(T resource) {
+        resources.push(resource);
+        return resource;
+    }
+
+    void closeAll() {
+        while (!resources.isEmpty()) {
+            try {
+                resources.pop().close();
+            } catch (InterruptedException interrupted) {
+                Thread.currentThread().interrupt();
+            } catch (Exception failure) { // The others must be closed all the same.
+                LOG.warn("{}: closing failed: {}", self, failure.toString());
+            }
+        }
+    }
+}

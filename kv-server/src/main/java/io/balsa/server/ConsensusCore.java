@@ -1,0 +1,83 @@
+package io.balsa.server;
+
+import io.balsa.kv.ChangeListener;
+import io.balsa.kv.machine.KvStateMachine;
+import io.balsa.node.Compaction;
+import io.balsa.node.Observer;
+import io.balsa.node.RaftLoop;
+import io.balsa.node.Snapshots;
+import io.balsa.node.Timeouts;
+import io.balsa.node.Transport;
+import io.balsa.node.TurnBudget;
+import io.balsa.raft.Membership;
+import io.balsa.raft.MembershipCodec;
+import io.balsa.raft.Raft;
+import io.balsa.raft.ReadLeaseConfig;
+import io.balsa.server.config.ServerConfig;
+import io.balsa.storage.Store;
+import java.security.SecureRandom;
+import java.util.SplittableRandom;
+import java.util.concurrent.TimeUnit;
+
+/** Raft and the state machine, as a server's store has them at a start. */
+final class ConsensusCore {
+    private final ServerConfig config;
+    private final Store store;
+    private final KvStateMachine stateMachine;
+    private final Membership membership;
+
+    /** @param changes hears of what is changed from now on */
+    ConsensusCore(ServerConfig config, Store store, ChangeListener changes) {
+        this.config = config;
+        this.store = store;
+        this.stateMachine = new KvStateMachine(store.state(), changes);
+        KvStateMachine.RecordedMembership recorded = stateMachine.membership();
+        Membership first = store.directory().firstMembership();
+        this.membership = recorded != null
+                ? MembershipCodec.decode(recorded.index(), recorded.command())
+                : first == null ? Membership.NONE : first;
+    }
+
+    /** As of what the state has applied; none for a server that has yet to be told. */
+    Membership membership() {
+        return membership;
+    }
+
+    /** The loop that runs both. Once. */
+    RaftLoop loop(Snapshots snapshots, Transport transport, Observer observer, TurnBudget budget) {
+        // Drawn anew at each start: the election timeouts, and the ids of reads, which must never come twice.
+        SplittableRandom random = new SplittableRandom(new SecureRandom().nextLong());
+        Raft raft = new Raft(
+                config.id(),
+                store.directory().id(),
+                membership,
+                config.timeouts().toConfig().with(readLeases()),
+                random,
+                store.log().hardState(),
+                store.log(),
+                store.state().lastApplied());
+        return new RaftLoop(
+                raft,
+                stateMachine,
+                store.log(),
+                snapshots,
+                new Compaction(config.compaction()),
+                store.voterNotes(),
+                transport,
+                observer,
+                System::nanoTime,
+                config.timeouts(),
+                budget,
+                random.nextLong());
+    }
+
+    /** The directory knows of the pledge before the first one is given. */
+    private ReadLeaseConfig readLeases() {
+        long pledgeMillis = config.readLeases() ? config.timeouts().electionMillisMin() : 0;
+        long formerMillis = store.directory().pledge(pledgeMillis);
+        return new ReadLeaseConfig(
+                TimeUnit.MILLISECONDS.toNanos(pledgeMillis),
+                TimeUnit.MILLISECONDS.toNanos(formerMillis),
+                Timeouts.CLOCK_DRIFT_PERCENT);
+    }
+}

@@ -1,0 +1,73 @@
+package io.balsa.server;
+
+import static io.balsa.logging.ServerLog.LOG;
+
+import io.balsa.leadership.Election;
+import io.balsa.leadership.ElectionJournal;
+import io.balsa.leadership.ElectionSummary;
+import io.balsa.leadership.PauseDetector;
+import io.balsa.leadership.PauseHistory;
+import io.balsa.metrics.Metrics;
+import io.balsa.server.config.ServerConfig;
+import io.balsa.storage.LmdbJournal;
+import io.balsa.storage.Store;
+import java.util.List;
+
+/** Why leaders changed, kept: in the journal, on the disk, in the metrics, and each election in a line of the log. */
+final class LeadershipMonitor implements AutoCloseable {
+    private final Metrics metrics;
+    private final PauseHistory commits = new PauseHistory();
+    private final LmdbJournal kept;
+    private final ElectionJournal journal;
+    private final PauseDetector pauseWatch;
+
+    LeadershipMonitor(ServerConfig config, Store store, Metrics metrics) {
+        this.metrics = metrics;
+        PauseHistory pauses = new PauseHistory();
+        kept = LmdbJournal.open(store.directory(), LOG::warn);
+        journal = new ElectionJournal(
+                config.id(),
+                config.timeouts(),
+                kept.kept(),
+                System::nanoTime,
+                System::currentTimeMillis,
+                pauses,
+                commits,
+                this::isOver);
+        pauseWatch = new PauseDetector(pauses, metrics.leadership()::paused);
+    }
+
+    /** Begins to notice pauses of the process. */
+    void start() {
+        pauseWatch.start();
+    }
+
+    ElectionJournal journal() {
+        return journal;
+    }
+
+    /** Where the longer commits of the log are to be noted. */
+    PauseHistory commits() {
+        return commits;
+    }
+
+    private void isOver(Election election, boolean amended) {
+        kept.save(election);
+        if (amended) {
+            return;
+        }
+        LOG.info("{}", ElectionSummary.of(List.of(election)).sentence());
+        metrics.leadership()
+                .election(
+                        election.trigger().word(),
+                        election.outcome(),
+                        election.durationMillis(),
+                        election.leaderlessMillis());
+    }
+
+    @Override
+    public void close() {
+        pauseWatch.close();
+        kept.close();
+    }
+}

@@ -1,0 +1,397 @@
+package io.balsa.server;
+
+import io.balsa.api.Api;
+import io.balsa.audit.AuditEntry;
+import io.balsa.audit.AuditLog;
+import io.balsa.forward.ForwardedRequests;
+import io.balsa.forward.ForwardingNode;
+import io.balsa.http.HttpConfig;
+import io.balsa.http.HttpServer;
+import io.balsa.logging.Logging;
+import io.balsa.logging.ServerLog;
+import io.balsa.metrics.Metrics;
+import io.balsa.metrics.StoreSizes;
+import io.balsa.node.CorruptStoreException;
+import io.balsa.node.Node;
+import io.balsa.node.RaftThread;
+import io.balsa.node.Snapshots;
+import io.balsa.node.SpaceGuard;
+import io.balsa.node.StorageException;
+import io.balsa.node.TurnBudget;
+import io.balsa.server.auth.AuthenticationGuard;
+import io.balsa.server.auth.OperatorToken;
+import io.balsa.server.auth.TokenExpiry;
+import io.balsa.server.check.ExposureCheck;
+import io.balsa.server.check.StartupCheck;
+import io.balsa.server.cluster.AddressUpdater;
+import io.balsa.server.cluster.Peers;
+import io.balsa.server.cluster.RaftLeaderTransfer;
+import io.balsa.server.cluster.TransportJournals;
+import io.balsa.server.cluster.TransportMemberProbe;
+import io.balsa.server.cluster.TransportRemoteServers;
+import io.balsa.server.config.Listeners;
+import io.balsa.server.config.ServerConfig;
+import io.balsa.storage.Store;
+import io.balsa.tls.TlsPort;
+import io.balsa.transport.TcpTransport;
+import io.balsa.watch.Watches;
+import io.vertx.core.Future;
+import io.vertx.core.Vertx;
+import io.vertx.core.VertxOptions;
+import io.vertx.core.dns.AddressResolverOptions;
+import io.vertx.core.file.FileSystemOptions;
+import io.vertx.core.internal.VertxInternal;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executor;
+import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+
+/**
+ * One server: the whole object graph, wired by hand. It serves from {@link #start} until {@link #close}; when an invariant
+ * breaks or the disk fails, it halts the process, since nothing it holds may be trusted then.
+ */
+public final class Server implements AutoCloseable {
+    /** A container that starts again has another address under its name, while some resolvers vouch for the old one for a day. */
+    private static final int NAME_SECONDS_MAX = 5;
+
+    private static final Logger LOG = ServerLog.LOG;
+
+    /** As sysexits.h has it: an internal software error. */
+    public static final int EXIT_HALTED = 70;
+
+    /** Netty's events for the flight recorder: their classes are made at each start. Who wants the events says so. */
+    private static final String NETTY_JFR = "io.netty.jfr.enabled";
+
+    private static final int EVENT_LOOPS = 2;
+    private static final int REQUESTS_MAX = 16_384;
+    /** More would only make small responses wait longer behind large ones. */
+    private static final long QUEUED_RESULT_BYTES_MAX = 24 << 20;
+
+    private static final int MESSAGE_BATCHES_MAX = 16_384;
+    private static final long LEADER_TRANSFER_MILLIS_MAX = 2_000;
+    private static final long START_SECONDS_MAX = 30;
+    private static final long STOP_SECONDS_MAX = 15;
+    /** After the start, which they would make longer. */
+    private static final long JVM_METERS_MILLIS = 5_000;
+
+    private static final long WATCHES_RELAX_MILLIS = 60_000;
+
+    private final ServerConfig config;
+    private final CloseStack opened;
+    private final CompletableFuture<@Nullable CorruptStoreException> ended = new CompletableFuture<>();
+    private final Metrics metrics;
+    private final Store store;
+    private final Store.SetAsides setAsides;
+    private final LeadershipMonitor leadership;
+    private final RaftTelemetry telemetry;
+    private final Watches watches;
+    private final Vertx vertx;
+    private final ServerTls encryption;
+    private final Listeners listeners;
+    private final Peers peers;
+    private final DiskSpaceMonitor spaceWatch;
+    private final RaftThread raftThread;
+    private final Api api;
+    private final TransportRemoteServers.Asked asked = new TransportRemoteServers.Asked();
+    private final HttpServer http;
+    private final AuditLog audit;
+    private @Nullable Thread closing;
+
+    /** @param opened takes what is to be closed, also when this fails half way */
+    private Server(ServerConfig config, int storesSetAside, CloseStack opened) throws IOException {
+        this.config = config;
+        this.opened = opened;
+        metrics = opened.closeLater(new Metrics());
+        // Before the store, whose check may take a while: a wrong file is told at once.
+        encryption = opened.closeLater(new ServerTls(config.tls(), metrics));
+        store = opened.closeLater(Store.open(
+                config.dataDirectory(),
+                config.cluster().id(),
+                config.id(),
+                config.store(),
+                new StoreTelemetry(config.id(), metrics)));
+        setAsides = store.setAsides();
+        leadership = opened.closeLater(new LeadershipMonitor(config, store, metrics));
+        watches = new Watches(
+                config.watchBytes(),
+                config.timeouts().electionMillisMax(),
+                () -> TimeUnit.NANOSECONDS.toMillis(System.nanoTime()));
+        telemetry = new RaftTelemetry(
+                config.id(), metrics, leadership.journal(), leadership.commits(), config.slowCommitMillis(), watches);
+        Snapshots snapshots = store.openSnapshots(this::raftThread, this::halt, telemetry);
+        vertx = openVertx(EVENT_LOOPS);
+        listeners = opened.closeLater(new Listeners(config));
+        ConsensusCore core = new ConsensusCore(config, store, watches.log());
+        peers = new Peers(
+                config,
+                store,
+                listeners,
+                openVertx(1),
+                core.membership(),
+                this::answer,
+                this::raftThread,
+                encryption.raft());
+        spaceWatch = new DiskSpaceMonitor(config.id(), store.space(), peers);
+        raftThread = new RaftThread(
+                core.loop(snapshots, peers.transport(), telemetry, turnBudget()),
+                peers.transport().thread(),
+                REQUESTS_MAX,
+                MESSAGE_BATCHES_MAX,
+                this::halt);
+        api = api();
+        HttpConfig httpConfig =
+                HttpConfig.at(listeners.http().host(), listeners.http().port());
+        http = new HttpServer(httpConfig.withPerClient(config.perClient()), metrics, api);
+        audit = opened.closeLater(new AuditLog(config.auditLog(), config.id().toString()));
+        http.audits(audit);
+        TlsPort https = encryption.http();
+        if (https != null) {
+            http.speaks(https);
+        }
+        ExposureCheck exposure = new ExposureCheck(config);
+        exposure.warn(config);
+        measure(storesSetAside, exposure);
+    }
+
+    private TurnBudget turnBudget() {
+        return new TurnBudget(
+                TurnBudget.WORK_DEFAULT,
+                this::queuedResultBytes,
+                Math.min(QUEUED_RESULT_BYTES_MAX, Runtime.getRuntime().maxMemory() / 8));
+    }
+
+    private long queuedResultBytes() {
+        return http.memory().queuedBytes();
+    }
+
+    private void measure(int storesSetAside, ExposureCheck exposure) {
+        metrics.raft().node(raftThread::status);
+        metrics.store().sizes(this::storeSizes, storesSetAside);
+        metrics.store()
+                .space(
+                        store.space()::roomBytes,
+                        store.space()::quotaUsedBytes,
+                        config.store().space().quotaBytes(),
+                        () -> spaceWatch.shortage() != null);
+        metrics.transport(peers::totals);
+        metrics.openPorts(() -> exposure.ports(raftThread.access().isOn()));
+        metrics.watches(watches::size, watches::behind, watches::oldestRevision);
+    }
+
+    private Vertx openVertx(int eventLoops) {
+        if (System.getProperty(NETTY_JFR) == null) {
+            System.setProperty(NETTY_JFR, "false");
+        }
+        Vertx vertx = Vertx.vertx(new VertxOptions()
+                .setEventLoopPoolSize(eventLoops)
+                .setPreferNativeTransport(true)
+                .setAddressResolverOptions(new AddressResolverOptions().setCacheMaxTimeToLive(NAME_SECONDS_MAX))
+                // It serves no files, and a server that is killed would leave their cache behind in /tmp.
+                .setFileSystemOptions(
+                        new FileSystemOptions().setFileCachingEnabled(false).setClassPathResolvingEnabled(false))
+                .setMaxEventLoopExecuteTime(Long.MAX_VALUE)); // What hangs is told by /livez and the slow commits.
+        opened.closeLater(() -> await(vertx.close(), STOP_SECONDS_MAX));
+        return vertx;
+    }
+
+    /** Called only after {@link #open} has started the transport, when the field is set. */
+    private RaftThread raftThread() {
+        return raftThread;
+    }
+
+    /** What other servers ask beside Raft's messages. On a thread that may wait. */
+    private byte[] answer(byte[] question) {
+        byte[] answer = asked.answer(api, question);
+        return answer == null ? TransportJournals.answer(leadership.journal(), question) : answer;
+    }
+
+    private Node guarded(Node node) {
+        return config.access().limited() ? new AuthenticationGuard(node) : node;
+    }
+
+    private Api api() {
+        Node node = new SpaceGuard(guarded(raftThread), spaceWatch, telemetry);
+        TcpTransport transport = peers.transport();
+        transport.serveForwarded(follower -> new ForwardedRequests(node, transport.thread(), follower));
+        ForwardingNode forwarding = opened.closeLater(new ForwardingNode(
+                node, transport.thread(), transport::linkTo, () -> queuedResultBytes() < QUEUED_RESULT_BYTES_MAX / 4));
+        return new Api(
+                new Api.Cluster(store.directory()::clusterId, node, peers::httpUrlOf, peers::removedBy),
+                new Api.Local(store.directory().id(), config.access().limited(), encryption::expiry),
+                new Api.Store(this::storeSizes, spaceWatch)
+                        .withQuotaBytes(config.store().space().quotaBytes())
+                        .withMinFreeBytes(config.store().space().minFreeBytes()),
+                new RaftLeaderTransfer(vertx, forwarding, false),
+                new TransportMemberProbe(peers.transport()),
+                raftThread::lastTurnAgeMillis,
+                new TransportJournals(leadership.journal(), peers.transport()),
+                new TransportRemoteServers(
+                        transport, guarded(forwarding), new RaftLeaderTransfer(vertx, forwarding, true)),
+                metrics,
+                watches,
+                new StoreBackups(store),
+                version());
+    }
+
+    /**
+     * Opens the data directory, joins the cluster and serves clients.
+     *
+     * @param storesSetAside by this process before; to be counted
+     * @throws IOException when a setting cannot be used, or a port is not free
+     * @throws CorruptStoreException when what it stored is not what it reads; all is closed again
+     * @throws StorageException when the data directory is in use, or the disk fails
+     */
+    public static Server start(ServerConfig config, int storesSetAside) throws IOException, InterruptedException {
+        StartupCheck.beforeStart(config);
+        CloseStack opened = new CloseStack(config.id());
+        try {
+            Server server = new Server(config, storesSetAside, opened);
+            server.open();
+            return server;
+        } catch (IOException | InterruptedException | RuntimeException failure) {
+            opened.closeAll();
+            throw failure;
+        }
+    }
+
+    private void open() throws IOException, InterruptedException {
+        leadership.start();
+        opened.closeLater(spaceWatch).start();
+        raftThread.start();
+        opened.closeLater(raftThread::close);
+        peers.formOrWait();
+        TcpTransport transport = peers.transport();
+        int raftPort = await(transport.start(), START_SECONDS_MAX);
+        opened.closeLater(() -> await(transport.close(), STOP_SECONDS_MAX));
+        http.servesWritesOn(transport.context());
+        int httpPort = await(http.start(vertx, EVENT_LOOPS), START_SECONDS_MAX);
+        listeners.close();
+        opened.closeLater(() -> await(http.stop(), STOP_SECONDS_MAX));
+        AddressUpdater moves = new AddressUpdater(raftThread, peers::movedTo);
+        vertx.setPeriodic(AddressUpdater.INTERVAL_MILLIS, timer -> moves.record());
+        manageTokens();
+        vertx.setPeriodic(WATCHES_RELAX_MILLIS, timer -> watches.relax());
+        vertx.setTimer(JVM_METERS_MILLIS, timer -> vertx.executeBlocking(Executors.callable(metrics::addJvm)));
+        LOG.info(
+                "{} {} of cluster {} serves HTTP{} on {}:{}, peers{} on port {}, data in {}, sockets by {}",
+                config.id(),
+                version(),
+                store.directory().clusterId(),
+                ServerTls.words(encryption.http()),
+                listeners.http().host(),
+                httpPort,
+                ServerTls.words(encryption.raft()),
+                raftPort,
+                config.dataDirectory(),
+                vertx.isNativeTransportEnabled() ? "epoll" : "the JDK");
+    }
+
+    private void manageTokens() throws IOException {
+        // The first entry opens the file, which Raft's thread must not wait for.
+        Consumer<AuditEntry> record = entry -> vertx.executeBlocking(Executors.callable(() -> audit.record(entry)));
+        OperatorToken token = new OperatorToken(raftThread, Logging.console(), record, config.access());
+        vertx.setPeriodic(OperatorToken.INTERVAL_MILLIS, timer -> token.proceed());
+        if (config.access().operatorToken() != null) {
+            vertx.setPeriodic(
+                    OperatorToken.RELOAD_MILLIS, timer -> vertx.executeBlocking(Executors.callable(token::reload)));
+        }
+        TokenExpiry expiry = new TokenExpiry(raftThread, record);
+        vertx.setPeriodic(TokenExpiry.INTERVAL_MILLIS, timer -> expiry.deleteExpired(System.currentTimeMillis()));
+    }
+
+    /** Whose threads do all of its work but for that on disks. */
+    public List<Executor> eventLoops() {
+        List<Executor> loops = new ArrayList<>(List.of(peers.transport().thread()));
+        ((VertxInternal) vertx).nettyEventLoopGroup().forEach(loops::add);
+        return loops;
+    }
+
+    /** The port that clients are served on. */
+    public int httpPort() {
+        return http.port();
+    }
+
+    /** Transfers its leadership, answers what it can, and ends. Safe to call twice. */
+    @Override
+    public synchronized void close() {
+        if (closing != null) {
+            return;
+        }
+        closing = Thread.currentThread();
+        LOG.info("{} is shutting down", config.id());
+        RaftLeaderTransfer.beforeShutdown(raftThread, LEADER_TRANSFER_MILLIS_MAX);
+        opened.closeAll();
+        LOG.info("{} has shut down", config.id());
+        ended.complete(null);
+    }
+
+    /** Blocks until {@link #close}, then null, or until the store turns out to be damaged: {@link #abandon} it then. */
+    public @Nullable CorruptStoreException awaitEnd() throws InterruptedException {
+        try {
+            return ended.get();
+        } catch (ExecutionException impossible) {
+            throw new AssertionError(impossible);
+        }
+    }
+
+    /** Closes everything, writes nothing. */
+    public synchronized void abandon() {
+        if (closing != null) {
+            return;
+        }
+        closing = Thread.currentThread();
+        store.abandon();
+        opened.closeAll();
+    }
+
+    /**
+     * A damaged store is left to {@code ServerRunner}. Else the process ends at once and without closing anything: an orderly end
+     * would write to a disk, or from a state, that is wrong.
+     */
+    private void halt(Throwable failure) {
+        if (failure instanceof CorruptStoreException damage) {
+            ended.complete(damage);
+            return;
+        }
+        if (failure instanceof StorageException) {
+            LOG.error("{} halts, its disk failed: {}", config.id(), failure.getMessage(), failure);
+        } else {
+            LOG.error("{} halts, an invariant is broken; this is a bug in Balsa", config.id(), failure);
+        }
+        Runtime.getRuntime().halt(EXIT_HALTED);
+    }
+
+    private StoreSizes storeSizes() {
+        return new StoreSizes(
+                store.logBytes(),
+                store.stateBytes(),
+                setAsides.stores().size(),
+                setAsides.bytes(),
+                store.space().roomBytes(),
+                store.space().quotaUsedBytes());
+    }
+
+    static String version() {
+        String version = Server.class.getPackage().getImplementationVersion();
+        return version == null ? "development" : version;
+    }
+
+    private static <T> T await(Future<T> future, long seconds) throws IOException, InterruptedException {
+        try {
+            return future.toCompletionStage().toCompletableFuture().get(seconds, TimeUnit.SECONDS);
+        } catch (ExecutionException failed) {
+            Throwable cause = failed.getCause();
+            throw cause instanceof IOException io ? io : new IOException(String.valueOf(cause), cause);
+        } catch (TimeoutException late) {
+            throw new IOException("not done within " + seconds + " s", late);
+        }
+    }
+}

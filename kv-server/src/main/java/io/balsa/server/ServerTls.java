@@ -1,0 +1,76 @@
+package io.balsa.server;
+
+import io.balsa.metrics.Metrics;
+import io.balsa.server.config.ServerConfig;
+import io.balsa.tls.TlsConfig;
+import io.balsa.tls.TlsPort;
+import java.io.IOException;
+import java.time.Instant;
+import java.util.Objects;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** TLS of a server's two ports, where it has any. */
+final class ServerTls implements AutoCloseable {
+    private final @Nullable TlsPort http;
+    private final @Nullable TlsPort raft;
+
+    /** Throws an IOException that names the file when one cannot be used. */
+    ServerTls(ServerConfig.Tls config, Metrics metrics) throws IOException {
+        http = open(config.http(), metrics);
+        try {
+            raft = open(config.raft(), metrics);
+        } catch (IOException unusable) {
+            close(http);
+            throw unusable;
+        }
+    }
+
+    private static @Nullable TlsPort open(@Nullable TlsConfig config, Metrics metrics) throws IOException {
+        if (config == null) {
+            return null;
+        }
+        TlsPort port = new TlsPort(config);
+        metrics.tls(port.name(), () -> port.timeLeft().toSeconds(), port::encrypted, port::plainText, port::failed);
+        return port;
+    }
+
+    /** Null: clients speak plain HTTP. */
+    @Nullable
+    TlsPort http() {
+        return http;
+    }
+
+    /** Null: servers speak plain text. */
+    @Nullable
+    TlsPort raft() {
+        return raft;
+    }
+
+    /** Returns when the first of the certificates in use expires, or null without TLS. */
+    @Nullable
+    Instant expiry() {
+        return Stream.of(http, raft)
+                .filter(Objects::nonNull)
+                .map(TlsPort::expiry)
+                .min(Instant::compareTo)
+                .orElse(null);
+    }
+
+    /** How a port is encrypted, for the log. */
+    static String words(@Nullable TlsPort port) {
+        return port == null ? "" : port.isOptional() ? " (with or without TLS)" : " (TLS)";
+    }
+
+    @Override
+    public void close() {
+        close(http);
+        close(raft);
+    }
+
+    private static void close(@Nullable TlsPort port) {
+        if (port != null) {
+            port.close();
+        }
+    }
+}

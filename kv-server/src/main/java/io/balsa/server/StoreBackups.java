@@ -1,0 +1,39 @@
+package io.balsa.server;
+
+import io.balsa.api.admin.Backups;
+import io.balsa.storage.Store;
+import io.balsa.storage.state.LmdbSnapshots;
+import java.nio.ByteBuffer;
+import org.jspecify.annotations.Nullable;
+
+/** Gives out what a store has. */
+final class StoreBackups implements Backups {
+    private final Store store;
+
+    StoreBackups(Store store) {
+        this.store = store;
+    }
+
+    @Override
+    public @Nullable Reading open() {
+        LmdbSnapshots.Backup backup = store.openBackup();
+        return backup == null ? null : new OfStore(backup);
+    }
+
+    private record OfStore(LmdbSnapshots.Backup backup) implements Reading {
+        @Override
+        public long index() {
+            return backup.index();
+        }
+
+        @Override
+        public @Nullable ByteBuffer next() {
+            return backup.next();
+        }
+
+        @Override
+        public void close() {
+            backup.close();
+        }
+    }
+}

@@ -1,0 +1,59 @@
+package io.balsa.server;
+
+import static io.balsa.logging.ServerLog.LOG;
+
+import io.balsa.metrics.Metrics;
+import io.balsa.node.StorageException;
+import io.balsa.raft.NodeId;
+import io.balsa.storage.Scrub;
+import io.balsa.storage.StoreObserver;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Carries what the store does to the metrics and, what is rare, to the log. Lets checkpoints wait for room on a full disk: until
+ * there is some the log holds everything.
+ */
+final class StoreTelemetry implements StoreObserver {
+    private static final Logger CHECKPOINTS = LoggerFactory.getLogger("io.balsa.Checkpoints");
+
+    private final NodeId self;
+    private final Metrics metrics;
+
+    StoreTelemetry(NodeId self, Metrics metrics) {
+        this.self = self;
+        this.metrics = metrics;
+    }
+
+    @Override
+    public void scrubbed(Scrub.Result read) {
+        if (read.records() > 0) {
+            LOG.info(
+                    "{} has checked its store: {} records on {} MiB in {} ms",
+                    self,
+                    read.records(),
+                    read.bytes() >> 20,
+                    read.nanos() / 1_000_000);
+        }
+    }
+
+    @Override
+    public void committed(long nanos, int entries, long bytes) {
+        metrics.store().logCommit(nanos, entries, bytes);
+    }
+
+    @Override
+    public void committed(long nanos) {
+        metrics.store().stateCommit(nanos);
+    }
+
+    @Override
+    public void waitsForRoom(StorageException why) {
+        CHECKPOINTS.warn("{}: {} It is tried again until there is room", self, why.getMessage());
+    }
+
+    @Override
+    public void votersNotNoted(StorageException why) {
+        LOG.warn("{} cannot note who votes: {}", self, why.getMessage());
+    }
+}

@@ -1,0 +1,236 @@
+package io.balsa.server.auth;
+
+import static io.balsa.logging.ServerLog.LOG;
+
+import io.balsa.api.auth.AccessWrites;
+import io.balsa.api.support.Tokens;
+import io.balsa.audit.AuditEntry;
+import io.balsa.cli.support.TextFile;
+import io.balsa.kv.Access;
+import io.balsa.kv.AccessCommand;
+import io.balsa.kv.Command;
+import io.balsa.kv.Credential;
+import io.balsa.kv.Outcome;
+import io.balsa.kv.Query;
+import io.balsa.kv.QueryResult;
+import io.balsa.kv.Role;
+import io.balsa.kv.TokenDetails;
+import io.balsa.node.Consistency;
+import io.balsa.node.Node;
+import io.balsa.node.ReadResult;
+import io.balsa.node.WriteResult;
+import io.balsa.server.config.ServerConfig;
+import io.balsa.tls.PrivateFile;
+import java.io.IOException;
+import java.io.PrintStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Carries out {@code --auth} and {@code --operator-token} while this server leads. Without a token file, each server generates a
+ * token, and only the one that the state accepts is printed. The file's token is given to the operator unless it was revoked.
+ */
+public final class OperatorToken {
+    /** Between two looks. */
+    public static final int INTERVAL_MILLIS = 200;
+
+    public static final int RELOAD_MILLIS = 2_000;
+
+    /** After 10 s without the leader turning authentication on. */
+    private static final int WARN_AFTER_INTERVALS = 50;
+
+    private static final int TIMEOUT_MILLIS = 5_000;
+    private static final int FILE_BYTES_MAX = 4_096;
+    /** Shorter ones can be guessed. */
+    private static final int CHARS_MIN = 32;
+
+    private final Node node;
+    private final PrintStream console;
+    private final Consumer<AuditEntry> audit;
+    private final @Nullable Path file;
+    private final boolean required;
+
+    /** Until it is printed. */
+    private @Nullable String generated;
+
+    private Credential fromFile = Credential.NOBODY;
+
+    /** The file's token, once it is known to be revoked or another user's. */
+    private Credential unusable = Credential.NOBODY;
+
+    private boolean inFlight;
+    private boolean wasTurnedOff;
+    private int pendingIntervals;
+    private String lastWarning = "";
+
+    /**
+     * Has nothing done yet.
+     *
+     * @param access names a file with the token, or else one is drawn
+     * @throws IOException when the file cannot be used; the message says why
+     */
+    public OperatorToken(Node node, PrintStream console, Consumer<AuditEntry> audit, ServerConfig.Access access)
+            throws IOException {
+        this.node = node;
+        this.console = console;
+        this.audit = audit;
+        this.file = access.operatorToken();
+        this.required = access.limited();
+        if (file != null) {
+            fromFile = Tokens.credential(read(file));
+        }
+    }
+
+    public static String read(Path file) throws IOException {
+        PrivateFile.check(file, "token");
+        byte[] bytes;
+        try (var in = Files.newInputStream(file)) {
+            bytes = in.readNBytes(FILE_BYTES_MAX + 1);
+        }
+        String token;
+        try {
+            token = TextFile.decode(bytes, file.toString()).strip();
+        } catch (IllegalArgumentException noText) {
+            throw new IOException(noText.getMessage(), noText);
+        }
+        if (!token.matches("[\\x21-\\x7e]{" + CHARS_MIN + "," + FILE_BYTES_MAX + "}")) {
+            throw new IOException(
+                    file + " holds no token: that is one word of ASCII with at least " + CHARS_MIN + " characters");
+        }
+        return token;
+    }
+
+    /** Reads the token file again. Blocks. */
+    public void reload() {
+        try {
+            if (file != null) {
+                Credential current = Tokens.credential(read(file));
+                synchronized (this) {
+                    fromFile = current;
+                }
+            }
+        } catch (IOException unreadable) {
+            warn("cannot reload --operator-token: " + unreadable.getMessage());
+        }
+    }
+
+    /** Takes the next step, if there is one. */
+    public synchronized void proceed() {
+        Access access = node.access();
+        report(access);
+        if (!inFlight && node.status().isLeader() && (isPending(access) || lacksFileToken(access))) {
+            inFlight = true;
+            // After a restart the local state may not yet show that authentication was turned off.
+            node.read(new Query.AccessNow(), Consistency.LINEARIZABLE, TIMEOUT_MILLIS, this::decide);
+        }
+    }
+
+    private boolean isPending(Access access) {
+        return required && AuthenticationGuard.isPending(access);
+    }
+
+    private boolean hasFileToken() {
+        return file != null && !fromFile.equals(unusable);
+    }
+
+    /** The limit is checked here so that a rejected command is not written again and again. */
+    private boolean lacksFileToken(Access access) {
+        if (!hasFileToken() || access.userOf(fromFile) != null) {
+            return false;
+        }
+        if (!access.users().containsKey(Role.OPERATOR)) {
+            return false;
+        }
+        boolean full = access.tokens().values().stream()
+                        .filter(token -> token.user().equals(Role.OPERATOR))
+                        .count()
+                >= AccessCommand.TOKENS_OF_USER_MAX;
+        if (full) {
+            warn("--operator-token is ignored: the operator has too many tokens; delete one with 'balsa token delete'");
+        }
+        return !full;
+    }
+
+    private void report(Access access) {
+        if (generated != null && access.userOf(Tokens.credential(generated)) != null) {
+            console.println("Access is limited. This is the operator's token; it is shown once:");
+            console.println(generated);
+            generated = null;
+        }
+        String user = access.userOf(fromFile);
+        if (hasFileToken() && user != null && !user.equals(Role.OPERATOR)) {
+            unusable = fromFile;
+            warn("--operator-token is ignored: its token belongs to the user " + user);
+        }
+        if (access.isTurnedOff() && !wasTurnedOff) {
+            LOG.warn(
+                    "authentication was turned off with 'balsa access off'{}: anyone can read and write. Run 'balsa access on'",
+                    required ? ", which overrides --auth" : "");
+        }
+        wasTurnedOff = access.isTurnedOff();
+        pendingIntervals = (isPending(access) && node.status().leader() != null) ? pendingIntervals + 1 : 0;
+        if (pendingIntervals == WARN_AFTER_INTERVALS) {
+            warn(
+                    "--auth: this server serves no data until the leader has turned authentication on. Start every member with --auth, or run 'balsa access on'");
+        }
+    }
+
+    private synchronized void decide(ReadResult result) {
+        inFlight = false;
+        if (!(result instanceof ReadResult.Served served)) {
+            return;
+        }
+        Access access = ((QueryResult.AccessNow) served.result()).access();
+        TokenDetails details = new TokenDetails(
+                hasFileToken() ? "--operator-token" : "--auth", System.currentTimeMillis(), TokenDetails.NEVER);
+        if (isPending(access)) {
+            Credential token = hasFileToken() ? fromFile : generate();
+            write(new AccessCommand.Switch(true, token, details), token, "turn authentication on");
+        } else if (lacksFileToken(access)) {
+            write(new AccessCommand.PutToken(fromFile, Role.OPERATOR, details), fromFile, "add operator token");
+        }
+    }
+
+    /** Always the same one: an attempt with an unknown outcome may still take effect. */
+    private Credential generate() {
+        if (generated == null) {
+            generated = Tokens.draw();
+        }
+        return Tokens.credential(generated);
+    }
+
+    private void write(AccessCommand command, Credential token, String action) {
+        inFlight = true;
+        AccessWrites.write(
+                node,
+                new Command.By(Credential.SERVER, command),
+                new Command.By(Credential.SERVER, command.withoutDetails()),
+                TIMEOUT_MILLIS,
+                result -> written(result, token, action));
+    }
+
+    private synchronized void written(WriteResult result, Credential token, String action) {
+        inFlight = false;
+        if (result instanceof WriteResult.Applied applied
+                && applied.outcome() instanceof Outcome.AccessChanged changed) {
+            switch (changed.result()) {
+                case CREATED, REPLACED -> audit.accept(AuditEntry.ofServer(action, Tokens.id(token)));
+                case REVOKED -> {
+                    unusable = token;
+                    warn("--operator-token is ignored: token " + Tokens.id(token)
+                            + " was revoked. Write a new token to " + file);
+                }
+                default -> {}
+            }
+        }
+    }
+
+    private synchronized void warn(String warning) {
+        if (!warning.equals(lastWarning)) {
+            lastWarning = warning;
+            LOG.warn("{}", warning);
+        }
+    }
+}

@@ -1,0 +1,99 @@
+package io.balsa.server.check;
+
+import io.balsa.server.config.Listeners;
+import io.balsa.server.config.ServerConfig;
+import io.balsa.storage.datadir.DataDirectory;
+import io.vertx.core.net.HostAndPort;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import org.jspecify.annotations.Nullable;
+
+/** Checks that a server can listen on its addresses, and that others can use those it advertises. Sends nothing to them. */
+final class AddressCheck {
+    private static final String PORT_TAKEN = "port-taken";
+
+    private final ServerConfig config;
+    private final StartupReport report;
+
+    AddressCheck(ServerConfig config, StartupReport report) {
+        this.config = config;
+        this.report = report;
+    }
+
+    void run() {
+        HostAndPort http = config.addresses().http();
+        HostAndPort raft = config.addresses().raft();
+        checkPort("--http", "clients", http);
+        checkPort("--raft", "other servers", raft);
+        boolean sameHost =
+                http.host().equals(raft.host()) || Listeners.isEveryAddress(http) || Listeners.isEveryAddress(raft);
+        if (sameHost && http.port() == raft.port() && http.port() != 0) {
+            report.error(PORT_TAKEN, "--raft " + raft, "--http uses the same port", "Choose two different ports.");
+        }
+        checkAdvertised();
+    }
+
+    private void checkPort(String option, String purpose, HostAndPort address) {
+        String failure = bindFailure(address.host(), address.port());
+        if (failure != null && DataDirectory.isInUse(config.dataDirectory())) {
+            failure = bindFailure(address.host(), 0); // The running server presumably holds the port itself.
+        }
+        if (failure != null) {
+            report.error(
+                    PORT_TAKEN,
+                    option + " " + address,
+                    "cannot listen for " + purpose + " on " + address + ": " + failure,
+                    "Choose an address of this machine and a free port.");
+        }
+    }
+
+    /** Binds without listening, so that no client connects to the probe. */
+    private static @Nullable String bindFailure(String host, int port) {
+        try (Socket socket = new Socket()) {
+            socket.setReuseAddress(true);
+            socket.bind(new InetSocketAddress(host, port));
+            return null;
+        } catch (IOException failure) {
+            return String.valueOf(failure.getMessage());
+        }
+    }
+
+    void checkAdvertised() {
+        ServerConfig.Addresses addresses = config.addresses();
+        HostAndPort raft = addresses.advertisedRaft();
+        if (Listeners.isEveryAddress(raft)) {
+            unreachable(
+                    "--advertise-raft",
+                    "other servers are told to connect to " + raft + ", which leads each of them to itself",
+                    "Set it to an address at which they reach this server.");
+        }
+        HostAndPort listed = config.cluster().peers().getOrDefault(config.id(), raft);
+        if (raft.equals(addresses.raft()) && listed.host().equals(raft.host()) && listed.port() != raft.port()) {
+            report.ignored(
+                    "--peers",
+                    "lists this server at " + listed + ", but it listens on and advertises " + raft,
+                    "Use the same port in --peers and --raft.");
+        }
+        String url = Listeners.httpUrl(config, addresses.http().port());
+        if (!url.matches("(?i)https?://.+") || (Listeners.isHttpsOnly(config) && url.startsWith("http://"))) {
+            unreachable(
+                    "--advertise-http",
+                    "clients are redirected to " + url,
+                    "The URL must begin with " + (Listeners.isHttpsOnly(config) ? "https://" : "http:// or https://"));
+        }
+        if (addresses.httpUrl() == null
+                && Listeners.isEveryAddress(addresses.http())
+                && Listeners.isThisMachine(raft)) {
+            unreachable(
+                    "--advertise-http",
+                    "the server listens on every address, but clients are redirected to " + url
+                            + ", which other machines cannot reach",
+                    "Set it to the URL at which clients reach this server.");
+        }
+    }
+
+    private void unreachable(String option, String problem, String advice) {
+        report.warning("advertised-address", option, problem, advice);
+    }
+}

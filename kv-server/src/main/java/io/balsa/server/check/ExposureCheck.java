@@ -1,0 +1,51 @@
+package io.balsa.server.check;
+
+import static io.balsa.logging.ServerLog.LOG;
+
+import io.balsa.server.config.Listeners;
+import io.balsa.server.config.ServerConfig;
+import io.balsa.tls.TlsConfig;
+import io.vertx.core.net.HostAndPort;
+import org.jspecify.annotations.Nullable;
+
+/** Which ports let in whoever reaches them from another machine. */
+public final class ExposureCheck {
+    private final boolean http;
+    private final boolean raft;
+
+    public ExposureCheck(ServerConfig config) {
+        http = isOpen(config.addresses().http(), config.tls().http());
+        raft = isOpen(config.addresses().raft(), config.tls().raft());
+    }
+
+    private static boolean isOpen(HostAndPort address, @Nullable TlsConfig tls) {
+        return !Listeners.isThisMachine(address) && (tls == null || tls.isOpen());
+    }
+
+    /**
+     * How many they are.
+     *
+     * @param limited whether clients must say who they are
+     */
+    public int ports(boolean limited) {
+        return (http && !limited ? 1 : 0) + (raft ? 1 : 0);
+    }
+
+    /** Once, at the start. */
+    public void warn(ServerConfig config) {
+        if (http && !config.access().limited()) {
+            LOG.warn(
+                    "{} lets everybody who reaches {} read and write everything. Keep others away from that port, or use"
+                            + " --auth: docs/SECURITY.md",
+                    config.id(),
+                    config.addresses().http());
+        }
+        if (raft) {
+            LOG.warn(
+                    "{} believes everybody who reaches {} to be a server of its cluster. Keep others away from that port, or"
+                            + " use --tls-ca: docs/SECURITY.md",
+                    config.id(),
+                    config.addresses().raft());
+        }
+    }
+}

@@ -1,0 +1,121 @@
+package io.balsa.server.check;
+
+import io.balsa.raft.NodeId;
+import io.balsa.server.config.ServerConfig;
+import io.balsa.storage.datadir.DirectorySummary;
+import java.util.List;
+import java.util.stream.Collectors;
+
+/** Compares {@code --peers} and {@code --join} with the cluster that the data directory already belongs to. */
+final class MembershipCheck {
+    private static final String STANDALONE = "standalone-directory";
+
+    private final ServerConfig config;
+    private final DirectorySummary directory;
+    private final StartupReport report;
+    private final NodeId self;
+    private final List<NodeId> members;
+    private final List<NodeId> otherPeers;
+    private final boolean soleVoter;
+
+    MembershipCheck(ServerConfig config, DirectorySummary directory, StartupReport report) {
+        this.config = config;
+        this.directory = directory;
+        this.report = report;
+        self = config.id();
+        members = directory.members().current();
+        otherPeers = config.cluster().peers().keySet().stream()
+                .filter(peer -> !peer.equals(self))
+                .toList();
+        soleVoter = directory.members().voters().equals(List.of(self));
+    }
+
+    void run() {
+        if (!members.contains(self)) { // New, still joining, or removed.
+            if (directory.knows(self)) {
+                report.warning(
+                        "removed-member",
+                        "--data-dir",
+                        "according to " + config.dataDirectory() + ", " + self
+                                + " was removed from its cluster, so --peers, --join, --auth and --operator-token have no effect",
+                        "To add it again, " + joinSteps());
+            }
+        } else if (config.cluster().join()) {
+            checkJoin();
+        } else if (!otherPeers.isEmpty()) {
+            checkPeers();
+        }
+    }
+
+    private void checkJoin() {
+        if (!soleVoter) {
+            report.note(
+                    "--join",
+                    "has no effect, because the data directory already belongs to a cluster",
+                    "Only a server that was removed needs to join again, with an empty directory.");
+            return;
+        }
+        String problem = standalone() + ", which cannot join another cluster";
+        String advice = "To keep its data, remove --join. To join without the data, " + joinSteps();
+        // Any other directory may have been started with --join for a good reason, before its cluster shrank or was
+        // recovered.
+        if (directory.founders().equals(List.of(self))
+                && directory.members().all().size() == 1) {
+            report.error(STANDALONE, "--join", problem, advice);
+        } else {
+            report.ignored("--join", problem, advice);
+        }
+    }
+
+    private void checkPeers() {
+        List<NodeId> strangers =
+                otherPeers.stream().filter(peer -> !directory.knows(peer)).toList();
+        if (soleVoter && strangers.equals(otherPeers)) {
+            report.error(
+                    STANDALONE,
+                    "--peers",
+                    standalone() + ", and " + strangers
+                            + " were never its members. It would accept writes and grant locks without them",
+                    growSteps());
+            return;
+        }
+        List<NodeId> peers = List.copyOf(config.cluster().peers().keySet());
+        if (peers.equals(members)) {
+            return;
+        }
+        String problem = "lists " + peers + ", but the members are " + members
+                + ". The setting does not change the members of an existing cluster";
+        String advice = "Update or remove it. To change the members, use balsa member add and balsa member remove.";
+        if (soleVoter || !strangers.isEmpty()) {
+            report.ignored("--peers", problem, advice);
+        } else {
+            report.note("--peers", problem, advice);
+        }
+    }
+
+    private String standalone() {
+        return config.dataDirectory() + " holds a cluster with " + self + " as its only voter";
+    }
+
+    private String joinSteps() {
+        return "start it with an empty data directory and --join, then run: balsa member add " + self + "="
+                + config.addresses().advertisedRaft();
+    }
+
+    private String growSteps() {
+        ServerConfig.Addresses addresses = config.addresses();
+        // Without --peers, a server that listens on every interface no longer knows its own address.
+        String advertise = addresses.advertisedRaft().equals(addresses.raft())
+                ? ""
+                : " Give each server its address from --peers, here: --advertise-raft " + addresses.advertisedRaft()
+                        + ".";
+        String additions = otherPeers.stream()
+                .map(peer -> "balsa member add " + peer + "="
+                        + config.cluster().peers().get(peer))
+                .collect(Collectors.joining(" && "));
+        return "To discard all data and form a new cluster, stop all servers, empty their data directories and keep --peers."
+                + " To keep the data of " + self + ": (1) Start " + self + " without --peers. (2) Start " + otherPeers
+                + " with empty data directories and --join instead of --peers." + advertise
+                + " (3) With BALSA_ENDPOINTS set to the URL of " + self + ", run: " + additions;
+    }
+}

@@ -1,0 +1,213 @@
+package io.balsa.server.check;
+
+import static io.balsa.logging.ServerLog.LOG;
+
+import io.balsa.http.HttpConfig;
+import io.balsa.node.Compaction;
+import io.balsa.node.StorageException;
+import io.balsa.server.auth.OperatorToken;
+import io.balsa.server.check.StartupReport.Item;
+import io.balsa.server.check.StartupReport.Severity;
+import io.balsa.server.config.ServerConfig;
+import io.balsa.storage.Store;
+import io.balsa.storage.datadir.DataDirectory;
+import io.balsa.storage.datadir.DirectorySummary;
+import io.balsa.tls.CertificateCheck;
+import io.balsa.tls.TlsConfig;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Validates settings against this machine and the data directory, for a start, {@code --check} and {@code balsa doctor} alike. It
+ * changes nothing, and works while the server is running.
+ */
+public final class StartupCheck {
+    private static final String CERTIFICATE_EXPIRES = "certificate-expires";
+
+    private final ServerConfig config;
+    private final StartupReport report = new StartupReport();
+    /** Both ports usually share their files, whose problems are reported once. */
+    private final Set<String> tlsProblems = new HashSet<>();
+
+    private StartupCheck(ServerConfig config) {
+        this.config = config;
+    }
+
+    public static StartupReport run(ServerConfig config) {
+        StartupCheck check = new StartupCheck(config);
+        check.dataDirectory();
+        new AddressCheck(config, check.report).run();
+        check.tls(config.tls().http());
+        check.tls(config.tls().raft());
+        check.operatorToken();
+        check.auditLog();
+        check.limits();
+        return check.report;
+    }
+
+    /** Logs the notes and warnings, and throws the errors. */
+    public static void beforeStart(ServerConfig config) throws IOException {
+        StartupReport report = run(config);
+        log(report);
+        List<Item> errors = report.of(Severity.ERROR);
+        if (!errors.isEmpty()) {
+            throw new IOException(errors.stream().map(Item::text).collect(Collectors.joining("\n")));
+        }
+    }
+
+    public static void log(StartupReport report) {
+        report.of(Severity.NOTE).forEach(note -> LOG.info("{}", note.text()));
+        for (Item warning : report.of(Severity.WARNING)) {
+            if (!warning.name().equals(CERTIFICATE_EXPIRES)) { // A port logs this whenever it loads a certificate.
+                LOG.warn("{}", warning.text());
+            }
+        }
+    }
+
+    private void dataDirectory() {
+        Path path = config.dataDirectory();
+        String problem = writeProblem(path, true);
+        for (String file : List.of("lock", "log/data.mdb", "state/data.mdb")) {
+            problem = problem != null ? problem : writeProblem(path.resolve(file), false);
+        }
+        if (problem != null) {
+            report.error(
+                    "data-not-writable",
+                    "--data-dir",
+                    problem,
+                    "Run this as the server's user, and choose a directory that this user owns.");
+            return;
+        }
+        try {
+            DirectorySummary directory =
+                    DataDirectory.inspect(path, config.cluster().id(), config.id());
+            new MembershipCheck(config, directory, report).run();
+        } catch (StorageException unusable) {
+            report.error(
+                    "wrong-directory",
+                    "--data-dir",
+                    String.valueOf(unusable.getMessage()),
+                    "Check --data-dir, --id and --cluster-id.");
+        }
+    }
+
+    /** Returns why {@code path} can be neither written nor created, or null if it can. */
+    private static @Nullable String writeProblem(Path path, boolean directory) {
+        Path parent = path.toAbsolutePath().getParent();
+        if (parent != null && !Files.exists(path, LinkOption.NOFOLLOW_LINKS)) {
+            return writeProblem(parent, true);
+        }
+        if (Files.isDirectory(path) != directory) {
+            return path + (directory ? " is not a directory" : " is a directory");
+        }
+        return Files.isWritable(path) ? null : path + " is not writable for user " + System.getProperty("user.name");
+    }
+
+    private void tls(@Nullable TlsConfig tls) {
+        if (tls == null) {
+            return;
+        }
+        TlsConfig http = config.tls().http();
+        String prefix = http != null && http.certificate().equals(tls.certificate()) ? "--tls-" : "--raft-tls-";
+        try {
+            CertificateCheck files = CertificateCheck.of(tls);
+            expiry(
+                    CERTIFICATE_EXPIRES,
+                    prefix + "cert",
+                    tls.certificate(),
+                    files.expiry(),
+                    "Renew it with balsa cert --renew, or at your CA. No restart is needed.");
+            expiry(
+                    "ca-expires",
+                    prefix + "ca",
+                    tls.authorities(),
+                    files.caExpiry(),
+                    "Add a new CA certificate on all servers and clients, then replace their certificates.");
+        } catch (IOException unusable) {
+            String problem = String.valueOf(unusable.getMessage());
+            if (tlsProblems.add(problem)) {
+                report.error("unusable-file", prefix + "*", problem, "Correct the file or the setting.");
+            }
+        }
+        if (tls.optional() && tls.others() == TlsConfig.Others.CERTIFIED) {
+            report.ignored(
+                    "--tls-client-auth",
+                    "with --tls-optional, plain HTTP clients need no certificate",
+                    "Remove --tls-optional once all clients use TLS.");
+        }
+    }
+
+    private void expiry(String name, String option, @Nullable Path file, @Nullable Instant expiry, String advice) {
+        String problem = file + " is valid only until " + expiry;
+        if (expiry != null && CertificateCheck.isSoon(expiry) && tlsProblems.add(problem)) {
+            report.warning(name, option, problem, advice);
+        }
+    }
+
+    private void operatorToken() {
+        Path file = config.access().operatorToken();
+        if (file == null) {
+            return;
+        }
+        if (!config.access().limited()) {
+            report.note(
+                    "--operator-token",
+                    "does not turn authentication on by itself",
+                    "If authentication is off, add --auth.");
+        }
+        try {
+            OperatorToken.read(file);
+        } catch (IOException unusable) {
+            String problem = Files.isReadable(file)
+                    ? String.valueOf(unusable.getMessage())
+                    : file + " does not exist or is not readable";
+            report.error("unusable-file", "--operator-token", problem, "Correct the file or the setting.");
+        }
+    }
+
+    private void auditLog() {
+        String problem = writeProblem(config.auditLog(), false);
+        if (problem != null
+                && report.items().stream().noneMatch(item -> item.problem().equals(problem))) {
+            report.ignored(
+                    "--audit-log",
+                    "nothing is audited, because " + problem,
+                    "Choose a file that the server can write.");
+        }
+    }
+
+    /** Reports limits that another limit overrides, unless they have their default value. */
+    private void limits() {
+        Compaction.Limits compaction = config.compaction();
+        Store.MapBytes maps = config.store().mapBytes();
+        long quotaBytes = config.store().space().quotaBytes();
+        if (quotaBytes > maps.state() && quotaBytes != ServerConfig.QUOTA_MIB_DEFAULT << 20) {
+            report.ignored("--quota-mb", "the state cannot grow beyond --state-map-gb", "Raise --state-map-gb.");
+        }
+        if (compaction.bytesMax() > maps.log()) {
+            report.ignored("--compact-mb", "the log cannot grow beyond --log-map-gb", "Raise --log-map-gb.");
+        }
+        long tailMax = compaction.entriesMax() / 2;
+        if (compaction.tailEntries() > tailMax && compaction.tailEntries() != Compaction.Limits.TAIL_DEFAULT) {
+            report.ignored(
+                    "--compact-tail",
+                    "at most " + tailMax + " entries are kept, half of --compact-entries",
+                    "Raise --compact-entries.");
+        }
+        int connectionsMax = HttpConfig.localhost(0).connectionsMax();
+        if (config.perClient().connectionsMax() > connectionsMax) {
+            report.ignored(
+                    "--client-connections",
+                    "a server accepts " + connectionsMax + " connections in total",
+                    "Lower it, and spread the clients over the servers.");
+        }
+    }
+}

@@ -1,0 +1,243 @@
+package io.balsa.server.cluster;
+
+import static io.balsa.logging.ServerLog.LOG;
+
+import io.balsa.kv.codec.CommandCodec;
+import io.balsa.metrics.TransportTotals;
+import io.balsa.node.NodeStatus;
+import io.balsa.node.RaftThread;
+import io.balsa.node.SpaceShortage;
+import io.balsa.node.SpaceStatus;
+import io.balsa.raft.Envelope;
+import io.balsa.raft.Member;
+import io.balsa.raft.Membership;
+import io.balsa.raft.NodeId;
+import io.balsa.server.config.Listeners;
+import io.balsa.server.config.ServerConfig;
+import io.balsa.storage.Store;
+import io.balsa.storage.datadir.DataDirectory;
+import io.balsa.tls.TlsPort;
+import io.balsa.transport.Greeting;
+import io.balsa.transport.LocalServer;
+import io.balsa.transport.TcpTransport;
+import io.balsa.transport.TransportConfig;
+import io.balsa.transport.TransportStats;
+import io.vertx.core.Vertx;
+import io.vertx.core.net.HostAndPort;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The other servers: how this one reaches them, begins a cluster with them, and what they tell of themselves and of it. Its room is
+ * that of the voter which has least.
+ */
+public final class Peers implements SpaceStatus {
+    private final ServerConfig config;
+    private final DataDirectory directory;
+    private final Listeners listeners;
+    private final Supplier<RaftThread> node;
+    private final TcpTransport transport;
+    private final RemovalDetector removal = new RemovalDetector();
+    private final @Nullable ClusterBootstrap bootstrap;
+
+    /**
+     * Not started yet.
+     *
+     * @param vertx Raft's own: a turn waits for the disk, and only connections that write may wait along
+     * @param membership as of what the state has applied
+     * @param answers to the questions of peers, on threads that may wait
+     * @param tls null: the servers speak plain text
+     * @param node asked for only after the transport has started
+     */
+    public Peers(
+            ServerConfig config,
+            Store store,
+            Listeners listeners,
+            Vertx vertx,
+            Membership membership,
+            UnaryOperator<byte[]> answers,
+            Supplier<RaftThread> node,
+            @Nullable TlsPort tls) {
+        this.config = config;
+        this.directory = store.directory();
+        this.listeners = listeners;
+        this.node = node;
+        transport = new TcpTransport(vertx, transportConfig(), new Here(store.space(), answers), tls);
+        transport.membership(membership); // Before the first hello: it says by which directory a peer is known.
+        // A server that has just joined has no membership in its state yet, but must not found a cluster.
+        boolean hasJoined = directory.knowsMembers()
+                || (store.log().last().index() > 0 && config.cluster().peers().size() == 1);
+        boolean founds = membership.isEmpty() && !hasJoined && !config.cluster().join() && !directory.isReplacement();
+        if (config.cluster().join()
+                && config.cluster().id() == null
+                && membership.isEmpty()
+                && store.log().last().index() == 0
+                && !directory.isReplacement()) {
+            transport.adoptClusterId(this::adopted);
+        }
+        bootstrap = founds ? bootstrap() : null;
+    }
+
+    private void adopted(String clusterId) {
+        directory.adopt(clusterId);
+        LOG.info("{} joins cluster {}", config.id(), clusterId);
+    }
+
+    private TransportConfig transportConfig() {
+        return new TransportConfig(
+                config.id(),
+                directory.clusterId(),
+                directory.id(),
+                listeners.raftAddress().toString(),
+                listeners.httpUrl(),
+                listeners.raft(),
+                config.cluster().peers(),
+                firstAddresses(),
+                CommandCodec.VERSION);
+    }
+
+    private Map<NodeId, String> firstAddresses() {
+        Map<NodeId, String> addresses = new TreeMap<>();
+        Membership first = directory.firstMembership();
+        if (first != null) {
+            first.members().forEach(member -> addresses.put(member.id(), member.address()));
+        }
+        return addresses;
+    }
+
+    private ClusterBootstrap bootstrap() {
+        return new ClusterBootstrap(
+                config.id(),
+                directory.clusterId(),
+                directory.id(),
+                listeners.raftAddress().toString(),
+                config.cluster().peers().keySet(),
+                first -> {
+                    directory.form(first); // Durably, before this server votes or acknowledges anything.
+                    LOG.info("{} begins the cluster {} with {}", config.id(), directory.clusterId(), first);
+                    node.get().form(first);
+                });
+    }
+
+    /** What the transport needs of this server; its event loop is Raft's thread. */
+    private final class Here implements LocalServer {
+        private final SpaceStatus room;
+        private final UnaryOperator<byte[]> answers;
+
+        Here(SpaceStatus room, UnaryOperator<byte[]> answers) {
+            this.room = room;
+            this.answers = answers;
+        }
+
+        @Override
+        public void receive(List<Envelope> envelopes) {
+            node.get().receive(envelopes);
+        }
+
+        @Override
+        public void connectionClosed(NodeId peer) {
+            node.get().connectionClosed(peer);
+        }
+
+        @Override
+        public void met(Greeting greeting) {
+            Peers.this.met(greeting);
+        }
+
+        @Override
+        public long lastLogIndex() {
+            return node.get().statusNow().log().lastIndex();
+        }
+
+        @Override
+        public @Nullable SpaceShortage shortage() {
+            return room.shortage();
+        }
+
+        @Override
+        public byte[] answer(byte[] question) {
+            return answers.apply(question);
+        }
+    }
+
+    private void met(Greeting greeting) {
+        // Servers greet each other in the moment after a change of the membership, and once: a status of the last tick
+        // would miss it.
+        NodeStatus now = node.get().statusNow();
+        if (bootstrap != null && now.membership().isEmpty()) {
+            bootstrap.met(greeting);
+        }
+        removal.met(greeting, now);
+    }
+
+    /** Forms a cluster of one; says of a server without a cluster what it waits for. */
+    public void formOrWait() {
+        if (bootstrap != null) {
+            bootstrap.formIfComplete();
+        } else if (node.get().status().membership().isEmpty()) {
+            LOG.info(
+                    directory.isReplacement()
+                            ? "{} has lost its store and waits, without a vote, until the leader takes it in again"
+                            : "{} waits to be taken in: balsa member add {}={}",
+                    config.id(),
+                    config.id(),
+                    listeners.raftAddress());
+        }
+    }
+
+    public TcpTransport transport() {
+        return transport;
+    }
+
+    /** Where a server answers clients, this one included; null when not known. */
+    public @Nullable String httpUrlOf(NodeId server) {
+        return server.equals(config.id()) ? listeners.httpUrl() : transport.httpUrlOf(server);
+    }
+
+    /** Returns a member's new address, or null. A sole voter reports its own, since no other leader will ever discover it. */
+    public @Nullable String movedTo(Member member) {
+        if (!member.id().equals(config.id())) {
+            return transport.movedTo(member);
+        }
+        HostAndPort own = config.addresses().advertisedRaft();
+        boolean hasMoved = own.port() != 0
+                && !Listeners.isEveryAddress(own)
+                && !own.toString().equals(member.address());
+        return hasMoved && node.get().status().membership().voters().size() == 1 ? own.toString() : null;
+    }
+
+    /** Who says that this server was removed from the cluster; null: nobody does. */
+    public @Nullable NodeId removedBy() {
+        return removal.by();
+    }
+
+    /** Of any other voter that tells of one: what is written must fit on all of them. */
+    @Override
+    public @Nullable SpaceShortage shortage() {
+        for (NodeId voter : node.get().status().membership().voters()) {
+            SpaceShortage other = transport.shortageOf(voter);
+            if (other != null) {
+                return other;
+            }
+        }
+        return null;
+    }
+
+    public TransportTotals totals() {
+        TransportStats stats = transport.stats();
+        return new TransportTotals(
+                stats.messagesSent(),
+                stats.bytesSent(),
+                stats.messagesReceived(),
+                stats.bytesReceived(),
+                stats.messagesDropped(),
+                stats.connects(),
+                stats.losses(),
+                stats.refusals(),
+                stats.peersConnected());
+    }
+}

@@ -1,0 +1,86 @@
+package io.balsa.server.cluster;
+
+import io.balsa.api.cluster.LeaderTransfer;
+import io.balsa.forward.ForwardingNode;
+import io.balsa.node.NodeStatus;
+import io.balsa.node.RaftThread;
+import io.balsa.node.Refusal;
+import io.balsa.raft.NodeId;
+import io.vertx.core.Vertx;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** Transfers leadership to another server and watches until that one leads: for operators, and before a shutdown. */
+public final class RaftLeaderTransfer implements LeaderTransfer {
+    private static final long WATCH_MILLIS = 10;
+
+    private final Vertx vertx;
+    private final ForwardingNode node;
+    private final boolean forwards;
+
+    /** @param forwards whether a follower passes the request to the leader */
+    public RaftLeaderTransfer(Vertx vertx, ForwardingNode node, boolean forwards) {
+        this.forwards = forwards;
+        this.vertx = vertx;
+        this.node = node;
+    }
+
+    @Override
+    public void transfer(@Nullable NodeId target, long timeoutMillis, Consumer<Answer> reply) {
+        NodeStatus before = node.status();
+        NodeId leader = before.leader();
+        if (leader == null || !(forwards || before.isLeader())) {
+            Refusal reason = before.leader() == null ? Refusal.NO_LEADER : Refusal.NOT_LEADER;
+            reply.accept(new Answer.Refused(reason, before.leader(), before.term()));
+        } else if (leader.equals(target)) {
+            reply.accept(new Answer.Done(leader, before.term()));
+        } else if (target != null && !before.membership().isVoter(target)) {
+            reply.accept(new Answer.NoTarget(target + " is not a voter of this cluster"));
+        } else {
+            node.requestTransfer(target, timeoutMillis, result -> {
+                Refusal refusal = result.refusal();
+                if (refusal != null) {
+                    reply.accept(new Answer.Refused(refusal, leader, before.term()));
+                } else if (result.mayHaveBegun()) {
+                    watch(before, System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(timeoutMillis), reply);
+                } else {
+                    reply.accept(new Answer.NoTarget("no other server has been heard from"));
+                }
+            });
+        }
+    }
+
+    private void watch(NodeStatus before, long deadlineNanos, Consumer<Answer> reply) {
+        vertx.setTimer(WATCH_MILLIS, fired -> {
+            NodeStatus now = node.status();
+            NodeId leader = now.leader();
+            if (now.term() > before.term() && leader != null) {
+                reply.accept(new Answer.Done(leader, now.term()));
+            } else if (System.nanoTime() - deadlineNanos >= 0) {
+                reply.accept(new Answer.TimedOut(leader, now.term()));
+            } else {
+                watch(before, deadlineNanos, reply);
+            }
+        });
+    }
+
+    /** Transfers leadership to whoever is furthest and waits until that one leads, but no longer than {@code millisMax}. */
+    public static void beforeShutdown(RaftThread node, long millisMax) {
+        long deadline = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(millisMax);
+        if (!node.status().isLeader()) {
+            return;
+        }
+        CompletableFuture<Boolean> begun = new CompletableFuture<>();
+        node.transferLeadership(null, begun::complete);
+        boolean transferring =
+                begun.completeOnTimeout(false, millisMax, TimeUnit.MILLISECONDS).join();
+        while (transferring
+                && System.nanoTime() - deadline < 0
+                && (node.status().isLeader() || node.status().leader() == null)) {
+            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(WATCH_MILLIS));
+        }
+    }
+}

@@ -1,0 +1,41 @@
+package io.balsa.server.cluster;
+
+import io.balsa.node.NodeStatus;
+import io.balsa.raft.NodeId;
+import io.balsa.transport.Greeting;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Notices that this server was removed from its cluster. Nobody sends it the entry that says so (thesis §4.2.3), but each server that
+ * it meets tells by which disk it knows it, and one whose log is further and that knows it by none has let it go. Thread-safe.
+ */
+final class RemovalDetector {
+    private static final Logger LOG = LoggerFactory.getLogger(RemovalDetector.class);
+
+    private volatile @Nullable NodeId by;
+
+    /** Another server said who it is. */
+    void met(Greeting greeting, NodeStatus own) {
+        boolean isRemoved = own.membership().contains(own.id())
+                && greeting.expects().isEmpty()
+                && greeting.lastLogIndex() > own.log().lastIndex();
+        if (isRemoved && by == null) {
+            LOG.warn(
+                    "{} was removed from the cluster, says {}. It serves nothing any more: stop it. To take it in again, start it with an"
+                            + " empty data directory and --join. On this directory, --peers, --join, --auth and --operator-token have no effect",
+                    own.id(),
+                    greeting.from());
+        }
+        if (isRemoved || !greeting.expects().isEmpty()) {
+            by = isRemoved ? greeting.from() : null;
+        }
+    }
+
+    /** Who says that this server was removed; null: nobody does. */
+    @Nullable
+    NodeId by() {
+        return by;
+    }
+}

@@ -1,0 +1,43 @@
+package io.balsa.server.cluster;
+
+import io.balsa.api.cluster.ElectionJournals;
+import io.balsa.leadership.Election;
+import io.balsa.leadership.ElectionCodec;
+import io.balsa.leadership.ElectionJournal;
+import io.balsa.leadership.JournalQuery;
+import io.balsa.raft.NodeId;
+import io.balsa.transport.TcpTransport;
+import java.util.List;
+import java.util.function.Consumer;
+
+/** Asks other servers for their journals of elections on the connections that Raft has to them, and is asked there. */
+public final class TransportJournals implements ElectionJournals {
+    private static final int TIMEOUT_MILLIS = 1_000;
+
+    private final ElectionJournal journal;
+    private final TcpTransport transport;
+
+    public TransportJournals(ElectionJournal journal, TcpTransport transport) {
+        this.journal = journal;
+        this.transport = transport;
+    }
+
+    /** What {@link #ask} brings from the server with this journal. */
+    public static byte[] answer(ElectionJournal journal, byte[] question) {
+        return ElectionCodec.encode(JournalQuery.decode(question).answer(journal.elections()));
+    }
+
+    @Override
+    public List<Election> own() {
+        return journal.elections();
+    }
+
+    @Override
+    public void ask(NodeId peer, JournalQuery question, Consumer<Answer> reply) {
+        transport
+                .ask(peer, question.encode(), TIMEOUT_MILLIS)
+                .<Answer>map(bytes -> new Answer.Known(ElectionCodec.decode(bytes)))
+                .otherwise(failure -> new Answer.Unreachable(String.valueOf(failure.getMessage())))
+                .onSuccess(reply::accept);
+    }
+}

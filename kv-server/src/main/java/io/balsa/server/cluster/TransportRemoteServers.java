@@ -1,0 +1,47 @@
+package io.balsa.server.cluster;
+
+import io.balsa.api.Api;
+import io.balsa.api.cluster.LeaderTransfer;
+import io.balsa.api.cluster.RemoteServers;
+import io.balsa.forward.SingleWrites;
+import io.balsa.node.Node;
+import io.balsa.raft.NodeId;
+import io.balsa.transport.TcpTransport;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Reaches the other servers on Raft's connections. The first byte of a question is -1 for a status report in JSON, -2 for {@link
+ * SingleWrites}, and zero or more for {@link TransportJournals}.
+ */
+public record TransportRemoteServers(TcpTransport transport, Node forwardingNode, LeaderTransfer forwardingTransfer)
+        implements RemoteServers {
+    private static final byte REPORT = -1;
+    private static final int REPORT_MILLIS_MAX = 1_000;
+
+    @Override
+    public void ask(NodeId server, Consumer<Answer> reply) {
+        transport
+                .ask(server, new byte[] {REPORT}, REPORT_MILLIS_MAX)
+                .<Answer>map(Answer.Told::new)
+                .otherwise(failure -> new Answer.Unreachable(String.valueOf(failure.getMessage())))
+                .onSuccess(reply::accept);
+    }
+
+    /** The server that is asked. */
+    public static final class Asked {
+        private final SingleWrites writes = new SingleWrites();
+
+        /** Null: this is no question of these kinds. On a thread that may wait. */
+        public byte @Nullable [] answer(Api api, byte[] question) {
+            if (question.length == 0 || question[0] >= 0) {
+                return null;
+            }
+            return switch (question[0]) {
+                case REPORT -> api.report();
+                case SingleWrites.KIND -> writes.serve(api.cluster().node(), question);
+                default -> throw new IllegalArgumentException("a question of kind " + question[0]);
+            };
+        }
+    }
+}

@@ -1,0 +1,106 @@
+package io.balsa.server.config;
+
+import io.balsa.tls.TlsConfig;
+import io.vertx.core.net.HostAndPort;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.regex.Pattern;
+
+/**
+ * Where a server listens, for clients and for other servers, and where both are told to find it. Where any port will do, the
+ * system picks one here, before anybody is told, and a socket holds it until the server listens there.
+ */
+public final class Listeners implements AutoCloseable {
+    /** {@code 0.0.0.0} or {@code [::]}: to listen on all of a machine's addresses, not to be called. */
+    private static final Pattern EVERY_ADDRESS = Pattern.compile("[0.]+|\\[[0:.]+]");
+
+    private static final Pattern THIS_MACHINE = Pattern.compile("localhost|127\\..*|\\[::1]");
+
+    private final List<Socket> held = new ArrayList<>();
+    private final HostAndPort http;
+    private final HostAndPort raft;
+    private final HostAndPort raftAddress;
+    private final String httpUrl;
+
+    public Listeners(ServerConfig config) throws IOException {
+        try {
+            http = hold(config.addresses().http());
+            raft = hold(config.addresses().raft());
+        } catch (IOException failure) {
+            close();
+            throw failure;
+        }
+        HostAndPort told = config.addresses().advertisedRaft();
+        raftAddress = told.port() == 0 ? HostAndPort.create(told.host(), raft.port()) : told;
+        httpUrl = httpUrl(config, http.port());
+    }
+
+    /** While plain text is accepted too, some clients may speak nothing else. */
+    public static boolean isHttpsOnly(ServerConfig config) {
+        TlsConfig tls = config.tls().http();
+        return tls != null && !tls.optional();
+    }
+
+    /** Bound and never connected; with this option the server may bind the same port meanwhile, and nobody else gets it. */
+    private HostAndPort hold(HostAndPort address) throws IOException {
+        if (address.port() != 0) {
+            return address;
+        }
+        Socket socket = new Socket();
+        held.add(socket);
+        socket.setReuseAddress(true);
+        try {
+            socket.bind(new InetSocketAddress(address.host(), 0));
+        } catch (IOException failure) {
+            throw new IOException("cannot listen on " + address + ": " + failure.getMessage(), failure);
+        }
+        return HostAndPort.create(address.host(), socket.getLocalPort());
+    }
+
+    /** Nobody else can reach it. */
+    public static boolean isThisMachine(HostAndPort address) {
+        return THIS_MACHINE.matcher(address.host()).matches();
+    }
+
+    public static boolean isEveryAddress(HostAndPort address) {
+        return EVERY_ADDRESS.matcher(address.host()).matches();
+    }
+
+    public HostAndPort http() {
+        return http;
+    }
+
+    public HostAndPort raft() {
+        return raft;
+    }
+
+    /** For the other servers. */
+    public HostAndPort raftAddress() {
+        return raftAddress;
+    }
+
+    /** For clients, like {@code http://10.0.0.4:8081}. */
+    public String httpUrl() {
+        return httpUrl;
+    }
+
+    /** A server that listens on every address advertises the host at which other servers reach it. */
+    public static String httpUrl(ServerConfig config, int port) {
+        ServerConfig.Addresses addresses = config.addresses();
+        String url = addresses.httpUrl();
+        String host = (isEveryAddress(addresses.http()) ? addresses.advertisedRaft() : addresses.http()).host();
+        return url != null ? url : (isHttpsOnly(config) ? "https://" : "http://") + host + ":" + port;
+    }
+
+    /** Lets go of the ports that were held. */
+    @Override
+    public void close() throws IOException {
+        for (Socket socket : held) {
+            socket.close();
+        }
+        held.clear();
+    }
+}

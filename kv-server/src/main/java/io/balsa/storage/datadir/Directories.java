@@ -1,0 +1,51 @@
+package io.balsa.storage.datadir;
+
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.file.FileSystemException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.PosixFileAttributeView;
+import java.nio.file.attribute.PosixFilePermission;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.Set;
+
+/** Names that outlast a power cut: to flush a file does not flush the entry that its directory has of it ({@code fsync(2)}). */
+public final class Directories {
+    private static final Set<PosixFilePermission> OWNER_ONLY = PosixFilePermissions.fromString("rwx------");
+
+    private Directories() {}
+
+    /** Creates {@code directory}, and what is missing on the way to it, and makes that durable. */
+    static void create(Path directory) throws IOException {
+        Path parent = directory.toAbsolutePath().getParent();
+        if (parent == null || Files.exists(directory)) {
+            Files.createDirectories(directory); // Refuses what is no directory.
+            return;
+        }
+        create(parent);
+        Files.createDirectories(directory);
+        flush(parent);
+    }
+
+    /** Nobody but the server's own user sees what is in {@code directory}, whatever it was created with. */
+    static void keepPrivate(Path directory) throws IOException {
+        PosixFileAttributeView view = Files.getFileAttributeView(directory, PosixFileAttributeView.class);
+        if (view == null || view.readAttributes().permissions().equals(OWNER_ONLY)) {
+            return;
+        }
+        try {
+            view.setPermissions(OWNER_ONLY);
+        } catch (FileSystemException notTheOwner) {
+            // Whoever gave the directory to this user by other means has decided who may read it.
+        }
+    }
+
+    /** Makes durable which names are in {@code directory}. */
+    public static void flush(Path directory) throws IOException {
+        try (FileChannel names = FileChannel.open(directory, StandardOpenOption.READ)) {
+            names.force(true);
+        }
+    }
+}

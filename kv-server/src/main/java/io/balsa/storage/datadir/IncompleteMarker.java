@@ -1,0 +1,48 @@
+package io.balsa.storage.datadir;
+
+import io.balsa.node.StorageException;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+
+/** A file that keeps servers out of a data directory while a command rewrites it, and after that command was interrupted. */
+public enum IncompleteMarker {
+    RESTORE("restore"),
+    RECOVER("recover");
+
+    private final String command;
+
+    IncompleteMarker(String command) {
+        this.command = command;
+    }
+
+    /** Throws {@link StorageException} if the directory has any marker. */
+    public static void check(Path directory) {
+        for (IncompleteMarker marker : values()) {
+            marker.checkAbsent(directory);
+        }
+    }
+
+    public void checkAbsent(Path directory) {
+        if (Files.exists(in(directory))) {
+            throw new StorageException("'balsa " + command + "' has not finished in " + directory
+                    + ". If it was interrupted, run it again.");
+        }
+    }
+
+    Path in(Path directory) {
+        return directory.resolve(command + ".incomplete");
+    }
+
+    /** Creates the marker durably. */
+    public void set(Path directory) throws IOException {
+        Files.write(in(directory), new byte[0]);
+        Directories.flush(directory);
+    }
+
+    /** Removes the marker durably. */
+    public void clear(Path directory) throws IOException {
+        Files.delete(in(directory));
+        Directories.flush(directory);
+    }
+}

@@ -1,0 +1,42 @@
+package io.balsa.storage.datadir;
+
+import io.balsa.raft.Member;
+import io.balsa.raft.Membership;
+import io.balsa.raft.NodeId;
+import java.util.List;
+import java.util.stream.Stream;
+
+/**
+ * The members that a data directory knows of. They are kept in its identity file, so they can be read without opening the store.
+ *
+ * @param voters empty if the directory has never been part of a cluster
+ * @param learners the current members without a vote
+ * @param former removed members, most recent first
+ */
+public record KnownMembers(List<NodeId> voters, List<NodeId> learners, List<NodeId> former) {
+    public static final KnownMembers NONE = new KnownMembers(List.of(), List.of(), List.of());
+    public static final int FORMER_MAX = 100;
+
+    public KnownMembers after(Membership next) {
+        return new KnownMembers(
+                next.voters(),
+                next.members().stream()
+                        .filter(member -> !member.isVoter())
+                        .map(Member::id)
+                        .toList(),
+                all().stream()
+                        .filter(id -> !next.contains(id))
+                        .limit(FORMER_MAX)
+                        .toList());
+    }
+
+    /** Returns the voters and learners. */
+    public List<NodeId> current() {
+        return Stream.concat(voters.stream(), learners.stream()).sorted().toList();
+    }
+
+    /** Returns the current and the former members. */
+    public List<NodeId> all() {
+        return Stream.concat(current().stream(), former.stream()).toList();
+    }
+}

@@ -1,0 +1,190 @@
+package io.balsa.storage.state;
+
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collection;
+import java.util.List;
+import org.lmdbjava.Dbi;
+import org.lmdbjava.Txn;
+
+/**
+ * Appends changes to a state, in a transaction: their records go to new segments, however far apart their keys are, and only keys
+ * that come or go are changed in the order of keys. So a change of a key among 10⁷ writes its own bytes, and not a page.
+ *
+ * <p>What was written before stays behind as garbage. When there is too much, the oldest segments are cleaned: what still counts in
+ * them is appended again (the log-structured file system's way: Rosenblum and Ousterhout, 1992). Oldest first, so that a removal can be
+ * dropped when it is met there: nothing older speaks of its key. A segment from which something was appended again is deleted by the
+ * next checkpoint, since until the index has been told, readers look for records where they were.
+ *
+ * <p>Owned by the checkpointer's thread.
+ */
+final class CheckpointWriter {
+    /** So many times what the changes take may be cleaned by one checkpoint: more than they leave behind, lest garbage grow. */
+    private static final int CLEANED_TIMES_MAX = 4;
+
+    /** Where they are larger, some are read more than once. */
+    private static final int SYSTEM_PAGE_BYTES_MIN = 4 << 10;
+
+    private final Dbi<ByteBuffer> dbi;
+    private final StateLayout tables;
+    private final Segments segments;
+    private final KeyIndex index;
+    private final Segment old;
+    private final long tableBytes;
+    private final ByteBuffer buffer = SegmentWriter.newBuffer();
+    private ByteBuffer oldBytes = SegmentWriter.newBuffer();
+
+    /** Which segments there are. Those before {@code used} hold nothing that counts. */
+    private record Extent(long first, long used, long next, long usedBytes) {}
+
+    /** Keeps the compiler from leaving out reads that nobody needs. */
+    @SuppressWarnings("UnusedVariable")
+    private int touched;
+
+    private Extent extent;
+    private Extent written;
+    private IndexChanges changes = new IndexChanges();
+
+    /** @param tableBytes what a table of changes may hold; so much may always be cleaned */
+    CheckpointWriter(Dbi<ByteBuffer> dbi, StateLayout tables, Segments.Contents contents, long tableBytes) {
+        this.dbi = dbi;
+        this.tables = tables;
+        this.segments = new Segments(dbi, tables);
+        this.index = contents.index();
+        this.old = new Segment(tables.file());
+        this.tableBytes = tableBytes;
+        this.extent = new Extent(contents.first(), contents.first(), contents.next(), contents.bytes());
+        this.written = extent;
+    }
+
+    /** Writes all of the table, and cleans. Call {@link #committed} after the commit, or this again if that failed. */
+    void write(Txn<ByteBuffer> txn, MemTable table) {
+        changes = new IndexChanges();
+        for (long number = extent.first(); number < extent.used(); number++) {
+            dbi.delete(txn, tables.segmentKey(number));
+        }
+        RecordFinder finder = new RecordFinder(tables.file(), index, number -> segments.get(txn, number));
+        SegmentWriter writer = new SegmentWriter(dbi, tables, txn, extent.next(), buffer);
+        long first = extent.used();
+        long used = first;
+        long usedBytes = extent.usedBytes();
+        long least = usedBytes - CLEANED_TIMES_MAX * table.bytes() - tableBytes;
+        while (isTooMuch(usedBytes + writer.bytes()) && usedBytes > least && used < extent.next()) {
+            long writtenBytes = writer.bytes();
+            usedBytes -= clean(txn, writer, used);
+            // Nothing in it was named by the index, and nothing older is left that its removals speak of.
+            if (first == used && writer.bytes() == writtenBytes) {
+                dbi.delete(txn, tables.segmentKey(used));
+                first++;
+            }
+            used++;
+        }
+        put(txn, writer, finder, table.changes());
+        writer.end();
+        changes.countSegments(writer.number() - first);
+        written = new Extent(first, used, writer.number(), usedBytes + writer.bytes());
+    }
+
+    /** Half as much as what counts, and a little: pages that were written stay in memory. */
+    private boolean isTooMuch(long segmentBytes) {
+        return segmentBytes > liveBytes() / 2 * 3 + tableBytes / 8;
+    }
+
+    /** Returns how large it is. */
+    private int clean(Txn<ByteBuffer> txn, SegmentWriter writer, long number) {
+        ByteBuffer stored = segments.get(txn, number);
+        int bytes = stored.remaining();
+        if (oldBytes.capacity() < bytes) {
+            oldBytes = ByteBuffer.allocateDirect(bytes);
+        }
+        old.open(number, oldBytes.clear().put(stored).flip()); // A copy, since what is appended may move it.
+        old.forEach(index, hash -> {
+            long slot = old.isRemoval() ? KeyIndex.NONE : index.find(hash, old.place());
+            if (slot != KeyIndex.NONE) {
+                changes.move(slot, writer.copy(old), old.recordBytes());
+            }
+        });
+        return bytes;
+    }
+
+    private void put(
+            Txn<ByteBuffer> txn, SegmentWriter writer, RecordFinder finder, Collection<MemTable.Change> changed) {
+        long[] hashes = changed.stream()
+                .mapToLong(change -> index.hash(change.key(), change.key().length))
+                .toArray();
+        index.touch(hashes, hashes.length);
+        List<byte[]> newKeys = new ArrayList<>();
+        int i = 0;
+        for (MemTable.Change change : changed) {
+            long hash = hashes[i++];
+            byte[] key = change.key();
+            long slot = change.wasStored() ? index.findOnly(hash) : KeyIndex.NONE;
+            if (slot == KeyIndex.NONE) {
+                slot = finder.slotOf(key, key.length, hash);
+            }
+            put(txn, writer, change, hash, slot);
+            if (slot == KeyIndex.NONE && change.value() != MemTable.REMOVED) {
+                newKeys.add(key);
+            }
+        }
+        newKeys.sort(Arrays::compareUnsigned);
+        for (byte[] key : newKeys) {
+            tables.writeKey(dbi.reserve(txn, tables.key(key), StateLayout.CHECKSUM_BYTES), key);
+        }
+    }
+
+    /** @param slot where the index has the key; {@link KeyIndex#NONE}: nowhere */
+    private void put(Txn<ByteBuffer> txn, SegmentWriter writer, MemTable.Change change, long hash, long slot) {
+        byte[] key = change.key();
+        byte[] value = change.value();
+        boolean isKnown = slot != KeyIndex.NONE;
+        if (value == MemTable.REMOVED) {
+            if (isKnown) {
+                writer.put(key, value);
+                dbi.delete(txn, tables.key(key));
+                changes.remove(slot, hash);
+                changes.grow(-index.bytesAt(slot));
+            }
+            return;
+        }
+        long place = writer.put(key, value);
+        int bytes = Segment.sizeOf(key, value);
+        if (isKnown) {
+            changes.move(slot, place, bytes);
+            changes.grow(KeyIndex.rounded(bytes) - index.bytesAt(slot));
+        } else {
+            changes.add(hash, place, bytes);
+            changes.grow(KeyIndex.rounded(bytes));
+        }
+    }
+
+    /**
+     * Reads a byte of each page of the segments that were written last, once they are durable: the first who does has to wait until the
+     * system has mapped it (50 µs for 16 pages, on a virtual machine), and that should not be the thread that serves.
+     */
+    void touchWritten(Txn<ByteBuffer> txn) {
+        for (long number = extent.next(); number < written.next(); number++) {
+            ByteBuffer segment = segments.get(txn, number);
+            for (int at = 0; at < segment.limit(); at += SYSTEM_PAGE_BYTES_MIN) {
+                touched += segment.get(at);
+            }
+        }
+    }
+
+    /** What was written last is durable; returns what the index must be told. */
+    IndexChanges committed() {
+        extent = written;
+        return changes;
+    }
+
+    /** What the records that count take, with what was written last. */
+    long liveBytes() {
+        return index.recordBytes() + changes.moreBytes();
+    }
+
+    /** Whether another checkpoint should follow though nothing changes: this one has left more than the changes of the next will. */
+    boolean isBehind() {
+        return isTooMuch(extent.usedBytes() - tableBytes);
+    }
+}

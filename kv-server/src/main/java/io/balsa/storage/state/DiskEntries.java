@@ -1,0 +1,79 @@
+package io.balsa.storage.state;
+
+import java.nio.ByteBuffer;
+import java.util.Arrays;
+import org.jspecify.annotations.Nullable;
+import org.lmdbjava.Cursor;
+import org.lmdbjava.GetOp;
+
+/** Those of a range in LMDB, in the order of the keys, each value found when it is asked for. Valid within the cursor's transaction. */
+final class DiskEntries implements Entries {
+    /** Reads the value of a listed key. */
+    interface Values {
+        byte[] read(byte[] key, int bytesMax);
+    }
+
+    private final StateLayout tables;
+    private final Cursor<ByteBuffer> cursor;
+    private final Values values;
+    private final byte[] start;
+    private final byte @Nullable [] end;
+    private final boolean reverse;
+    private boolean begun;
+    private byte[] key = MemTable.REMOVED;
+
+    DiskEntries(
+            StateLayout tables,
+            Cursor<ByteBuffer> cursor,
+            Values values,
+            byte[] start,
+            byte @Nullable [] end,
+            boolean reverse) {
+        this.tables = tables;
+        this.cursor = cursor;
+        this.values = values;
+        this.start = start;
+        this.end = end;
+        this.reverse = reverse;
+    }
+
+    @Override
+    public boolean next() {
+        boolean found;
+        if (begun) {
+            found = reverse ? cursor.prev() : cursor.next();
+        } else {
+            found = begin();
+            begun = true;
+        }
+        if (!found || StateLayout.isPrivate(cursor.key()) || StateLayout.isSegment(cursor.key())) {
+            return false;
+        }
+        key = StateLayout.keyOf(cursor.key());
+        tables.verifyKey(cursor.key(), cursor.val());
+        return reverse ? Arrays.compareUnsigned(key, start) >= 0 : end == null || Arrays.compareUnsigned(key, end) < 0;
+    }
+
+    private boolean begin() {
+        if (!reverse) {
+            return cursor.get(tables.key(start), GetOp.MDB_SET_RANGE);
+        }
+        ByteBuffer behind = end == null ? tables.segmentKey(0) : tables.key(end);
+        return cursor.get(behind, GetOp.MDB_SET_RANGE) ? cursor.prev() : cursor.last();
+    }
+
+    @Override
+    public byte[] key() {
+        return key;
+    }
+
+    @Override
+    public boolean isRemoval() {
+        return false;
+    }
+
+    @Override
+    public byte[] value(int bytesMax) {
+        return bytesMax == 0 ? new byte[0] : values.read(key, bytesMax);
+    }
+}

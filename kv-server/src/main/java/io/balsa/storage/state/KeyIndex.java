@@ -1,0 +1,303 @@
+package io.balsa.storage.state;
+
+import io.balsa.node.StorageException;
+import io.balsa.raft.Check;
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.SplittableRandom;
+
+/**
+ * In which place each key's record lies, outside the Java heap: 16 bytes a key, in buckets that are split one by one when they are
+ * full (extendible hashing: Fagin, Nievergelt, Pippenger, Strong, 1979). So it grows without a pause, and a look-up takes one miss of
+ * the processor's caches, where a tree of 10⁷ keys takes a dozen.
+ *
+ * <pre>
+ * directory: by the hash's first bits      bucket: {@value #SLOTS} slots, from the one on that the hash's next bits name
+ *   +---+---+---+---+                        slot
+ *   | 0 | 0 | 1 | 2 |  …                       +---------------+-----------------+--------------------------+
+ *   +---+---+---+---+                          | place, 0: none | hash's first 40 | record's bytes / 16: 24 |
+ *                                              +---------------+-----------------+--------------------------+
+ * </pre>
+ *
+ * <p>Keys themselves are not in it: what it finds may be another key's place, and only the record there tells. One thread changes
+ * it; others may read while it does not.
+ */
+final class KeyIndex {
+    /** All bits of a hash count. */
+    static final long WHOLE_HASHES = -1;
+
+    /** No slot. */
+    static final long NONE = -1;
+
+    private static final int SLOTS = 512;
+    private static final int SLOT_BYTES = 2 * Long.BYTES;
+    private static final int BUCKET_BYTES = SLOTS * SLOT_BYTES;
+
+    /** Then it is split; the rest keeps the way to an empty slot short. */
+    private static final int SLOTS_TAKEN_MAX = SLOTS / 8 * 7;
+
+    private static final int SLAB_BUCKETS = 32;
+
+    /** Enough for 10⁹ keys; a directory of that many bits takes 64 MiB. */
+    private static final int BITS_MAX = 24;
+
+    private static final int SIZE_BITS = 24;
+    private static final long SIZE_MASK = (1L << SIZE_BITS) - 1;
+    private static final int SIZE_UNIT_BYTES = 16;
+    private static final VarHandle WORDS = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
+
+    /** Differs from process to process, so that nobody can choose keys that all fall into one bucket. */
+    private final long seed = new SplittableRandom().nextLong() | 1;
+
+    private final long hashMask;
+    private final List<ByteBuffer> slabs = new ArrayList<>();
+    private int[] directory = {0, 0};
+    private int directoryBits = 1;
+    private byte[] bits = new byte[SLAB_BUCKETS];
+    private short[] taken = new short[SLAB_BUCKETS];
+    private int buckets;
+    private long keys;
+    private long units;
+
+    /** Keeps the compiler from leaving out reads that nobody needs. */
+    @SuppressWarnings("UnusedVariable")
+    private long touched;
+
+    /** @param hashMask the bits of hashes that count: all, but for a test that wants many keys of one hash */
+    KeyIndex(long hashMask) {
+        this.hashMask = hashMask;
+        newBucket(0);
+    }
+
+    /** How many keys there are. */
+    long keys() {
+        return keys;
+    }
+
+    /** What all records take, each rounded up to 16 bytes. */
+    long recordBytes() {
+        return units * SIZE_UNIT_BYTES;
+    }
+
+    static long rounded(int recordBytes) {
+        return (long) (recordBytes + SIZE_UNIT_BYTES - 1) / SIZE_UNIT_BYTES * SIZE_UNIT_BYTES;
+    }
+
+    /** The hash of a key's first {@code length} bytes. */
+    long hash(byte[] key, int length) {
+        long hash = seed ^ length;
+        int at = 0;
+        for (; at <= length - Long.BYTES; at += Long.BYTES) {
+            hash = mixed(hash ^ (long) WORDS.get(key, at));
+        }
+        long rest = 0;
+        for (; at < length; at++) {
+            rest = rest << 8 | (key[at] & 0xff);
+        }
+        return mixed(hash ^ rest) & hashMask;
+    }
+
+    private long mixed(long word) {
+        long other = seed ^ 0x9e3779b97f4a7c15L; // 2^64 divided by the golden ratio.
+        return Math.multiplyHigh(word, other) ^ (word * other) ^ (word >>> 32);
+    }
+
+    /** The first slot that may be the key's; {@link #NONE}: the key is not here. */
+    long find(long hash) {
+        int bucket = bucketOf(hash);
+        return probe(bucket, homeOf(hash), hash);
+    }
+
+    /** The slot of a key that is here, if its record need not tell: no other key has such a hash. Else {@link #NONE}. */
+    long findOnly(long hash) {
+        long slot = find(hash);
+        return slot != NONE && findNext(slot, hash) == NONE ? slot : NONE;
+    }
+
+    /** The next slot that may be the key's, when the record of the last one was another's. */
+    long findNext(long slot, long hash) {
+        return probe((int) (slot / SLOTS), (int) (slot + 1) % SLOTS, hash);
+    }
+
+    /**
+     * Reads the memory in which a look-up of each of the first {@code count} hashes will begin. None of these reads depends on another, so the
+     * processor waits for many of them at once; look-ups that follow find it in its caches.
+     */
+    void touch(long[] hashes, int count) {
+        long sum = 0;
+        for (int i = 0; i < count; i++) {
+            int bucket = bucketOf(hashes[i]);
+            sum += slabs.get(bucket / SLAB_BUCKETS)
+                    .getLong(bucket % SLAB_BUCKETS * BUCKET_BYTES + homeOf(hashes[i]) * SLOT_BYTES);
+        }
+        touched = sum;
+    }
+
+    private long probe(int bucket, int from, long hash) {
+        ByteBuffer slab = slabs.get(bucket / SLAB_BUCKETS);
+        int start = bucket % SLAB_BUCKETS * BUCKET_BYTES;
+        for (int slot = from; ; slot = (slot + 1) % SLOTS) {
+            int at = start + slot * SLOT_BYTES;
+            if (slab.getLong(at) == 0) {
+                return NONE;
+            }
+            if ((slab.getLong(at + Long.BYTES) ^ hash) >>> SIZE_BITS == 0) {
+                return (long) bucket * SLOTS + slot;
+            }
+        }
+    }
+
+    /** Where the record of the key at a slot lies. */
+    long placeAt(long slot) {
+        return slab(slot).getLong(at(slot));
+    }
+
+    /** What the record at a slot takes, rounded up. */
+    long bytesAt(long slot) {
+        return (slab(slot).getLong(at(slot) + Long.BYTES) & SIZE_MASK) * SIZE_UNIT_BYTES;
+    }
+
+    /** The slot of a key whose record lies in this very place, or {@link #NONE}. */
+    long find(long hash, long place) {
+        long slot = find(hash);
+        while (slot != NONE && placeAt(slot) != place) {
+            slot = findNext(slot, hash);
+        }
+        return slot;
+    }
+
+    /** A key that is not here yet. */
+    void add(long hash, long place, int recordBytes) {
+        int bucket = bucketOf(hash);
+        while (taken[bucket] == SLOTS_TAKEN_MAX) {
+            split(bucket, hash);
+            bucket = bucketOf(hash);
+        }
+        long size = rounded(recordBytes) / SIZE_UNIT_BYTES;
+        Check.that(place != 0 && size <= SIZE_MASK, "no record at place %d takes %d bytes", place, recordBytes);
+        store(bucket, place, (hash & ~SIZE_MASK) | size);
+        keys++;
+        units += size;
+    }
+
+    private void store(int bucket, long place, long hashAndSize) {
+        ByteBuffer slab = slabs.get(bucket / SLAB_BUCKETS);
+        int start = bucket % SLAB_BUCKETS * BUCKET_BYTES;
+        int slot = homeOf(hashAndSize);
+        while (slab.getLong(start + slot * SLOT_BYTES) != 0) {
+            slot = (slot + 1) % SLOTS;
+        }
+        slab.putLong(start + slot * SLOT_BYTES, place);
+        slab.putLong(start + slot * SLOT_BYTES + Long.BYTES, hashAndSize);
+        taken[bucket]++;
+    }
+
+    /** The key of a slot has another record now. */
+    void move(long slot, long place, int recordBytes) {
+        ByteBuffer slab = slab(slot);
+        int at = at(slot);
+        long hashAndSize = slab.getLong(at + Long.BYTES);
+        long size = rounded(recordBytes) / SIZE_UNIT_BYTES;
+        slab.putLong(at, place);
+        slab.putLong(at + Long.BYTES, (hashAndSize & ~SIZE_MASK) | size);
+        units += size - (hashAndSize & SIZE_MASK);
+    }
+
+    /** The key of a slot is gone. Whatever was moved on for its sake moves back, so that it is found. */
+    void remove(long slot) {
+        int bucket = (int) (slot / SLOTS);
+        ByteBuffer slab = slab(slot);
+        int start = bucket % SLAB_BUCKETS * BUCKET_BYTES;
+        units -= bytesAt(slot) / SIZE_UNIT_BYTES;
+        keys--;
+        taken[bucket]--;
+        int hole = (int) (slot % SLOTS);
+        for (int next = (hole + 1) % SLOTS; slab.getLong(start + next * SLOT_BYTES) != 0; next = (next + 1) % SLOTS) {
+            long hashAndSize = slab.getLong(start + next * SLOT_BYTES + Long.BYTES);
+            int steps = Math.floorMod(next - homeOf(hashAndSize), SLOTS);
+            if (steps >= Math.floorMod(next - hole, SLOTS)) {
+                slab.putLong(start + hole * SLOT_BYTES, slab.getLong(start + next * SLOT_BYTES));
+                slab.putLong(start + hole * SLOT_BYTES + Long.BYTES, hashAndSize);
+                hole = next;
+            }
+        }
+        slab.putLong(start + hole * SLOT_BYTES, 0);
+    }
+
+    private ByteBuffer slab(long slot) {
+        return slabs.get((int) (slot / SLOTS) / SLAB_BUCKETS);
+    }
+
+    private static int at(long slot) {
+        return (int) (slot % (SLOTS * SLAB_BUCKETS)) * SLOT_BYTES;
+    }
+
+    private int bucketOf(long hash) {
+        return directory[(int) (hash >>> (Long.SIZE - directoryBits))];
+    }
+
+    private static int homeOf(long hash) {
+        return (int) (hash >>> SIZE_BITS & (SLOTS - 1));
+    }
+
+    private int newBucket(int itsBits) {
+        int bucket = buckets;
+        if (bucket % SLAB_BUCKETS == 0) {
+            slabs.add(newSlab());
+        }
+        if (bucket == bits.length) {
+            bits = Arrays.copyOf(bits, 2 * bucket);
+            taken = Arrays.copyOf(taken, 2 * bucket);
+        }
+        bits[bucket] = (byte) itsBits;
+        buckets++;
+        return bucket;
+    }
+
+    private ByteBuffer newSlab() {
+        try {
+            return ByteBuffer.allocateDirect(SLAB_BUCKETS * BUCKET_BYTES).order(ByteOrder.nativeOrder());
+        } catch (OutOfMemoryError full) {
+            throw new StorageException(
+                    "the index of " + keys + " keys finds no more memory outside the Java heap (" + full.getMessage()
+                            + "). Nothing is lost: start the server with a larger -XX:MaxDirectMemorySize; a key takes"
+                            + " up to 40 bytes.",
+                    full);
+        }
+    }
+
+    /** Half of a bucket's keys go to a new one, by the first bit of their hashes that it did not look at. */
+    private void split(int bucket, long hash) {
+        int bit = bits[bucket];
+        Check.that(bit < BITS_MAX, "too many keys with one hash");
+        if (bit == directoryBits) {
+            int[] doubled = new int[2 * directory.length];
+            Arrays.setAll(doubled, i -> directory[i / 2]);
+            directory = doubled;
+            directoryBits++;
+        }
+        ByteBuffer slots = slabs.get(bucket / SLAB_BUCKETS)
+                .slice(bucket % SLAB_BUCKETS * BUCKET_BYTES, BUCKET_BYTES)
+                .order(ByteOrder.nativeOrder());
+        long[] old = new long[2 * SLOTS];
+        slots.asLongBuffer().get(old);
+        slots.put(new byte[BUCKET_BYTES]);
+        bits[bucket]++;
+        taken[bucket] = 0;
+        int other = newBucket(bit + 1);
+        int half = 1 << (directoryBits - bit - 1);
+        int first = (int) (hash >>> (Long.SIZE - directoryBits)) & -(2 * half);
+        Arrays.fill(directory, first + half, first + 2 * half, other);
+        for (int i = 0; i < old.length; i += 2) {
+            if (old[i] != 0) {
+                boolean moves = (old[i + 1] >>> (Long.SIZE - bit - 1) & 1) == 1;
+                store(moves ? other : bucket, old[i], old[i + 1]);
+            }
+        }
+    }
+}

@@ -1,0 +1,91 @@
+package io.balsa.storage.state;
+
+import io.balsa.storage.lmdb.Corruption;
+import java.nio.ByteBuffer;
+import org.lmdbjava.Cursor;
+import org.lmdbjava.Dbi;
+import org.lmdbjava.GetOp;
+import org.lmdbjava.Txn;
+
+/** The segments of a state in LMDB. Owned by one thread. */
+final class Segments {
+    /**
+     * All that the segments of a state hold.
+     *
+     * @param first the number of the first segment that is there
+     * @param next the number of the one that will follow
+     * @param bytes of all segments
+     */
+    record Contents(KeyIndex index, long first, long next, long bytes) {}
+
+    private final Dbi<ByteBuffer> dbi;
+    private final StateLayout tables;
+
+    Segments(Dbi<ByteBuffer> dbi, StateLayout tables) {
+        this.dbi = dbi;
+        this.tables = tables;
+    }
+
+    /** Valid until something else is asked of the transaction. */
+    ByteBuffer get(Txn<ByteBuffer> txn, long number) {
+        ByteBuffer segment = dbi.get(txn, tables.segmentKey(number));
+        if (segment == null) {
+            throw Corruption.found(tables.file(), "segment " + number, "it is missing");
+        }
+        return segment;
+    }
+
+    /**
+     * Reads and checks all segments, and holds them against the number of keys.
+     *
+     * @param hashMask see {@link KeyIndex}
+     */
+    Contents read(Txn<ByteBuffer> txn, long hashMask) {
+        KeyIndex index = new KeyIndex(hashMask);
+        int pageBytes = dbi.stat(txn).pageSize;
+        MappedSegments mapped = new MappedSegments(number -> MappedSegments.kept(get(txn, number), pageBytes));
+        RecordFinder finder = new RecordFinder(tables.file(), index, mapped);
+        Segment segment = new Segment(tables.file());
+        long first = 1;
+        long next = 1;
+        long bytes = 0;
+        long segments = 0;
+        try (Cursor<ByteBuffer> cursor = dbi.openCursor(txn)) {
+            boolean more = cursor.get(tables.segmentKey(0), GetOp.MDB_SET_RANGE);
+            for (; more; more = cursor.next()) {
+                long number = tables.segmentOf(cursor.key());
+                if (segments > 0 && number != next) {
+                    throw Corruption.found(tables.file(), "segment " + next, "it is missing, the next is " + number);
+                }
+                first = segments == 0 ? number : first;
+                next = number + 1;
+                segments++;
+                mapped.expect(segments);
+                bytes += cursor.val().remaining();
+                segment.open(number, cursor.val());
+                segment.forEach(index, hash -> add(finder, index, segment, hash));
+            }
+        }
+        long keys = dbi.stat(txn).entries - segments;
+        keys -= dbi.get(txn, tables.appliedKey()) == null ? 0 : 1;
+        keys -= dbi.get(txn, tables.installedKey()) == null ? 0 : 1;
+        if (keys != index.keys()) {
+            throw Corruption.found(
+                    tables.file(), "the state", keys + " keys are in it, and records of " + index.keys());
+        }
+        return new Contents(index, first, next, bytes);
+    }
+
+    private static void add(RecordFinder finder, KeyIndex index, Segment record, long hash) {
+        long known = finder.slotOf(record.key(), record.keyBytes(), hash);
+        if (record.isRemoval()) {
+            if (known != KeyIndex.NONE) {
+                index.remove(known);
+            }
+        } else if (known != KeyIndex.NONE) {
+            index.move(known, record.place(), record.recordBytes());
+        } else {
+            index.add(hash, record.place(), record.recordBytes());
+        }
+    }
+}

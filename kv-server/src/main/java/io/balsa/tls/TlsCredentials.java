@@ -1,0 +1,62 @@
+package io.balsa.tls;
+
+import io.balsa.client.internal.pem.CertifiedKey;
+import io.balsa.client.internal.pem.PemFile;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.security.PrivateKey;
+import java.security.cert.X509Certificate;
+import java.time.Instant;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What a port shows of itself, and by whom the others' certificates must be issued. Checked: the key is that of the first certificate,
+ * which is in force.
+ *
+ * @param chain this port's certificate, then that of its issuer, and so on
+ * @param authorities empty: certificates of others are not asked for
+ */
+record TlsCredentials(PrivateKey key, List<X509Certificate> chain, List<X509Certificate> authorities) {
+    private static final List<String> ALGORITHMS = List.of("RSA", "EC", "EdDSA");
+
+    /** The files of a port at one moment. Equal when nothing has changed. */
+    record Files(PemFile certificate, PemFile key, @Nullable PemFile authorities) {
+        static Files read(TlsConfig config) {
+            return new Files(
+                    PemFile.read(config.certificate()),
+                    readSecret(config.key()),
+                    config.authorities() == null ? null : PemFile.read(config.authorities()));
+        }
+    }
+
+    /** Throws an IOException that names the file and the cause when the port cannot use them. */
+    static TlsCredentials of(Files files, Instant now) throws IOException {
+        PrivateKey key = files.key().privateKey();
+        if (!ALGORITHMS.contains(key.getAlgorithm())) {
+            throw new IOException(files.key().path() + " has a key of type " + key.getAlgorithm()
+                    + "; a server needs one of " + String.join(", ", ALGORITHMS));
+        }
+        List<X509Certificate> certificates = files.certificate().certificates();
+        CertifiedKey own = CertifiedKey.match(key, certificates)
+                .orElseThrow(() -> new IOException(files.key().path() + " is not the key of the certificate in "
+                        + files.certificate().path() + ", which is for " + PeerCertificate.of(certificates.get(0))));
+        String trouble = Validity.troubleOf(own.chain().get(0), now);
+        if (trouble != null) {
+            throw new IOException(files.certificate().path() + ": " + trouble);
+        }
+        PemFile authorities = files.authorities();
+        return new TlsCredentials(key, own.chain(), authorities == null ? List.of() : authorities.certificates());
+    }
+
+    /** Reads a file with a private key, which must not be world-readable. */
+    private static PemFile readSecret(Path path) {
+        PemFile file = PemFile.read(path);
+        String complaint = PrivateFile.complaint(path, "private key");
+        return file.trouble() == null && complaint != null ? new PemFile(path, "", complaint) : file;
+    }
+
+    X509Certificate certificate() {
+        return chain.get(0);
+    }
+}

@@ -1,0 +1,61 @@
+package io.balsa.tls;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/** Waits for the first byte of an accepted connection, which tells TLS from plain text, and gives its place to what follows. */
+final class TlsDetector extends ChannelInboundHandlerAdapter {
+    /** The type of a TLS record that begins a handshake (RFC 8446, 5.1). */
+    static final int HANDSHAKE = 22;
+
+    private final TlsPort port;
+    private final Runnable refusePlain;
+    private final long sinceNanos = System.nanoTime();
+    private @Nullable Future<?> patience;
+
+    TlsDetector(TlsPort port, Runnable refusePlain) {
+        this.port = port;
+        this.refusePlain = refusePlain;
+    }
+
+    /** Who may speak plain text may also be silent for as long as the port lets it. */
+    @Override
+    public void handlerAdded(ChannelHandlerContext context) {
+        if (!port.isOptional()) {
+            patience = context.executor()
+                    .schedule(
+                            () -> {
+                                var unused = context.close();
+                            },
+                            TlsPort.HANDSHAKE_MILLIS_MAX,
+                            TimeUnit.MILLISECONDS);
+        }
+    }
+
+    @Override
+    public void handlerRemoved(ChannelHandlerContext context) {
+        if (patience != null) {
+            patience.cancel(false);
+        }
+    }
+
+    @Override
+    public void channelRead(ChannelHandlerContext context, Object message) {
+        ByteBuf bytes = (ByteBuf) message;
+        if (bytes.getByte(bytes.readerIndex()) == HANDSHAKE) {
+            long waitedMillis = port.isOptional() ? 0 : TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - sinceNanos);
+            context.pipeline().replace(this, TlsPort.HANDLER, port.accepting(context.channel(), waitedMillis));
+        } else {
+            context.pipeline().remove(this);
+            port.plain();
+            if (!port.isOptional()) {
+                refusePlain.run();
+            }
+        }
+        context.fireChannelRead(message);
+    }
+}

@@ -1,0 +1,148 @@
+package io.balsa.watch;
+
+import io.balsa.kv.Change;
+import io.balsa.kv.Holder;
+import io.balsa.kv.Key;
+import io.balsa.kv.KeyRange;
+import io.balsa.kv.KeyValue;
+import io.balsa.kv.Query;
+import io.balsa.kv.QueryResult;
+import io.balsa.node.Consistency;
+import io.balsa.node.Node;
+import io.balsa.node.ReadResult;
+import java.util.ArrayDeque;
+import java.util.concurrent.Executor;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+
+/**
+ * Tells the present keys and holders of locks to the watches that begin with them, a page at a time and few pages at once: Raft's thread reads them,
+ * and has other work. Owned by the thread of a {@link WatchLoop}.
+ */
+final class InitialListings {
+    private static final int PAGES_MAX = 2;
+    private static final int PAGE_KEYS_MAX = 500;
+    private static final long PAGE_BYTES_MAX = 128 << 10;
+    private static final long TIMEOUT_MILLIS = 5_000;
+
+    private final Node node;
+    private final Executor thread;
+    private final Predicate<Watch> allowed;
+    private final Consumer<Watch> listed;
+    private final ArrayDeque<Watch> waiting = new ArrayDeque<>();
+    private int asked;
+
+    /**
+     * Has nothing to tell at first.
+     *
+     * @param allowed whether a watch may still be told what was just read
+     * @param listed gets each watch that was told all its keys, as of {@link Watch#revision} or later
+     */
+    InitialListings(Node node, Executor thread, Predicate<Watch> allowed, Consumer<Watch> listed) {
+        this.allowed = allowed;
+        this.node = node;
+        this.thread = thread;
+        this.listed = listed;
+    }
+
+    void begin(Watch watch) {
+        watch.phase = Watch.Phase.LISTING;
+        watch.revision = -1;
+        watch.selector = 0;
+        watch.lastKey = null;
+        add(watch);
+    }
+
+    /** Has the next page read, unless it is on its way. */
+    void add(Watch watch) {
+        if (!watch.waits) {
+            watch.waits = true;
+            waiting.add(watch);
+            ask();
+        }
+    }
+
+    /** Called again now and then: a page may have been refused. */
+    void ask() {
+        while (asked < PAGES_MAX && !waiting.isEmpty()) {
+            Watch watch = waiting.remove();
+            if (watch.phase == Watch.Phase.LISTING) {
+                asked++;
+                // The watch has begun like a linearizable read, and the state that it read never goes back.
+                node.read(
+                        next(watch),
+                        Consistency.STALE,
+                        TIMEOUT_MILLIS,
+                        result -> thread.execute(() -> answered(watch, result)));
+            }
+        }
+    }
+
+    private static Query next(Watch watch) {
+        Selection.Selector selector = watch.selection.selectors.get(watch.selector);
+        if (selector.kind() == Selection.Kind.LOCK) {
+            return new Query.Lock(Key.of(selector.bytes()));
+        }
+        return selector.isPrefix()
+                ? new Query.Page(
+                        KeyRange.ofPrefix(selector.bytes()),
+                        watch.lastKey,
+                        PAGE_KEYS_MAX,
+                        PAGE_BYTES_MAX,
+                        false,
+                        false,
+                        null,
+                        0)
+                : new Query.Get(Key.of(selector.bytes()));
+    }
+
+    private void answered(Watch watch, ReadResult result) {
+        asked--;
+        if (!(result instanceof ReadResult.Served served)) {
+            waiting.add(watch); // Asked for again at the next tick.
+            return;
+        }
+        watch.waits = false;
+        if (watch.phase == Watch.Phase.LISTING && allowed.test(watch)) {
+            tell(watch, served.result());
+        }
+        ask();
+    }
+
+    private void tell(Watch watch, QueryResult page) {
+        if (watch.revision < 0) {
+            watch.revision = page.revision(); // Later pages are newer: what is behind this one is told again.
+        }
+        watch.lastKey = null;
+        if (page instanceof QueryResult.Page items) {
+            items.items().forEach(item -> tell(watch, item));
+            watch.lastKey = items.last();
+        } else if (page instanceof QueryResult.One one && one.keyValue() != null) {
+            tell(watch, one.keyValue());
+        } else if (page instanceof QueryResult.Lock lock && lock.holder() != null) {
+            Holder holder = lock.holder();
+            Change held = Change.ofLock(page.revision(), holder.name(), holder.fence(), holder.value());
+            watch.watcher.changed(new WatchEvent(held, -1), true);
+        }
+        if (watch.lastKey == null) {
+            watch.selector++;
+        }
+        if (watch.phase == Watch.Phase.CLOSED) {
+            return;
+        }
+        if (watch.selector == watch.selection.selectors.size()) {
+            watch.wholeFrom = page.revision();
+            listed.accept(watch);
+        } else if (watch.watcher.isReady()) {
+            add(watch);
+        }
+    }
+
+    private static void tell(Watch watch, KeyValue item) {
+        byte[] key = item.key().toBytes();
+        boolean isTold = watch.selection.matches(key, 0, key.length, watch.selector); // By an earlier selector.
+        if (!isTold && watch.phase != Watch.Phase.CLOSED) {
+            watch.watcher.changed(new WatchEvent(new Change(item.modRevision(), item.key(), item), -1), true);
+        }
+    }
+}

@@ -1,0 +1,52 @@
+package io.balsa.watch;
+
+import io.balsa.node.Node;
+
+/** Tells watches what silence does not: how far they are, that there is no leader, that their time is up. Owned by the thread of a {@link WatchLoop}. */
+final class ProgressNotifier {
+    private final Node node;
+    private final long leaderlessMillis;
+    private long leaderSeenMillis;
+    private boolean isLeaderless;
+    private int spread;
+
+    /** @param leaderlessMillis a server without a leader for longer says so */
+    ProgressNotifier(Node node, long leaderlessMillis, long nowMillis) {
+        this.node = node;
+        this.leaderlessMillis = leaderlessMillis;
+        this.leaderSeenMillis = nowMillis;
+    }
+
+    /** Of ten thousand watches that begin together no two seconds shall have all the reminders. */
+    int silenceMillis() {
+        spread = (spread + 1_237) % (WatchLoop.SILENCE_MILLIS / 5 * 2);
+        return WatchLoop.SILENCE_MILLIS / 5 * 4 + spread;
+    }
+
+    /** To be called now and then, before {@link #remind}, also while nobody watches: the first one shall not wait to hear of it. */
+    void lookForLeader(long nowMillis) {
+        if (node.status().leader() != null) {
+            leaderSeenMillis = nowMillis;
+        }
+        isLeaderless = nowMillis - leaderSeenMillis >= leaderlessMillis;
+    }
+
+    void remind(Watch watch, long nowMillis) {
+        if (nowMillis >= watch.deadlineMillis) {
+            watch.watcher.timeIsUp();
+            return;
+        }
+        boolean isNews = isLeaderless != watch.knowsOfNoLeader;
+        if ((!isNews && nowMillis - watch.toldMillis < watch.silenceMillis) || !watch.watcher.isReady()) {
+            return;
+        }
+        watch.knowsOfNoLeader = isLeaderless;
+        if (isLeaderless) {
+            watch.leaderless();
+        } else if (watch.phase == Watch.Phase.LIVE) {
+            watch.announce(watch.loop.liveRevision());
+        } else {
+            watch.announces = true;
+        }
+    }
+}

@@ -1,0 +1,130 @@
+package io.balsa.watch;
+
+import io.balsa.kv.machine.ChangeReader;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Finds the watches that want a key or a lock: one look-up for whole keys, and one for each length of the prefixes that are watched,
+ * however many watches there are. Owned by one thread.
+ */
+final class WatchIndex {
+    /** Some bytes of an array, as the key of a map; one of them is moved from look-up to look-up. */
+    private static final class Bytes {
+        private byte[] source;
+        private int from;
+        private int length;
+        private int hash;
+
+        Bytes(byte[] source) {
+            this.source = source;
+            this.length = source.length;
+            this.hash = WatchIndex.hash(0, source, 0, source.length);
+        }
+
+        void moveTo(byte[] array, int first, int count, int hashOfThem) {
+            source = array;
+            from = first;
+            length = count;
+            hash = hashOfThem;
+        }
+
+        @Override
+        public boolean equals(@Nullable Object other) {
+            return other instanceof Bytes bytes
+                    && Arrays.equals(source, from, from + length, bytes.source, bytes.from, bytes.from + bytes.length);
+        }
+
+        @Override
+        public int hashCode() {
+            return hash;
+        }
+    }
+
+    private final Map<Bytes, Set<Watch>> keys = new HashMap<>();
+    private final Map<Bytes, Set<Watch>> locks = new HashMap<>();
+    private final TreeMap<Integer, Map<Bytes, Set<Watch>>> prefixes = new TreeMap<>();
+
+    private final Bytes asked = new Bytes(new byte[0]);
+
+    private static int hash(int before, byte[] source, int from, int to) {
+        int hash = before;
+        for (int i = from; i < to; i++) {
+            hash = 31 * hash + source[i];
+        }
+        return hash;
+    }
+
+    void add(Watch watch) {
+        for (Selection.Selector selector : watch.selection.selectors) {
+            Map<Bytes, Set<Watch>> map = selector.isPrefix()
+                    ? prefixes.computeIfAbsent(selector.bytes().length, length -> new HashMap<>())
+                    : whole(selector);
+            map.computeIfAbsent(new Bytes(selector.bytes()), bytes -> new LinkedHashSet<>(2))
+                    .add(watch);
+        }
+    }
+
+    private Map<Bytes, Set<Watch>> whole(Selection.Selector selector) {
+        return selector.kind() == Selection.Kind.LOCK ? locks : keys;
+    }
+
+    void remove(Watch watch) {
+        for (Selection.Selector selector : watch.selection.selectors) {
+            int length = selector.bytes().length;
+            Map<Bytes, Set<Watch>> map = selector.isPrefix() ? prefixes.get(length) : whole(selector);
+            Bytes bytes = new Bytes(selector.bytes());
+            Set<Watch> watches = map == null ? null : map.get(bytes);
+            if (map != null && watches != null && watches.remove(watch) && watches.isEmpty()) {
+                map.remove(bytes);
+                if (selector.isPrefix() && map.isEmpty()) {
+                    prefixes.remove(length);
+                }
+            }
+        }
+    }
+
+    /** Gives {@code found} each watch that wants what the reader is at, once for each of its selectors that do. */
+    void find(ChangeReader reader, Consumer<Watch> found) {
+        if (!reader.isOfLock()) {
+            find(reader.bytes(), reader.keyFrom(), reader.keyBytes(), found);
+        } else if (!locks.isEmpty()) {
+            int from = reader.keyFrom();
+            int length = reader.keyBytes();
+            asked.moveTo(reader.bytes(), from, length, hash(0, reader.bytes(), from, from + length));
+            tell(locks.get(asked), found);
+        }
+    }
+
+    /** Gives {@code found} each watch that wants the key, once for each of its selectors that do. */
+    void find(byte[] source, int from, int length, Consumer<Watch> found) {
+        int hash = 0;
+        int hashed = 0;
+        for (Map.Entry<Integer, Map<Bytes, Set<Watch>>> entry : prefixes.entrySet()) {
+            int prefixBytes = entry.getKey();
+            if (prefixBytes > length) {
+                break;
+            }
+            hash = hash(hash, source, from + hashed, from + prefixBytes);
+            hashed = prefixBytes;
+            asked.moveTo(source, from, prefixBytes, hash);
+            tell(entry.getValue().get(asked), found);
+        }
+        if (!keys.isEmpty()) {
+            asked.moveTo(source, from, length, hash(hash, source, from + hashed, from + length));
+            tell(keys.get(asked), found);
+        }
+    }
+
+    private static void tell(@Nullable Set<Watch> watches, Consumer<Watch> found) {
+        if (watches != null) {
+            watches.forEach(found);
+        }
+    }
+}

@@ -1,0 +1,68 @@
+package io.balsa.api.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.balsa.api.InProcessNode;
+import io.balsa.api.TestServer;
+import io.balsa.node.Refusal;
+import io.balsa.raft.Member;
+import io.balsa.raft.Membership;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+/** {@code /v1/cluster} and {@code /readyz} in states that real servers pass through too quickly to observe. */
+class HealthContractTest {
+    @RegisterExtension
+    private static final TestServer server = new TestServer();
+
+    @Test
+    void peersThatNeverRespondAreNotCounted() {
+        server.others.hold();
+        try {
+            JsonNode cluster = server.get("/v1/cluster").json();
+            assertThat(cluster.path("health").asText()).isEqualTo("unknown");
+            assertThat(cluster.path("failureTolerance").asInt()).isEqualTo(1);
+            assertThat(cluster.path("currentFailureTolerance").asInt(-1)).isZero();
+            assertThat(cluster.path("members").findValuesAsText("health")).containsExactly("up", "unknown", "unknown");
+            assertThat(cluster.path("findings").toString()).contains("timed out after 500 ms");
+        } finally {
+            server.others.release();
+        }
+    }
+
+    @Test
+    void aStuckLeaderDoesNotTrustItsLastStatus() {
+        server.turnAgeMillis.set(60_000);
+        JsonNode cluster = server.get("/v1/cluster").json();
+        assertThat(cluster.path("health").asText()).isEqualTo("unavailable");
+        assertThat(cluster.at("/findings/0/what").asText()).contains("stuck for 60 s");
+    }
+
+    @Test
+    void aWipedServerIsNotReadyUntilItsVoteCounts() {
+        Membership before = server.node.membership();
+        server.node.refuse(Refusal.NOT_LEADER, InProcessNode.OTHER);
+        try {
+            server.node.membership(Membership.NONE);
+            assertThat(server.get("/readyz").status()).isEqualTo(503);
+            assertThat(readyAs(before, Member.Standing.VOTER, "the lost directory"))
+                    .isEqualTo(503);
+            assertThat(readyAs(before, Member.Standing.JOINING, "d1")).isEqualTo(503);
+            assertThat(server.get("/readyz?verbose").text()).contains("[-] it has not finished joining");
+            assertThat(readyAs(before, Member.Standing.VOTER, "d1")).isEqualTo(200);
+            assertThat(readyAs(before, Member.Standing.LEARNER, "d1")).isEqualTo(200);
+        } finally {
+            server.node.membership(before);
+        }
+    }
+
+    private static int readyAs(Membership base, Member.Standing standing, String directoryId) {
+        List<Member> members = new ArrayList<>(base.members());
+        members.set(0, new Member(InProcessNode.OWN, standing, directoryId, "127.0.0.1:9081"));
+        server.node.membership(new Membership(base.revision(), base.clusterId(), members));
+        return server.get("/readyz").status();
+    }
+}

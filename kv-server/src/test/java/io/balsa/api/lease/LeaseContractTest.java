@@ -1,0 +1,75 @@
+package io.balsa.api.lease;
+
+import static io.balsa.api.TestServer.utf8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.balsa.api.TestServer;
+import io.balsa.api.TestServer.Answer;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** What {@code /v1/leases} and keys that end promise; each answer is also held against the OpenAPI document. */
+class LeaseContractTest {
+    @RegisterExtension
+    private static final TestServer server = new TestServer();
+
+    private static Answer grant(String ttl) {
+        return server.send("POST", "/v1/leases", utf8("{\"ttl\":\"" + ttl + "\"}"));
+    }
+
+    @Test
+    void keysEndWithTheirLease() {
+        Answer granted = grant("30s");
+        assertThat(granted.status()).isEqualTo(201);
+        assertThat(granted.json().path("ttlMillis").asLong()).isEqualTo(30_000);
+        long lease = granted.json().path("lease").asLong();
+        String uri = "/v1/leases/" + lease;
+        assertThat(server.put("/v1/kv/l/a?lease=" + lease, "x")
+                        .json()
+                        .path("lease")
+                        .asLong())
+                .isEqualTo(lease);
+        assertThat(server.get("/v1/kv/l/a").json().path("lease").asLong()).isEqualTo(lease);
+        server.send(
+                "POST",
+                "/v1/txn",
+                utf8("{\"then\":[{\"put\":{\"key\":\"l/b\",\"value\":\"\",\"lease\":" + lease + "}}]}"));
+        assertThat(server.get(uri).json().path("keys").asInt()).isEqualTo(2);
+        assertThat(server.get(uri).json().path("remainingMillis").asLong()).isBetween(1L, 30_000L);
+        assertThat(server.send("POST", uri + "/keepalive", null).text()).isEqualTo(granted.text());
+        assertThat(server.delete(uri).json().path("deleted").asInt()).isEqualTo(2);
+        assertThat(server.get("/v1/kv/l/a").status()).isEqualTo(404);
+        assertThat(server.send("POST", uri + "/keepalive", null).code()).isEqualTo("lease_not_found");
+        assertThat(server.put("/v1/kv/l/a?lease=" + lease, "x").code()).isEqualTo("lease_not_found");
+    }
+
+    @Test
+    void aKeyWithATtlTellsItsLease() {
+        for (Answer written : new Answer[] {
+            server.put("/v1/kv/l/t?ttl=24h", "x"), server.send("POST", "/v1/kv/l/q/?ttl=1500ms", utf8("x"))
+        }) {
+            long lease = written.json().path("lease").asLong();
+            assertThat(lease).isEqualTo(written.json().path("modRevision").asLong());
+            assertThat(server.get("/v1/leases/" + lease).json().path("keys").asInt())
+                    .isEqualTo(1);
+        }
+        server.put("/v1/kv/l/t", "stays");
+        assertThat(server.get("/v1/kv/l/t").json().has("lease")).isFalse();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"", "30", "1.5s", "999ms", "0s", "366d", "999999999d", "-1s", "30 s", "forever"})
+    void whatIsNoTtlIsRefused(String ttl) {
+        assertThat(grant(ttl).text()).contains("a ttl is a time like 30s");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"ttl=1s&lease=7", "lease=0", "lease=x", "lease=", "ttl="})
+    void aKeyHasOneLeaseOrNone(String query) {
+        Answer refused = server.put("/v1/kv/l/no?" + query, "x");
+        assertThat(refused.status()).isEqualTo(400);
+        assertThat(server.get("/v1/kv/l/no").status()).isEqualTo(404);
+    }
+}

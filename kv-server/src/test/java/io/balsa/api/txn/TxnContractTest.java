@@ -1,0 +1,230 @@
+package io.balsa.api.txn;
+
+import static io.balsa.api.TestServer.utf8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.balsa.api.InProcessNode;
+import io.balsa.api.TestServer;
+import io.balsa.api.TestServer.Answer;
+import io.balsa.node.Refusal;
+import io.balsa.node.SpaceShortage;
+import java.nio.charset.StandardCharsets;
+import java.util.Collections;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** What {@code /v1/txn} and appends promise; each answer is also held against the OpenAPI document. */
+class TxnContractTest {
+    @RegisterExtension
+    private static final TestServer server = new TestServer();
+
+    private static Answer txn(String body, String... headers) {
+        return server.send("POST", "/v1/txn", utf8(body.replace('\'', '"')), headers);
+    }
+
+    @Test
+    void eitherBranchAnswersAsTheSingleRoutesDo() {
+        long revision =
+                server.put("/v1/kv/t/a", "old").json().path("modRevision").asLong();
+        String body = "{'if':[{'key':'t/a','modRevision':" + revision + "},{'key':'t/b','exists':false}],"
+                + "'then':[{'put':{'key':'t/a','value':'x'}},{'incr':{'key':'t/n','by':41}},{'get':{'key':'t/a'}},"
+                + "{'get':{'key':'t/none'}},{'delete':{'key':'t/none'}}],'else':[{'get':{'key':'t/a'}}]}";
+        Answer first = txn(body);
+        assertThat(first.status()).isEqualTo(200);
+        long next = revision + 1;
+        assertThat(first.text().strip())
+                .isEqualTo(("{'succeeded':true,'revision':N,'results':["
+                                + "{'key':'t/a','version':2,'createRevision':O,'modRevision':N},"
+                                + "{'value':41,'key':'t/n','version':1,'createRevision':N,'modRevision':N},"
+                                + "{'key':'t/a','value':'x','encoding':'utf8','version':2,'createRevision':O,'modRevision':N},"
+                                + "null,{'deleted':0,'revision':N}]}")
+                        .replace('\'', '"')
+                        .replace("N", Long.toString(next))
+                        .replace("O", Long.toString(revision)));
+        assertThat(first.header("kv-revision")).isEqualTo(Long.toString(next));
+        JsonNode second = txn(body).json();
+        assertThat(second.path("succeeded").asBoolean()).isFalse();
+        assertThat(second.path("revision").asLong()).isEqualTo(next);
+        assertThat(second.at("/results/0/value").asText()).isEqualTo("x");
+    }
+
+    @Test
+    void everyConditionComparesByEquality() {
+        server.send("PUT", "/v1/kv/t/c", new byte[] {'a', (byte) 0xff, 0});
+        server.put("/v1/kv/t/d", "d");
+        assertThat(txn("{'if':[{'key':'t/c','value':'Yf8A','encoding':'base64'},{'key':'t/c','version':1},"
+                                + "{'key':'t/d','value':'d'},{'key':'t/d','exists':true},{'key':'t/x','createRevision':0}],"
+                                + "'then':[]}")
+                        .json()
+                        .path("succeeded")
+                        .asBoolean())
+                .isTrue();
+        for (String wrong : new String[] {"'version':2", "'value':'x'", "'exists':false", "'createRevision':0"}) {
+            assertThat(txn("{'if':[{'key':'t/d'," + wrong + "}],'then':[]}")
+                            .json()
+                            .path("succeeded")
+                            .asBoolean())
+                    .as(wrong)
+                    .isFalse();
+        }
+    }
+
+    @Test
+    void aCounterThatIsNoNumberChangesNothing() {
+        server.put("/v1/kv/t/word", "one");
+        Answer refused = txn("{'then':[{'put':{'key':'t/new','value':'x'}},{'incr':{'key':'t/word'}}]}");
+        assertThat(refused.status()).isEqualTo(409);
+        assertThat(refused.code()).isEqualTo("not_a_number");
+        assertThat(refused.json().path("outcome").asText()).isEqualTo("not_applied");
+        assertThat(server.get("/v1/kv/t/new").status()).isEqualTo(404);
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            quoteCharacter = '`',
+            value = {
+                "[] | the body is like",
+                "{ | the body is not JSON",
+                "{'if':[]} | 'then' or 'else'",
+                "{'then':[],'than':[]} | 'than' is not known",
+                "{'then':[],'then':[]} | 'then' is there twice",
+                "{'then':[]}{} | something follows",
+                "{'then':{}} | 'then' is an array",
+                "{'then':[7]} | then[0]: an operation is like",
+                "{'then':[{}]} | then[0]: an operation is like",
+                "{'then':[{'get':{'key':'a'}},{'push':{'key':'a'}}]} | then[1]: 'push' is not known",
+                "{'then':[{'get':{'key':'a'},'put':{'key':'b','value':''}}]} | then[0]: an entry is one operation",
+                "{'then':[{'get':'a'}]} | then[0]: an object is expected",
+                "{'then':[{'get':{}}]} | then[0]: 'key' is missing",
+                "{'then':[{'get':{'key':''}}]} | then[0]: the key is empty",
+                "{'then':[{'get':{'key':7}}]} | then[0]: 'key' is a string",
+                "{'then':[{'get':{'key':null}}]} | then[0]: 'key' is a string",
+                "{'then':[{'get':{'key':'a','by':1}}]} | then[0]: the member 'by' does not belong here",
+                "{'then':[{'put':{'key':'a'}}]} | then[0]: 'value' is missing",
+                "{'then':[{'put':{'key':'a','value':'?','encoding':'base64'}}]} | then[0]: the value is not base64",
+                "{'then':[{'put':{'key':'a','value':'?','encoding':'hex'}}]} | then[0]: 'encoding' is",
+                "{'then':[{'incr':{'key':'a','by':1.5}}]} | then[0]: 'by' is",
+                "{'then':[{'incr':{'key':'a','by':9223372036854775808}}]} | then[0]: 'by' does not fit into 64 bits",
+                "{'else':[{'incr':{'key':'a'}},{'delete':{'key':'a'}}]} | else[1]: the key 'a' is written twice",
+                "{'if':[{'key':'a'}],'then':[]} | if[0]: one of these is missing",
+                "{'if':[{'key':'a','version':1,'exists':true}],'then':[]} | if[0]: 'version' and 'exists' are two",
+                "{'if':[{'key':'a','version':-1}],'then':[]} | if[0]: 'version' is 0",
+                "{'if':[{'key':'a','exists':1}],'then':[]} | if[0]: 'exists' is true or false",
+            })
+    void whatIsWrongIsSaidWithItsPlace(String body, String detail) {
+        long before = server.node.writes();
+        Answer answer = txn(body);
+        assertThat(answer.status()).isEqualTo(400);
+        assertThat(answer.json().path("detail").asText()).contains(detail).doesNotContain("Exception");
+        assertThat(server.node.writes()).isEqualTo(before);
+    }
+
+    @Test
+    void theLimitsAreThoseThatAreTold() {
+        JsonNode limits = server.get("/v1/limits").json();
+        int entriesMax = limits.path("txnEntries").asInt();
+        String get = "{'get':{'key':'t/limit'}}";
+        String most = String.join(",", Collections.nCopies(entriesMax, get));
+        assertThat(txn("{'then':[" + most + "]}").json().path("results")).hasSize(entriesMax);
+        Answer many = txn("{'else':[" + most + "," + get + "]}");
+        assertThat(many.status()).isEqualTo(413);
+        assertThat(many.json().path("limit").asInt()).isEqualTo(entriesMax);
+        assertThat(server.send(
+                                "POST",
+                                "/v1/txn",
+                                new byte[limits.path("txnBytes").asInt() + 1])
+                        .json()
+                        .path("limit")
+                        .asInt())
+                .isEqualTo(limits.path("txnBytes").asInt());
+        Answer longKey = txn("{'then':[{'get':{'key':'" + "k".repeat(481) + "'}}]}");
+        assertThat(longKey.json().path("detail").asText()).startsWith("then[0]: a key has at most 480 bytes");
+        server.send("PUT", "/v1/kv/t/limit", new byte[1 << 20]);
+        Answer large = txn("{'then':[{'put':{'key':'t/new','value':'x'}}," + get + "," + get + "]}");
+        assertThat(large.status()).isEqualTo(413);
+        assertThat(large.json().path("limit").asInt())
+                .isEqualTo(limits.path("txnAnswerBytes").asInt());
+    }
+
+    @Test
+    void aTransactionThatIsSentAgainIsNotAppliedAgain() {
+        String body = "{'then':[{'incr':{'key':'t/once'}}]}";
+        Answer first = txn(body, "Idempotency-Key", "t-once");
+        assertThat(txn(body, "Idempotency-Key", "t-once").text()).isEqualTo(first.text());
+        assertThat(txn(body, "Idempotency-Key", "t-late", "Idempotency-Since", "57")
+                        .status())
+                .isEqualTo(200);
+        assertThat(server.node.lastSince()).isEqualTo(57);
+        assertThat(server.get("/v1/kv/t/once").json().path("value").asText()).isEqualTo("2");
+        assertThat(txn(body, "If-Match", "*").status()).isEqualTo(400);
+    }
+
+    @Test
+    void theLeaderIsWhereAllOfItIsSent() {
+        server.node.refuse(Refusal.NOT_LEADER, InProcessNode.OTHER);
+        assertThat(txn("{'then':[]}").header("location")).isEqualTo(TestServer.OTHER_URL + "/v1/txn");
+        assertThat(server.send("POST", "/v1/kv/t/", utf8("x")).header("location"))
+                .isEqualTo(TestServer.OTHER_URL + "/v1/kv/t/");
+        server.node.refuse(Refusal.NOT_KNOWN_TO_ALL, InProcessNode.OWN);
+        assertThat(txn("{'then':[]}").code()).isEqualTo("not_known_to_all");
+    }
+
+    /** As curl sends a file that some editors on Windows have saved. */
+    @Test
+    void aBodyInUtf16IsReadAndHeldToWhatItMeans() {
+        String body =
+                "{\"then\":[{\"put\":{\"key\":\"t/1\",\"value\":\"%s\"}},{\"put\":{\"key\":\"t/2\",\"value\":\"%<s\"}}]}";
+        assertThat(server.send("POST", "/v1/txn", body.formatted("字").getBytes(StandardCharsets.UTF_16LE))
+                        .status())
+                .isEqualTo(200);
+        // In UTF-8 each of these characters takes a byte more.
+        byte[] large = body.formatted("字".repeat(340_000)).getBytes(StandardCharsets.UTF_16LE);
+        assertThat(large).hasSizeLessThan(TxnService.BYTES_MAX);
+        assertThat(server.send("POST", "/v1/txn", large).code()).isEqualTo("too_large");
+    }
+
+    @Test
+    void onAFullDiskOnlyWhatAddsNothingPasses() {
+        server.shortage = new SpaceShortage(SpaceShortage.Kind.QUOTA, 100, 101);
+        assertThat(txn("{'then':[{'delete':{'key':'t/x'}}]}").status()).isEqualTo(200);
+        assertThat(txn("{'then':[{'incr':{'key':'t/x'}}]}").status()).isEqualTo(507);
+        assertThat(server.send("POST", "/v1/kv/t/", utf8("x")).status()).isEqualTo(507);
+    }
+
+    @Test
+    void appendedValuesAreListedInTheirOrder() {
+        for (String value : new String[] {"one", "two"}) {
+            Answer added = server.send("POST", "/v1/kv/queue%20%C3%BC/", utf8(value));
+            assertThat(added.status()).isEqualTo(201);
+            String key = added.json().path("key").asText();
+            assertThat(key).matches("queue ü/[0-9]{20}").endsWith(added.header("kv-revision"));
+            assertThat(server.get(added.header("location")).json().path("value").asText())
+                    .isEqualTo(value);
+        }
+        Answer named = server.send("POST", "/v1/kv?key=queue%20%C3%BC/", utf8("three"), "Idempotency-Key", "q-3");
+        assertThat(server.get(named.header("location")).json().path("value").asText())
+                .isEqualTo("three");
+        assertThat(server.send("POST", "/v1/kv?key=queue%20%C3%BC/", utf8("three"), "Idempotency-Key", "q-3")
+                        .text())
+                .isEqualTo(named.text());
+        assertThat(server.get("/v1/kv?prefix=queue").json().path("items"))
+                .extracting(item -> item.path("value").asText())
+                .containsExactly("one", "two", "three");
+    }
+
+    @Test
+    void aPrefixLeavesRoomForTheRevision() {
+        int most = server.get("/v1/limits").json().path("appendPrefixBytes").asInt();
+        assertThat(most).isEqualTo(460);
+        assertThat(server.send("POST", "/v1/kv/" + "p".repeat(most), utf8("x")).status())
+                .isEqualTo(201);
+        Answer longer = server.send("POST", "/v1/kv/" + "p".repeat(most + 1), utf8("x"));
+        assertThat(longer.status()).isEqualTo(413);
+        assertThat(longer.json().path("limit").asInt()).isEqualTo(most);
+        assertThat(server.send("POST", "/v1/kv/", utf8("x")).status()).isEqualTo(400);
+    }
+}

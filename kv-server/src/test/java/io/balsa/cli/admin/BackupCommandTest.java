@@ -1,0 +1,143 @@
+package io.balsa.cli.admin;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.balsa.backup.BackupHead;
+import io.balsa.cli.Terminal;
+import io.balsa.node.SnapshotEncoder;
+import java.io.ByteArrayOutputStream;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Arrays;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.io.TempDir;
+
+/** {@code balsa backup}: half a backup never has the name of a whole one. */
+final class BackupCommandTest {
+    private static final long INDEX = 57;
+
+    @RegisterExtension
+    private final Terminal terminal = new Terminal();
+
+    @TempDir
+    private Path directory;
+
+    /** Of a state without records. */
+    private static byte[] backup() throws IOException {
+        SnapshotEncoder encoder = new SnapshotEncoder(
+                new SnapshotEncoder.Source() {
+                    @Override
+                    public byte @Nullable [] nextKey() {
+                        return null;
+                    }
+
+                    @Override
+                    public byte[] value() {
+                        throw new AssertionError("there is none");
+                    }
+                },
+                INDEX,
+                1_000);
+        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+        DataOutputStream out = new DataOutputStream(bytes);
+        out.write(new BackupHead("test", INDEX, Instant.EPOCH).line().array());
+        ByteBuffer chunk = encoder.next();
+        byte[] data = new byte[chunk.remaining()];
+        chunk.get(data);
+        out.writeInt(data.length);
+        out.write(data);
+        out.writeInt(0);
+        return bytes.toByteArray();
+    }
+
+    private long files() throws IOException {
+        try (Stream<Path> files = Files.list(directory)) {
+            return files.count();
+        }
+    }
+
+    @Test
+    void aWholeBackupIsReadableByItsOwnerAlone() throws IOException {
+        Path file = directory.resolve("all.backup");
+        terminal.answer(200, backup());
+        assertThat(terminal.run("backup", file.toString())).as(terminal.err()).isZero();
+        assertThat(terminal.out()).endsWith(" bytes and is whole\n");
+        assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(file)))
+                .isEqualTo("rw-------");
+        assertThat(terminal.run("backup", file.toString())).isEqualTo(2);
+        assertThat(terminal.err()).contains("is not replaced without --force");
+        assertThat(terminal.run("backup", "--force", file.toString())).isZero();
+        assertThat(files()).isEqualTo(1);
+    }
+
+    @Test
+    void anUnavailableServerIsRetriedUntilTheTimeout() throws IOException {
+        terminal.answer(503, backup());
+        CompletableFuture<Integer> exit = CompletableFuture.supplyAsync(
+                () -> terminal.run("backup", directory.resolve("all.backup").toString(), "--timeout", "120s"));
+        await().atMost(Duration.ofSeconds(100))
+                .until(() -> exit.isDone() || terminal.seen().size() > 2);
+        terminal.answer(200, backup());
+        assertThat(exit.join()).as(terminal.err()).isZero();
+    }
+
+    @Test
+    void whatWasCutOffLeavesNothingBehind() throws IOException {
+        byte[] whole = backup();
+        for (int missing : new int[] {1, 4, 20, whole.length}) {
+            terminal.answer(200, Arrays.copyOf(whole, whole.length - missing));
+            assertThat(terminal.run("backup", directory.resolve("cut.backup").toString()))
+                    .as("without the last %d bytes", missing)
+                    .isNotZero();
+            assertThat(terminal.err()).contains("the backup cannot be used");
+            assertThat(files()).isZero();
+        }
+    }
+
+    @Test
+    void aDirectoryKeepsTheLastOnes() throws IOException {
+        for (String name : new String[] {
+            "balsa-20200101T000000Z.backup",
+            "balsa-20200102T000000Z.backup.part",
+            "balsa-20200103T000000Z.backup",
+            "balsa-20200104T000000Z.backup",
+            "balsa-20200105T000000Z.backup.part",
+            "all.backup"
+        }) {
+            Files.createFile(directory.resolve(name));
+        }
+        terminal.answer(200, backup());
+        assertThat(terminal.run("backup", directory.toString(), "--keep", "2"))
+                .as(terminal.err())
+                .isZero();
+        assertThat(terminal.out()).endsWith(" is whole; deleted 2 older\n");
+        try (Stream<Path> files = Files.list(directory)) {
+            assertThat(files.map(file -> file.getFileName().toString()).sorted())
+                    .hasSize(4)
+                    .startsWith("all.backup", "balsa-20200104T000000Z.backup", "balsa-20200105T000000Z.backup.part");
+        }
+    }
+
+    @Test
+    void whatFailsDeletesNoneOfTheOthers() throws IOException {
+        Files.createFile(directory.resolve("balsa-20200101T000000Z.backup"));
+        terminal.answer(200, new byte[0]);
+        assertThat(terminal.run("backup", directory.toString(), "--keep", "1")).isNotZero();
+        assertThat(files()).isEqualTo(1);
+        assertThat(terminal.run("backup", directory.toString(), "--keep", "0")).isEqualTo(2);
+        assertThat(terminal.run("backup", directory.resolve("new").toString(), "--keep", "1"))
+                .isEqualTo(2);
+        assertThat(terminal.err()).contains("--keep needs a directory");
+    }
+}

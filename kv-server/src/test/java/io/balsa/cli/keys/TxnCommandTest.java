@@ -1,0 +1,198 @@
+package io.balsa.cli.keys;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.sun.net.httpserver.HttpServer;
+import io.balsa.cli.Balsa;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.PrintStream;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.nio.charset.Charset;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** {@code balsa txn}: what people save is understood, or the message says where it is wrong. */
+final class TxnCommandTest {
+    private static final String FILE = """
+            {
+              "if": [{"key": "a", "modRevision": 57}, {"key": "é", "exists": false}],
+              "then": [
+                {"put": {"key": "a", "value": "x"}},
+                {"put": {"encoding": "base64", "value": "/w==", "key": "b", "lease": 1233}},
+                {"delete": {"key": "c"}},
+                {"incr": {"key": "n", "by": -1}}
+              ],
+              "else": [{"get": {"key": "a"}}, {"get": {"key": "b"}}]
+            }
+            """;
+    private static final String SENT = "{\"if\":[{\"key\":\"a\",\"modRevision\":57},{\"key\":\"é\",\"exists\":false}],"
+            + "\"then\":[{\"put\":{\"key\":\"a\",\"value\":\"x\"}},"
+            + "{\"put\":{\"key\":\"b\",\"value\":\"/w==\",\"encoding\":\"base64\",\"lease\":1233}},"
+            + "{\"delete\":{\"key\":\"c\"}},{\"incr\":{\"key\":\"n\",\"by\":-1}}],"
+            + "\"else\":[{\"get\":{\"key\":\"a\"}},{\"get\":{\"key\":\"b\"}}]}";
+    private static final String THEN = "{\"succeeded\":true,\"revision\":58,\"results\":["
+            + "{\"key\":\"a\",\"version\":2,\"createRevision\":5,\"modRevision\":58},"
+            + "{\"key\":\"b\",\"version\":1,\"createRevision\":58,\"modRevision\":58},{\"deleted\":0},{\"value\":41}]}";
+    private static final String ELSE = "{\"succeeded\":false,\"revision\":60,\"results\":["
+            + "{\"key\":\"a\",\"value\":\"now\\nhere\",\"encoding\":\"utf8\",\"version\":2,\"createRevision\":5,"
+            + "\"modRevision\":59},null]}";
+
+    private HttpServer server;
+    private volatile String answer = THEN;
+    private final List<String> seen = new ArrayList<>();
+    private final ByteArrayOutputStream out = new ByteArrayOutputStream();
+    private final ByteArrayOutputStream err = new ByteArrayOutputStream();
+
+    @BeforeEach
+    void start() throws IOException {
+        server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 16);
+        server.createContext("/v1/txn", exchange -> {
+            seen.add(new String(exchange.getRequestBody().readAllBytes(), StandardCharsets.UTF_8));
+            byte[] bytes = answer.getBytes(StandardCharsets.UTF_8);
+            exchange.sendResponseHeaders(200, bytes.length);
+            exchange.getResponseBody().write(bytes);
+            exchange.close();
+        });
+        server.start();
+    }
+
+    @AfterEach
+    void stop() {
+        server.stop(0);
+    }
+
+    @Test
+    void thenExitsWithZeroAndShowsEachResult() {
+        assertThat(run(FILE.getBytes(StandardCharsets.UTF_8))).isZero();
+        assertThat(seen).containsExactly(SENT);
+        assertThat(text(out)).isEqualTo("""
+                then at revision 58
+                put     a  updated
+                put     b  created
+                delete  c  no such key
+                incr    n  41
+                """);
+    }
+
+    @Test
+    void elseExitsWithThreeAndKeepsAValueOnItsLine() {
+        answer = ELSE;
+        assertThat(run(FILE.getBytes(StandardCharsets.UTF_8))).isEqualTo(3);
+        assertThat(text(out)).isEqualTo("""
+                else at revision 60
+                get  a  now\uFFFDhere
+                get  b  no such key
+                """);
+    }
+
+    @Test
+    void jsonIsTheServersOwn() {
+        assertThat(run(FILE.getBytes(StandardCharsets.UTF_8), "-o", "json")).isZero();
+        assertThat(text(out)).isEqualTo(THEN + "\n");
+        out.reset();
+        answer = ELSE;
+        assertThat(run(FILE.getBytes(StandardCharsets.UTF_8), "-o", "json")).isEqualTo(3);
+        assertThat(text(out)).isEqualTo(ELSE + "\n");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"UTF-8, false", "UTF-8, true", "UTF-16LE, true", "UTF-16LE, false", "UTF-16BE, true", "UTF-16BE, false"
+    })
+    void everyWayToSaveTheFileGivesTheSame(String encoding, boolean mark, @TempDir Path directory) throws IOException {
+        for (String lineEnd : List.of("\n", "\r\n")) {
+            for (String end : List.of("", lineEnd, lineEnd + "  " + lineEnd + lineEnd)) {
+                String text = (mark ? "\uFEFF" : "") + FILE.strip().replace("\n", lineEnd) + end;
+                Path file = directory.resolve("été.json");
+                Files.write(file, text.getBytes(Charset.forName(encoding)));
+                assertThat(run(new byte[0], file.toString())).as(text(err)).isZero();
+            }
+        }
+        assertThat(seen).hasSize(6).containsOnly(SENT);
+    }
+
+    @Test
+    void mistakesAreNamedWithTheirLine() {
+        assertMistake("line 3: 'put' needs 'value'", "{", "'then': [", "{'put': {'key': 'a'", "}}", "]}");
+        assertMistake("line 2: 'modRevison'", "{'if': [", "{'key': 'a', 'modRevison': 57}]}");
+        assertMistake("line 3: a modRevision is 0, for", "{'if': [{", "'key': 'a',", "'modRevision': -1", "}]}");
+        assertMistake("line 1: a condition compares one thing", "{'if': [{'key': 'a', 'version': 5, 'exists': true}]}");
+        assertMistake("line 2: 'by' is a whole number", "{'then': [", "{'incr': {'key': 'a', 'by': 'x'}}]}");
+        assertMistake("line 2: 'by' is a whole number", "{'then': [", "{'incr': {'key': 'a', 'by': 1.5}}]}");
+        assertMistake("line 2: 'value' is a text", "{'then': [", "{'put': {'value': [null, {}], 'key': 'a'}}]}");
+        assertMistake("line 1: 'set' is not known; known are: put", "{'then': [{'set': {'key': 'a'}}]}");
+        assertMistake("line 1: neither 'then' nor 'else'", "{'if': []}");
+        assertMistake("line 2: 'when' is not known", "{", "'when': []}");
+        assertMistake("line 2: 'then' is a list", "{", "'then': {}}");
+        assertMistake(
+                "line 1: an operation does one thing", "{'then': [{'get': {'key': 'a'}, 'delete': {'key': 'b'}}]}");
+        assertMistake("line 3: Unexpected character ('}'", "{'then': [", "{'get': {'key': 'a'}},", "}");
+        assertMistake("line 2: Duplicate field 'key'", "{'then': [", "{'get': {'key': 'a', 'key': 'b'}}]}");
+        assertMistake("line 3: something follows", "{'then': [", "]}", "{}");
+        assertMistake("line 2: Unexpected end-of-input", "{'then': [", "{'get': {'key': 'a'}");
+        assertMistake("line 1: a transaction is like {\"if\":", "[]");
+        assertMistake(
+                "line 1: 'value' is no base64",
+                "{'then': [{'put': {'key': 'a', 'value': 'x', 'encoding': 'base64'}}]}");
+        assertMistake("standard input is empty; a transaction is like", "", " ");
+        assertThat(seen).isEmpty();
+    }
+
+    @Test
+    void syntaxErrorsDoNotMentionParserSettings() {
+        for (String value : List.of("NaN", "-Infinity", "+1", "/* one */ 1", "1]", "1", "\u001e1", "1".repeat(2_000))) {
+            assertMistake("line 2: ", "{'then': [", "{'incr': {'key': 'a', 'by': " + value + " ");
+            assertThat(text(err)).doesNotContain("Feature", "`", "Source", "enabl");
+        }
+    }
+
+    @Test
+    void bytesOfAnotherEncodingAreNamedWithTheirLine() {
+        assertThat(run("{\n\"then\": [{\"get\": {\"key\": \"é\"}}]}".getBytes(StandardCharsets.ISO_8859_1)))
+                .isEqualTo(2);
+        assertThat(text(err))
+                .isEqualTo("balsa: standard input: line 2: the byte 0xE9 is no UTF-8 there; save the file as UTF-8\n");
+    }
+
+    @Test
+    void missingFileIsNamed() {
+        assertThat(run(new byte[0], "/does/not/exist.json")).isEqualTo(2);
+        assertThat(text(err)).isEqualTo("balsa: cannot read /does/not/exist.json\n");
+    }
+
+    private void assertMistake(String expected, String... lines) {
+        err.reset();
+        String file = String.join("\r\n", lines).replace('\'', '"');
+        assertThat(run(file.getBytes(StandardCharsets.UTF_8))).as(file).isEqualTo(2);
+        assertThat(text(err))
+                .startsWith("balsa: standard input")
+                .contains(expected)
+                .hasLineCount(1);
+    }
+
+    private int run(byte[] stdin, String... arguments) {
+        List<String> all = new ArrayList<>(List.of("txn", "--endpoints"));
+        all.add("http://127.0.0.1:" + server.getAddress().getPort());
+        all.addAll(List.of(arguments));
+        return Balsa.commandLine(
+                        new ByteArrayInputStream(stdin),
+                        new PrintStream(out, true, StandardCharsets.UTF_8),
+                        new PrintStream(err, true, StandardCharsets.UTF_8))
+                .execute(all.toArray(String[]::new));
+    }
+
+    private static String text(ByteArrayOutputStream stream) {
+        return stream.toString(StandardCharsets.UTF_8);
+    }
+}

@@ -1,0 +1,152 @@
+package io.balsa.cli.keys;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import com.sun.net.httpserver.HttpServer;
+import io.balsa.cli.Balsa;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.io.PrintStream;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/** {@code balsa watch}: one line a change, whatever is in it, and an end when nobody reads. */
+@Timeout(60)
+final class WatchCommandTest {
+    private static final String EVENTS = """
+            {"type":"put","revision":40,"key":"app/a","value":"1\\n2\\u001b[31m","encoding":"utf8","version":1,"createRevision":40,"modRevision":40,"more":true}
+            {"type":"progress","revision":57}
+            {"type":"put","revision":58,"key":"app/\\r\\nb","value":"/w==","encoding":"base64","version":2,"createRevision":50,"modRevision":58}
+            {"type":"delete","revision":59,"key":"app/a"}
+            """;
+
+    private final ExecutorService threads = Executors.newCachedThreadPool();
+    private final List<String> seen = new CopyOnWriteArrayList<>();
+    private final ByteArrayOutputStream err = new ByteArrayOutputStream();
+    private HttpServer server;
+    private volatile String events = EVENTS;
+
+    @BeforeEach
+    void start() throws IOException {
+        server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 16);
+        server.setExecutor(threads);
+        server.createContext("/v1/watch", exchange -> {
+            seen.add(exchange.getRequestURI().toString());
+            exchange.sendResponseHeaders(200, 0);
+            exchange.getResponseBody().write(events.getBytes(StandardCharsets.UTF_8));
+            exchange.getResponseBody().flush(); // And goes on.
+        });
+        server.start();
+    }
+
+    @AfterEach
+    void stop() {
+        server.stop(0);
+        threads.shutdownNow();
+    }
+
+    @Test
+    void eachChangeIsALineForPeople() {
+        assertThat(linesOf(3, "app/", "--initial"))
+                .containsExactly(
+                        "40  put     app/a  1\uFFFD2\uFFFD[31m",
+                        "58  put     app/\uFFFD\uFFFDb  \uFFFD",
+                        "59  delete  app/a");
+        assertThat(seen).containsExactly("/v1/watch?prefix=app%2F&initial");
+    }
+
+    @Test
+    void eachChangeIsADocumentForPrograms() {
+        assertThat(linesOf(4, "app/", "--initial", "-o", "json"))
+                .containsExactly(
+                        "{\"type\":\"put\",\"revision\":40,\"key\":\"app/a\",\"value\":\"1\\n2\\u001B[31m\",\"encoding\":\"utf8\","
+                                + "\"version\":1,\"createRevision\":40,\"modRevision\":40}",
+                        "{\"type\":\"progress\",\"revision\":57}",
+                        "{\"type\":\"put\",\"revision\":58,\"key\":\"app/\\r\\nb\",\"value\":\"/w==\",\"encoding\":\"base64\","
+                                + "\"version\":2,\"createRevision\":50,\"modRevision\":58}",
+                        "{\"type\":\"delete\",\"revision\":59,\"key\":\"app/a\"}");
+    }
+
+    @Test
+    void whatWasLostIsSaid() {
+        events = "{\"type\":\"compacted\",\"oldest\":50}\n"
+                + EVENTS.lines().skip(1).reduce("", (a, b) -> a + b + "\n");
+        assertThat(linesOf(3, "--from", "12", "-o", "json"))
+                .startsWith(
+                        "{\"type\":\"reset\",\"revision\":11}",
+                        "{\"type\":\"put\",\"revision\":58,\"key\":\"app/\\r\\nb\","
+                                + "\"value\":\"/w==\",\"encoding\":\"base64\",\"version\":2,\"createRevision\":50,\"modRevision\":58}");
+        assertThat(linesOf(2, "--from", "12")).first().asString().startsWith("58  put");
+        assertThat(err.toString(StandardCharsets.UTF_8)).isEqualTo("balsa: changes behind revision 11 were lost\n");
+        assertThat(seen).containsOnly("/v1/watch?prefix=&from=12");
+    }
+
+    @Test
+    void withoutAServerItSaysSoAndGoesOn() {
+        int port = server.getAddress().getPort();
+        server.stop(0);
+        CompletableFuture<Integer> exit = run(OutputStream.nullOutputStream(), port, "app/");
+        await().until(() -> err.size() > 0);
+        assertThat(err.toString(StandardCharsets.UTF_8))
+                .startsWith("balsa: no server to watch at, trying on: http://127.0.0.1:" + port)
+                .hasLineCount(1);
+        assertThat(exit).isNotDone();
+    }
+
+    @Test
+    void mistakesAreRefused() {
+        assertThat(run(OutputStream.nullOutputStream(), 1, "a", "--from", "0").join())
+                .isEqualTo(2);
+        assertThat(run(OutputStream.nullOutputStream(), 1, "a", "b").join()).isEqualTo(2);
+    }
+
+    /** Reads so many lines and goes away, whereupon the command ends, with success and without a word. */
+    private List<String> linesOf(int count, String... arguments) {
+        err.reset();
+        ByteArrayOutputStream read = new ByteArrayOutputStream();
+        OutputStream reader = new OutputStream() {
+            private int lines;
+
+            @Override
+            public void write(int b) throws IOException {
+                if (lines == count) {
+                    throw new IOException("Broken pipe");
+                }
+                read.write(b);
+                lines += b == '\n' ? 1 : 0;
+                if (lines == count) {
+                    throw new IOException("Broken pipe");
+                }
+            }
+        };
+        int port = server.getAddress().getPort();
+        assertThat(run(reader, port, arguments).join()).isZero();
+        return read.toString(StandardCharsets.UTF_8).lines().toList();
+    }
+
+    private CompletableFuture<Integer> run(OutputStream out, int port, String... arguments) {
+        List<String> all = new ArrayList<>(List.of("watch", "--endpoints", "http://127.0.0.1:" + port));
+        all.addAll(List.of(arguments));
+        return CompletableFuture.supplyAsync(
+                () -> Balsa.commandLine(
+                                new ByteArrayInputStream(new byte[0]),
+                                new PrintStream(out, true, StandardCharsets.UTF_8),
+                                new PrintStream(err, true, StandardCharsets.UTF_8))
+                        .execute(all.toArray(String[]::new)),
+                threads);
+    }
+}

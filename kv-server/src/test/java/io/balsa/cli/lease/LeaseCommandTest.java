@@ -1,0 +1,116 @@
+package io.balsa.cli.lease;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.balsa.cli.Terminal;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+/** {@code balsa lease}. */
+@Timeout(60)
+final class LeaseCommandTest {
+    @RegisterExtension
+    private final Terminal terminal = new Terminal();
+
+    @Test
+    void grantPrintsTheNumberForTheNextCommand() {
+        terminal.answer(201, "{\"lease\":1233,\"ttlMillis\":30000}");
+        assertThat(terminal.run("lease", "grant", "30s")).isZero();
+        assertThat(terminal.run("lease", "grant", "500m", "-o", "json")).isZero();
+        assertThat(terminal.out()).isEqualTo("1233\n{\"lease\":1233,\"ttlMillis\":30000000}\n");
+        assertThat(terminal.seen())
+                .containsExactly(
+                        "POST /v1/leases {\"ttl\":\"30s\"} Idempotency-Key",
+                        "POST /v1/leases {\"ttl\":\"30000s\"} Idempotency-Key");
+    }
+
+    @Test
+    void getTellsWhenTheLeaseEnds() {
+        terminal.answer(200, "{\"lease\":1233,\"ttlMillis\":30000,\"remainingMillis\":21999,\"keys\":1}");
+        assertThat(terminal.run("lease", "get", "1233")).isZero();
+        assertThat(terminal.run("lease", "get", "1233", "-o", "json")).isZero();
+        assertThat(terminal.out()).isEqualTo("""
+                ends in 22s of 30s, with 1 key
+                {"lease":1233,"ttlMillis":30000,"remainingMillis":21999,"keys":1}
+                """);
+    }
+
+    @Test
+    void getShowsNoMoreThanTheWholeTime() {
+        terminal.answer(200, "{\"lease\":1233,\"ttlMillis\":3000,\"remainingMillis\":3010,\"keys\":0}");
+        assertThat(terminal.run("lease", "get", "1233")).isZero();
+        assertThat(terminal.out()).isEqualTo("ends in 3s of 3s, with 0 keys\n");
+    }
+
+    @Test
+    void revokeTellsHowManyKeysEnded() {
+        terminal.answer(200, "{\"deleted\":2,\"revision\":60}");
+        assertThat(terminal.run("lease", "revoke", "1233")).isZero();
+        assertThat(terminal.run("lease", "revoke", "1233", "-o", "json")).isZero();
+        assertThat(terminal.out()).isEqualTo("ended, with 2 keys\n{\"lease\":1233,\"deleted\":2}\n");
+        assertThat(terminal.seen()).containsOnly("DELETE /v1/leases/1233  Idempotency-Key");
+    }
+
+    @Test
+    void keepaliveOnceRenewsItOnceAndDoesNotEndIt() {
+        terminal.answer(200, "{\"lease\":1233,\"ttlMillis\":30000}");
+        assertThat(terminal.run("lease", "keepalive", "1233", "--once")).isZero();
+        assertThat(terminal.out()).isEqualTo("lease 1233 has its whole time again\n");
+        assertThat(terminal.seen()).containsExactly("POST /v1/leases/1233/keepalive ");
+    }
+
+    @Test
+    void keepaliveRenewsUntilTheLeaseIsLostAndExitsWithOne() {
+        terminal.answer(200, "{}"); // Of a server that has lost its mind: it is asked again.
+        terminal.answerOnce("{\"lease\":1233,\"ttlMillis\":1500}");
+        terminal.answerOnce("{\"lease\":1233,\"ttlMillis\":1500}");
+        assertThat(terminal.run("lease", "keepalive", "1233")).isEqualTo(1);
+        assertThat(terminal.out()).isEqualTo("lease 1233 is kept alive until Ctrl-C\n");
+        assertThat(terminal.err())
+                .startsWith("balsa: lease 1233 is lost: not renewed within 1000 ms")
+                .hasLineCount(1);
+        assertThat(terminal.seen()).hasSizeGreaterThan(3);
+    }
+
+    @Test
+    void exitIsOneWhenTheLeaseIsOver() {
+        terminal.problem(404, "lease_not_found", "not_applied");
+        for (String command : List.of("get", "keepalive", "revoke")) {
+            terminal.clear();
+            assertThat(terminal.run("lease", command, "1233")).as(command).isEqualTo(1);
+            assertThat(terminal.err()).contains("lease_not_found").hasLineCount(1);
+            assertThat(terminal.out()).isEmpty();
+        }
+    }
+
+    @Test
+    void mistakesAreRefused() {
+        for (List<String> wrong : List.of(
+                List.of("grant", "30"),
+                List.of("grant", "0s"),
+                List.of("grant", "366d"),
+                List.of("get", "x"),
+                List.of("get", "0"),
+                List.of("revoke", "-5"),
+                List.of("keepalive"),
+                List.of("grant"))) {
+            assertThat(terminal.run("lease", wrong.get(0), wrong.size() > 1 ? wrong.get(1) : "--once"))
+                    .as(wrong.toString())
+                    .isEqualTo(2);
+        }
+        assertThat(terminal.seen()).isEmpty();
+    }
+
+    @Test
+    void listFollowsTheCursorPastAnEmptyPage() {
+        terminal.answerOnce("{\"items\":[],\"more\":true,\"cursor\":\"7\"}");
+        String item =
+                "{\"lease\":9,\"ttlMillis\":30000,\"remainingMillis\":2000,\"keys\":1,\"owner\":null,\"lock\":\"job\"}";
+        terminal.answer(200, "{\"items\":[" + item + "],\"more\":false}");
+        assertThat(terminal.run("lease", "list", "--output", "json")).isZero();
+        assertThat(terminal.out()).isEqualTo(item + "\n");
+        assertThat(terminal.seen().get(1)).contains("cursor=7");
+    }
+}

@@ -1,0 +1,47 @@
+package io.balsa.http;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import org.junit.jupiter.api.Test;
+
+class TokenBucketTest {
+    private static final long SECOND = 1_000_000_000;
+
+    private long now = Long.MAX_VALUE - 5 * SECOND; // The clock may begin anywhere, and go over its end.
+
+    private final TokenBucket ten = new TokenBucket(10, now);
+
+    private int spendAll() {
+        int spent = 0;
+        while (!ten.isSpent(now)) {
+            ten.spend(1, now);
+            spent++;
+        }
+        return spent;
+    }
+
+    @Test
+    void aSecondsWorthIsSavedAndNoMore() {
+        assertThat(spendAll()).isEqualTo(11); // The last one is paid for later.
+        now += SECOND / 2;
+        assertThat(spendAll()).isEqualTo(5);
+        now += 100 * SECOND;
+        assertThat(spendAll()).isEqualTo(11);
+    }
+
+    @Test
+    void whatIsBegunMayBeFinishedAndIsPaidForAfterwards() {
+        ten.spend(60, now);
+        now += 4 * SECOND;
+        assertThat(ten.isSpent(now)).isTrue();
+        now += SECOND;
+        assertThat(ten.isSpent(now)).isFalse();
+    }
+
+    @Test
+    void withoutALimitNothingIsEverSpent() {
+        TokenBucket endless = new TokenBucket(0, now);
+        endless.spend(Long.MAX_VALUE, now);
+        assertThat(endless.isSpent(now)).isFalse();
+    }
+}

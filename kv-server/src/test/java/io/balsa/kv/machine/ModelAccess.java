@@ -1,0 +1,288 @@
+package io.balsa.kv.machine;
+
+import io.balsa.kv.AccessCommand;
+import io.balsa.kv.Command;
+import io.balsa.kv.Credential;
+import io.balsa.kv.Key;
+import io.balsa.kv.KeyRange;
+import io.balsa.kv.LeaseCommand;
+import io.balsa.kv.Outcome.AccessChanged.Result;
+import io.balsa.kv.RandomCommands;
+import io.balsa.kv.Role;
+import io.balsa.kv.TxnOperation;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/** Who may do what, once more and plainly: all that a command needs is listed, and each is looked for in every grant. */
+final class ModelAccess {
+    /** Something that is asked of a range of keys or locks; any one of the rights will do. */
+    private record Need(List<Role.Right> anyOf, KeyRange range) {}
+
+    private final TreeMap<String, Role> roles = new TreeMap<>();
+    private final TreeMap<String, List<String>> users = new TreeMap<>();
+    private final Map<Credential, String> tokens = new HashMap<>();
+    private final Map<Long, String> owners = new HashMap<>();
+    private final Set<Credential> revoked = new HashSet<>();
+    private boolean on;
+    private boolean version5;
+    private boolean turnedOff;
+
+    void upgrade() {
+        turnedOff = isTurnedOff();
+        version5 = true;
+    }
+
+    boolean isVersion5() {
+        return version5;
+    }
+
+    boolean isTurnedOff() {
+        return version5 ? turnedOff : !on && users.containsKey("operator");
+    }
+
+    boolean isOn() {
+        return on;
+    }
+
+    @Nullable
+    String userOf(Credential credential) {
+        if (credential.equals(Credential.SERVER)) {
+            return "operator";
+        }
+        String named = users.keySet().stream()
+                .filter(name -> Credential.ofCertificate(name).equals(credential))
+                .findAny()
+                .orElse(null);
+        return named == null ? tokens.get(credential) : named;
+    }
+
+    void owns(long lease, String user) {
+        owners.put(lease, user);
+    }
+
+    private List<Role> rolesOf(String user) {
+        List<Role> all = new ArrayList<>();
+        for (String name : users.getOrDefault(user, List.of())) {
+            Role role = roles.get(name);
+            if (role != null) {
+                all.add(role);
+            }
+        }
+        return all;
+    }
+
+    private boolean isOperator(String user) {
+        return users.getOrDefault(user, List.of()).contains("operator")
+                || rolesOf(user).stream().anyMatch(role -> role.cluster() == Role.OfCluster.OPERATE);
+    }
+
+    /** Whether the user may do that. A lease that is gone is nobody's. */
+    boolean may(String user, Command command, ModelLeases existing) {
+        if (command instanceof Command.Once once) {
+            return may(user, once.command(), existing);
+        }
+        if (command instanceof AccessCommand || command instanceof LeaseCommand.Elapsed) {
+            return isOperator(user);
+        }
+        List<Need> needs = new ArrayList<>();
+        List<Long> leases = new ArrayList<>();
+        gather(command, needs, leases);
+        if (version5 && !isOperator(user) && !mayUse(user, command, leases, existing)) {
+            return false;
+        }
+        boolean all = users.getOrDefault(user, List.of()).contains("operator");
+        return (all || needs.stream().allMatch(need -> has(user, need)))
+                && leases.stream()
+                        .allMatch(lease -> !existing.has(lease)
+                                || user.equals(owners.getOrDefault(lease, user))
+                                || isOperator(user));
+    }
+
+    private boolean mayUse(String user, Command command, List<Long> leases, ModelLeases existing) {
+        Command inner = command instanceof Command.Fenced fenced ? fenced.command() : command;
+        boolean writesOrLocks = rolesOf(user).stream()
+                .flatMap(role -> role.grants().stream())
+                .anyMatch(grant -> (grant.rights() & (Role.Right.WRITE.bit | Role.Right.LOCK.bit)) != 0);
+        boolean usesLease = inner instanceof LeaseCommand.Grant;
+        List<Need> needs = new ArrayList<>();
+        for (long lease : leases) {
+            if (existing.has(lease) && (inner instanceof LeaseCommand || !owners.containsKey(lease))) {
+                usesLease = true;
+                existing.keysOf(lease).forEach(key -> needs.add(need(KeyRange.of(key), Role.Right.WRITE)));
+                Key lock = existing.lockOf(lease);
+                if (lock != null) {
+                    needs.add(need(KeyRange.of(lock), Role.Right.LOCK));
+                }
+            }
+        }
+        return (!usesLease || writesOrLocks) && needs.stream().allMatch(need -> has(user, need));
+    }
+
+    private boolean has(String user, Need need) {
+        for (Role role : rolesOf(user)) {
+            for (Role.Grant grant : role.grants()) {
+                boolean fits = need.anyOf().stream().anyMatch(right -> (grant.rights() & right.bit) != 0);
+                if (fits && covers(RandomCommands.latin(grant.keys().start()), need.range())) {
+                    return true;
+                }
+            }
+        }
+        return false;
+    }
+
+    /** Whether all of the range begins with {@code prefix}. */
+    private static boolean covers(String prefix, KeyRange range) {
+        String behind = prefix.replaceAll("\u00ff+$", "");
+        if (!behind.isEmpty()) {
+            int last = behind.length() - 1;
+            behind = behind.substring(0, last) + (char) (behind.charAt(last) + 1);
+        }
+        return RandomCommands.latin(range.start()).compareTo(prefix) >= 0
+                && (behind.isEmpty()
+                        || (range.end() != null
+                                && RandomCommands.latin(range.end()).compareTo(behind) <= 0));
+    }
+
+    private static Need need(KeyRange range, Role.Right... anyOf) {
+        return new Need(List.of(anyOf), range);
+    }
+
+    private static void gather(Command command, List<Need> needs, List<Long> leases) {
+        if (command instanceof Command.Put put) {
+            needs.add(need(KeyRange.of(put.key()), Role.Right.WRITE));
+            if (put.returnPrevious()) {
+                needs.add(need(KeyRange.of(put.key()), Role.Right.READ));
+            }
+        } else if (command instanceof Command.Delete delete) {
+            needs.add(need(KeyRange.of(delete.key()), Role.Right.WRITE));
+            if (delete.returnPrevious()) {
+                needs.add(need(KeyRange.of(delete.key()), Role.Right.READ));
+            }
+        } else if (command instanceof Command.DeleteRange delete) {
+            needs.add(need(delete.range(), Role.Right.WRITE));
+        } else if (command instanceof Command.Append append) {
+            needs.add(need(KeyRange.ofPrefix(append.prefix().toBytes()), Role.Right.WRITE));
+        } else if (command instanceof Command.Attached attached) {
+            leases.add(attached.lease());
+            gather(attached.command(), needs, leases);
+        } else if (command instanceof Command.Fenced fenced) {
+            KeyRange name = KeyRange.of(fenced.name());
+            boolean gives = fenced.command() instanceof LeaseCommand.End;
+            needs.add(gives ? need(name, Role.Right.LOCK) : need(name, Role.Right.READ, Role.Right.LOCK));
+            gather(fenced.command(), needs, leases);
+        } else if (command instanceof Command.Txn txn) {
+            txn.conditions().forEach(condition -> needs.add(need(KeyRange.of(condition.key()), Role.Right.READ)));
+            txn.then().forEach(operation -> gather(operation, needs, leases));
+            txn.otherwise().forEach(operation -> gather(operation, needs, leases));
+        } else if (command instanceof LeaseCommand.Acquire acquire) {
+            needs.add(need(KeyRange.of(acquire.name()), Role.Right.LOCK));
+        } else if (command instanceof LeaseCommand.End end) {
+            leases.add(end.lease());
+        } else if (command instanceof LeaseCommand.KeepAlive keepAlive) {
+            leases.add(keepAlive.lease());
+        }
+    }
+
+    private static void gather(TxnOperation operation, List<Need> needs, List<Long> leases) {
+        KeyRange key = KeyRange.of(operation.key());
+        if (operation instanceof TxnOperation.Get || operation instanceof TxnOperation.Increment) {
+            needs.add(need(key, Role.Right.READ));
+        }
+        if (operation.writes()) {
+            needs.add(need(key, Role.Right.WRITE));
+        }
+        if (operation instanceof TxnOperation.Put put) {
+            leases.add(put.lease());
+        }
+    }
+
+    Result apply(AccessCommand command) {
+        if (command instanceof AccessCommand.Switch turn) {
+            if (turn.on() == on) {
+                return Result.NOTHING;
+            }
+            if (turn.on() && turn.token().kind != Credential.Kind.TOKEN) {
+                return Result.NO_SUCH_USER;
+            }
+            if (turn.on() && revoked.contains(turn.token())) {
+                return Result.REVOKED;
+            }
+            on = turn.on();
+            turnedOff = !on;
+            if (on) {
+                users.put("operator", List.of("operator"));
+                tokens.values().removeIf("operator"::equals);
+                tokens.put(turn.token(), "operator");
+            }
+            return Result.REPLACED;
+        }
+        if (command instanceof AccessCommand.PutRole put) {
+            String name = put.role().name();
+            return name.equals("operator") ? Result.OPERATOR_STAYS : put(roles, name, put.role());
+        }
+        if (command instanceof AccessCommand.DeleteRole delete) {
+            if (delete.name().equals("operator")) {
+                return Result.OPERATOR_STAYS;
+            }
+            boolean used = roles.containsKey(delete.name())
+                    && users.values().stream().anyMatch(names -> names.contains(delete.name()));
+            return used ? Result.IN_USE : deleted(roles.remove(delete.name()) != null);
+        }
+        if (command instanceof AccessCommand.PutUser put) {
+            if (put.name().equals("operator") && !put.roles().contains("operator")) {
+                return Result.OPERATOR_STAYS;
+            }
+            boolean known = put.roles().stream().allMatch(role -> role.equals("operator") || roles.containsKey(role));
+            return known ? put(users, put.name(), put.roles()) : Result.NO_SUCH_ROLE;
+        }
+        if (command instanceof AccessCommand.DeleteUser delete) {
+            if (delete.name().equals("operator")) {
+                return Result.OPERATOR_STAYS;
+            }
+            tokens.values().removeIf(delete.name()::equals);
+            return deleted(users.remove(delete.name()) != null);
+        }
+        return applyToTokens(command);
+    }
+
+    private Result applyToTokens(AccessCommand command) {
+        if (command instanceof AccessCommand.PutToken put) {
+            if (!users.containsKey(put.user())) {
+                return Result.NO_SUCH_USER;
+            }
+            if (tokens.containsKey(put.token())) {
+                return Result.NOTHING;
+            }
+            if (revoked.contains(put.token())) {
+                return Result.REVOKED;
+            }
+            long count = tokens.values().stream().filter(put.user()::equals).count();
+            if (count >= AccessCommand.TOKENS_OF_USER_MAX) {
+                return Result.FULL;
+            }
+            tokens.put(put.token(), put.user());
+            return Result.CREATED;
+        }
+        long id = ((AccessCommand.DeleteToken) command).id();
+        tokens.forEach((token, user) -> {
+            if (version5 && token.id() == id && user.equals("operator")) {
+                revoked.add(token);
+            }
+        });
+        return deleted(tokens.keySet().removeIf(token -> token.id() == id));
+    }
+
+    private static <T> Result put(Map<String, T> map, String name, T value) {
+        return map.put(name, value) == null ? Result.CREATED : Result.REPLACED;
+    }
+
+    private static Result deleted(boolean was) {
+        return was ? Result.DELETED : Result.NOTHING;
+    }
+}

@@ -1,0 +1,183 @@
+package io.balsa.kv.machine;
+
+import io.balsa.kv.Key;
+import io.balsa.kv.KeyValue;
+import io.balsa.kv.LeaseCommand;
+import io.balsa.kv.Outcome;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Leases and locks for {@link ModelStore}, as plainly as they can be written: a key says which lease it has, and every question is
+ * answered by looking at all of them.
+ */
+final class ModelLeases {
+    private static final long SLACK_MILLIS = 10;
+
+    /** @param ofKey it was made for a key */
+    private record Lease(long id, long deadline, long ttl, boolean ofKey, ByteBuffer value) {
+        Lease until(long newDeadline) {
+            return new Lease(id, newDeadline, ttl, ofKey, value);
+        }
+    }
+
+    private final Map<Key, KeyValue> keys;
+    private final TreeMap<Long, Lease> leases = new TreeMap<>();
+    private final Map<Key, List<Long>> queues = new HashMap<>();
+    private final Map<Long, Key> ownKeys = new HashMap<>();
+    private long now;
+
+    ModelLeases(Map<Key, KeyValue> keys) {
+        this.keys = keys;
+    }
+
+    private Lease known(long id) {
+        return Objects.requireNonNull(leases.get(id));
+    }
+
+    int size() {
+        return leases.size();
+    }
+
+    boolean has(long id) {
+        return leases.containsKey(id);
+    }
+
+    boolean isAlive(long id) {
+        Lease lease = leases.get(id);
+        return lease != null && lease.deadline > now;
+    }
+
+    long holder(Key lock) {
+        return queues.containsKey(lock) ? queues.get(lock).get(0) : 0;
+    }
+
+    @Nullable
+    Key lockOf(long lease) {
+        return queues.entrySet().stream()
+                .filter(queue -> queue.getValue().contains(lease))
+                .map(Map.Entry::getKey)
+                .findAny()
+                .orElse(null);
+    }
+
+    /** How many of {@code among} count towards the lease's limit: not the key that it was created for. */
+    long attached(long lease, Map<Key, KeyValue> among) {
+        return among.values().stream()
+                .filter(key -> key.lease() == lease && !Objects.equals(key.key(), ownKeys.get(lease)))
+                .count();
+    }
+
+    boolean endsWithItsOnlyKey(long lease) {
+        return has(lease) && known(lease).ofKey && keysOf(lease).size() == 1;
+    }
+
+    void addOfKey(long revision, long ttl) {
+        ownKeys.put(revision, keysOf(revision).get(0));
+        leases.put(revision, new Lease(revision, deadline(ttl), ttl, true, ByteBuffer.allocate(0)));
+    }
+
+    /** A lease that was made for a key ends when no key has it. */
+    void keysHaveChanged() {
+        ownKeys.entrySet().removeIf(own -> !keysOf(own.getKey()).contains(own.getValue()));
+        leases.values().removeIf(lease -> lease.ofKey && keysOf(lease.id).isEmpty());
+    }
+
+    List<Key> keysOf(long lease) {
+        return keys.values().stream()
+                .filter(key -> key.lease() == lease)
+                .map(KeyValue::key)
+                .toList();
+    }
+
+    private long deadline(long ttl) {
+        return now + ttl + SLACK_MILLIS;
+    }
+
+    /** @param revisionEnds run behind each lease that has run out */
+    Outcome apply(LeaseCommand command, long revision, Runnable revisionEnds) {
+        long next = revision + 1;
+        if (command instanceof LeaseCommand.Grant grant) {
+            leases.put(
+                    next,
+                    new Lease(next, deadline(grant.ttlMillis()), grant.ttlMillis(), false, ByteBuffer.allocate(0)));
+            return new Outcome.Granted(next, next, grant.ttlMillis());
+        }
+        if (command instanceof LeaseCommand.KeepAlive keepAlive) {
+            if (!isAlive(keepAlive.lease())) {
+                return new Outcome.LeaseNotFound(revision, keepAlive.lease());
+            }
+            Lease lease = known(keepAlive.lease());
+            long deadline = Math.max(lease.deadline, deadline(lease.ttl + keepAlive.waitMillis()));
+            leases.put(lease.id, lease.until(deadline));
+            return new Outcome.Granted(revision, lease.id, lease.ttl);
+        }
+        if (command instanceof LeaseCommand.End end) {
+            return leases.containsKey(end.lease())
+                    ? new Outcome.Ended(next, 1, end(end.lease()))
+                    : new Outcome.LeaseNotFound(revision, end.lease());
+        }
+        if (command instanceof LeaseCommand.Acquire acquire) {
+            return acquire(acquire, revision);
+        }
+        return elapse(((LeaseCommand.Elapsed) command).millis(), revision, revisionEnds);
+    }
+
+    private Outcome acquire(LeaseCommand.Acquire acquire, long revision) {
+        long holder = holder(acquire.name());
+        long ttl = acquire.ttlMillis();
+        if (holder != 0 && acquire.waitMillis() == 0) {
+            return new Outcome.LockHeld(revision, holder, known(holder).value);
+        }
+        long id = revision + 1;
+        queues.computeIfAbsent(acquire.name(), name -> new ArrayList<>()).add(id);
+        long wait = holder == 0 ? 0 : acquire.waitMillis();
+        leases.put(id, new Lease(id, deadline(ttl + wait), ttl, false, acquire.value()));
+        return holder == 0 ? new Outcome.Granted(id, id, ttl) : new Outcome.Waiting(id, id, ttl);
+    }
+
+    private Outcome elapse(int millis, long revision, Runnable revisionEnds) {
+        now += millis;
+        long ended = 0;
+        long keysEnded = 0;
+        Optional<Lease> first = firstOver();
+        while (first.isPresent()) {
+            keysEnded += end(first.get().id);
+            ended++;
+            revisionEnds.run();
+            first = firstOver();
+        }
+        return new Outcome.Ended(revision + ended, ended, keysEnded);
+    }
+
+    private Optional<Lease> firstOver() {
+        return leases.values().stream()
+                .filter(lease -> lease.deadline <= now)
+                .min(Comparator.comparingLong(Lease::deadline).thenComparingLong(Lease::id));
+    }
+
+    private long end(long id) {
+        List<Key> doomed = keysOf(id);
+        doomed.forEach(keys::remove);
+        leases.remove(id);
+        for (Map.Entry<Key, List<Long>> queue : List.copyOf(queues.entrySet())) {
+            boolean held = queue.getValue().get(0) == id;
+            queue.getValue().remove(id);
+            if (queue.getValue().isEmpty()) {
+                queues.remove(queue.getKey());
+            } else if (held && isAlive(queue.getValue().get(0))) {
+                Lease promoted = known(queue.getValue().get(0));
+                leases.put(promoted.id, promoted.until(Math.min(promoted.deadline, deadline(promoted.ttl))));
+            }
+        }
+        return doomed.size();
+    }
+}

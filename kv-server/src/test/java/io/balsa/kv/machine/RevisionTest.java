@@ -1,0 +1,27 @@
+package io.balsa.kv.machine;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.balsa.kv.MemoryState;
+import org.junit.jupiter.api.Test;
+
+final class RevisionTest {
+    @Test
+    void allChangesOfAnEntryHaveOneRevision() {
+        Records records = new Records(new MemoryState());
+        records.reload();
+        Revision revision = new Revision(records);
+        revision.reload();
+        revision.nextEntry();
+        assertThat(revision.ofChange()).isEqualTo(1);
+        assertThat(revision.ofChange()).isEqualTo(1);
+        revision.nextEntry();
+        assertThat(revision.last()).isEqualTo(1);
+        revision.nextEntry();
+        assertThat(revision.ofChange()).isEqualTo(2);
+
+        Revision afterARestart = new Revision(records);
+        afterARestart.reload();
+        assertThat(afterARestart.last()).isEqualTo(2);
+    }
+}

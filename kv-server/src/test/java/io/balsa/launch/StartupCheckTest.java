@@ -1,0 +1,244 @@
+package io.balsa.launch;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.balsa.raft.Member;
+import io.balsa.raft.Membership;
+import io.balsa.raft.NodeId;
+import io.balsa.server.auth.LocalNode;
+import io.balsa.storage.datadir.DataDirectory;
+import io.balsa.storage.datadir.IncompleteMarker;
+import io.balsa.tls.TestAuthority;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** A start, {@code --check} and {@code doctor --config} agree. */
+final class StartupCheckTest {
+    private static final TestAuthority CA = new TestAuthority("ca");
+    private static final NodeId N1 = new NodeId(1);
+
+    @TempDir
+    Path directory;
+
+    private LocalNode node;
+
+    @BeforeEach
+    void create() throws IOException {
+        node = new LocalNode(directory, "n1");
+    }
+
+    @AfterEach
+    void stop() {
+        node.stop();
+    }
+
+    private void assertRejected(String finding, String cause, String... options) throws IOException {
+        List<String> before = files();
+        LocalNode.Run check = node.check(options);
+        assertThat(check.output()).contains(cause).doesNotContain("can be used");
+        assertThat(check.exit()).isEqualTo(4);
+        assertThatThrownBy(() -> node.start(options))
+                .isInstanceOf(IOException.class)
+                .hasMessageContaining(cause);
+        assertThat(new DoctorCommand()
+                        .plan(Stream.concat(Stream.of("--config=" + node.file), Stream.of(options))
+                                .toList())
+                        .findings())
+                .anyMatch(found -> found.name().equals(finding) && found.what().contains(cause));
+        assertThat(files()).isEqualTo(before);
+    }
+
+    private List<String> files() throws IOException {
+        try (Stream<Path> all = Files.walk(directory)) {
+            return all.sorted()
+                    .map(Path::toFile)
+                    .map(file -> file + " " + file.length() + " " + file.lastModified())
+                    .toList();
+        }
+    }
+
+    private String[] tls(String certificate, String key) {
+        return new String[] {
+            "--tls-cert=" + directory.resolve(certificate + ".crt"),
+            "--tls-key=" + directory.resolve(key + ".key"),
+            "--tls-ca=" + directory.resolve("ca.crt")
+        };
+    }
+
+    private void issue(String name, int daysLeft) throws IOException {
+        Instant end = Instant.now().plus(Duration.ofDays(daysLeft));
+        CA.issue("EC", end.minus(Duration.ofDays(30)), end, name).write(directory, name);
+    }
+
+    @Test
+    void unusableCertificates() throws IOException {
+        new TestAuthority("other").issue("foreign").write(directory, "foreign");
+        CA.issueToClient("client").write(directory, "client");
+        issue("good", 9);
+        issue("old", -1);
+        assertThat(node.check(tls("good", "good")).exit()).isZero();
+        assertRejected("unusable-file", "missing.crt", tls("missing", "good"));
+        assertRejected("unusable-file", "is not the key", tls("good", "old"));
+        assertRejected("unusable-file", "expired", tls("old", "old"));
+        assertRejected("unusable-file", "by the other servers", tls("foreign", "foreign"));
+        assertRejected("unusable-file", "by the other servers", tls("client", "client"));
+        Files.setPosixFilePermissions(directory.resolve("good.key"), PosixFilePermissions.fromString("rw-r--r--"));
+        assertRejected("unusable-file", "chmod o-rwx", tls("good", "good"));
+    }
+
+    @Test
+    void aCertificateThatExpiresSoon() throws IOException {
+        issue("n1", 2);
+        assertThat(node.check(tls("n1", "n1")).output()).contains("warning: --tls-cert", "can be used");
+        LocalNode.Run doctor = node.doctor(tls("n1", "n1"));
+        assertThat(doctor.output()).containsOnlyOnce("certificate-expires");
+        assertThat(doctor.exit()).isEqualTo(1);
+        issue("n2", 9);
+        assertThat(node.check(tls("n2", "n2")).output()).doesNotContain("--tls-cert");
+    }
+
+    @Test
+    void clientCertificatesAreNotEnforcedWhileTlsIsOptional() throws IOException {
+        issue("n1", 9);
+        Map<String, String> both = Map.of("BALSA_SERVER_TLS_OPTIONAL", "yes", "BALSA_SERVER_TLS_CLIENT_AUTH", "yes");
+        assertThat(node.check(both, tls("n1", "n1")).output()).contains("warning: --tls-client-auth");
+    }
+
+    @Test
+    void unusableOperatorTokens() throws IOException {
+        Path token = Files.writeString(Files.createTempFile(directory, "token", ""), "short");
+        assertRejected("unusable-file", "at least 32", "--auth", "--operator-token=" + token);
+        assertRejected("unusable-file", "does not exist", "--auth", "--operator-token=" + token + ".missing");
+        Files.writeString(token, "long".repeat(8));
+        assertThat(node.check("--operator-token=" + token).output()).contains("add --auth", "can be used");
+    }
+
+    @Test
+    void unusableDirectories() throws IOException {
+        DataDirectory.open(node.data, "home", N1).close();
+        assertRejected("wrong-directory", "belongs to node n1", "--id=n2");
+        assertRejected("wrong-directory", "belongs to cluster 'home'", "--cluster-id=away");
+        assertRejected("data-not-writable", "is not a directory", "--data-dir=" + node.file.resolve("data"));
+        IncompleteMarker.RESTORE.set(node.data);
+        assertRejected("wrong-directory", "has not finished");
+    }
+
+    @Test
+    void portsThatAreTaken() throws IOException {
+        try (ServerSocket other = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+            assertRejected("port-taken", "cannot listen for clients", "--http=127.0.0.1:" + other.getLocalPort());
+        }
+        assertRejected("port-taken", "the same port", "--http=" + node.raft);
+    }
+
+    @Test
+    void aRunningServerCanBeChecked() throws Exception {
+        assertThat(node.check().exit()).isZero();
+        assertThat(node.data).doesNotExist();
+        node.start();
+        assertThat(node.check().output().lines()).containsExactly("these settings can be used: " + node.file);
+        assertThat(node.check("--join").exit()).isEqualTo(4);
+        node.stop();
+        assertRejected(
+                "standalone-directory",
+                "[n2] were never its members",
+                LocalNode.peers(node, new LocalNode(directory, "n2")));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "--quota-mb, 2048",
+        "--compact-mb, 2048",
+        "--compact-tail, 100001",
+        "--client-connections, 12001",
+        "--advertise-http, localhost:8081",
+        "--audit-log, .",
+        "--peers, n1=127.0.0.1:1"
+    })
+    void aValueThatCannotTakeEffectGivesAWarning(String option, String value) {
+        assertThat(node.check(option, value).output()).contains("warning: " + option + ": ", "can be used");
+    }
+
+    @Test
+    void aMisspelledVariableGivesAWarning() {
+        assertThat(node.check(Map.of("BALSA_SERVER_PEER", "x", "BALSA_SERVER_SCRUB", "never"))
+                        .output())
+                .containsOnlyOnce("warning")
+                .contains("Did you mean BALSA_SERVER_PEERS?");
+    }
+
+    @Test
+    void learnersAndFormerMembersAreAcceptedAsPeers() throws IOException {
+        String peers = LocalNode.peers(node, new LocalNode(directory, "n2"));
+        Member self = new Member(N1, Member.Standing.VOTER, "d1", node.raft);
+        Member learner = new Member(new NodeId(2), Member.Standing.JOINING, "d2", "h:2");
+        try (DataDirectory data = DataDirectory.open(node.data, "home", N1)) {
+            data.form(new Membership(0, "home", List.of(self)));
+            data.noteVoters(new Membership(1, "home", List.of(self, learner)));
+            assertThat(node.check(peers).output()).startsWith("these settings can be used");
+            data.noteVoters(Membership.of(N1));
+            assertThat(node.check(peers).output()).contains("warning: --peers", "can be used");
+            data.noteVoters(Membership.of(learner.id()));
+            assertThat(node.check(peers).output()).contains("n1 was removed", "can be used");
+            data.rename("recovered");
+            assertThat(node.check(peers).exit()).isEqualTo(4);
+        }
+    }
+
+    @Test
+    void aServerThatHasJustJoinedDoesNotFoundAClusterWithoutJoin() throws Exception {
+        try (DataDirectory data = DataDirectory.open(node.data, "home", N1)) {
+            data.noteVoters(Membership.of(N1, new NodeId(2)));
+        }
+        node.start();
+        assertThat(DataDirectory.inspect(node.data, "home", N1).founders()).isEmpty();
+    }
+
+    @Test
+    @Tag("slow")
+    void thePrintedStepsGrowAStandaloneServerWithItsData() throws Exception {
+        try (LocalNode second = new LocalNode(directory, "n2");
+                LocalNode third = new LocalNode(directory, "n3")) {
+            String peers = LocalNode.peers(node, second, third);
+            for (LocalNode each : List.of(node, second, third)) {
+                each.start("--raft=127.0.0.1:0"); // As in the package, not yet its address in the cluster.
+                each.balsa("put", "owner", "data of " + each.id);
+                each.stop();
+                assertThatThrownBy(() -> each.start(peers)).hasMessageContaining("never its members");
+            }
+            String steps = node.check(peers).output();
+            assertThat(steps).contains("Start n1 without --peers", "[n2, n3] with empty data directories and --join");
+            node.start();
+            for (LocalNode each : List.of(second, third)) {
+                Files.move(each.data, directory.resolve(each.id + ".standalone"));
+                each.start("--join");
+            }
+            for (String command :
+                    steps.substring(steps.indexOf("balsa member add")).strip().split(" && ", -1)) {
+                node.balsa(command.substring("balsa ".length()).split(" ", -1));
+            }
+            node.awaitVoters(3);
+            assertThat(node.balsa("member", "list", "--output=json")).contains(node.raft);
+            node.stop();
+            assertThat(node.start(peers)).doesNotContain("--peers");
+            assertThat(third.balsa("get", "owner", "--output=json")).contains("data of n1");
+        }
+    }
+}

@@ -1,0 +1,100 @@
+package io.balsa.storage.state;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.balsa.raft.SnapshotTransferId;
+import io.balsa.storage.Scrub;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Random;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** What checkpoints do with records that count no more. */
+final class CleaningTest {
+    private static final long MAP_BYTES = 1L << 30;
+
+    @TempDir
+    Path directory;
+
+    private static LmdbState open(Path directory) {
+        return LmdbState.open(directory, MAP_BYTES, 64 << 10, System::nanoTime, CheckpointObserver.NONE);
+    }
+
+    private static byte[] bytes(String text) {
+        return text.getBytes(StandardCharsets.UTF_8);
+    }
+
+    private static void awaitRoom(LmdbState state) {
+        if (!state.hasRoom()) {
+            await().pollDelay(0, TimeUnit.MILLISECONDS)
+                    .pollInterval(1, TimeUnit.MILLISECONDS)
+                    .until(state::hasRoom);
+        }
+    }
+
+    /** Whether all keys change alike, or a few of them most of the time: then the oldest segments are full of what still counts. */
+    @Test
+    void changesOfTheSameKeysDoNotMakeTheFileGrowForEver() throws IOException {
+        for (int hot : new int[] {2_000, 100}) {
+            Path own = Files.createDirectory(directory.resolve("hot" + hot));
+            Random random = new Random(hot);
+            Map<Integer, Integer> model = new HashMap<>();
+            try (LmdbState state = open(own)) {
+                for (int index = 1; index <= 60_000; index++) {
+                    int key = index <= 2_000 ? index - 1 : random.nextInt(hot);
+                    model.put(key, index);
+                    state.put(bytes("key " + key), Arrays.copyOf(bytes(index + " "), 300));
+                    state.applied(index);
+                    awaitRoom(state);
+                }
+                assertThat(state.liveBytes()).isBetween(2_000L * 300, 1_000_000L);
+                assertThat(state.usedBytes()).isLessThan(3_000_000); // Of 18 MB that were written.
+            }
+            Scrub.state(own);
+            try (LmdbState state = open(own)) {
+                model.forEach((key, index) ->
+                        assertThat(state.get(bytes("key " + key))).startsWith(bytes(index + " ")));
+                int[] keys = {0};
+                state.scan(new byte[0], null, false, (key, value) -> ++keys[0] > 0);
+                assertThat(keys[0]).isEqualTo(2_000);
+            }
+        }
+    }
+
+    @Test
+    void whatManyRemovalsLeaveIsCleanedThoughNothingFollows() {
+        try (LmdbState state = open(directory)) {
+            for (int index = 1; index <= 4_000; index++) {
+                state.put(bytes("key " + index), new byte[1_000]);
+                state.applied(index);
+                awaitRoom(state);
+            }
+            for (int key = 1; key <= 4_000; key++) { // More at once than one checkpoint cleans.
+                state.remove(bytes("key " + key));
+            }
+            state.applied(4_001);
+            await().atMost(60, TimeUnit.SECONDS).until(() -> {
+                state.hasRoom(); // As each turn of the server asks.
+                return snapshotBytes(state) < 1_000_000; // Of 4 MB.
+            });
+        }
+    }
+
+    /** What a follower would be sent: all segments, garbage included. */
+    private static long snapshotBytes(LmdbState state) {
+        try (SnapshotReader snapshot = state.openSnapshot(new SnapshotTransferId(1, 1), 0)) {
+            while (!snapshot.next(0).done()) {
+                // Counts them.
+            }
+            return snapshot.bytes();
+        }
+    }
+}

@@ -1,0 +1,48 @@
+package io.balsa.storage.state;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.balsa.node.CorruptStoreException;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.zip.CRC32C;
+import org.junit.jupiter.api.Test;
+
+final class StateLayoutTest {
+    private final StateLayout tables = new StateLayout(Path.of("data.mdb"));
+
+    @Test
+    void aKeyThatWasChangedIsRefused() {
+        byte[] key = "key 1".getBytes(StandardCharsets.UTF_8);
+        ByteBuffer stored = ByteBuffer.allocate(StateLayout.CHECKSUM_BYTES);
+        tables.writeKey(stored, key);
+        stored.flip();
+        tables.verifyKey(tables.key(key), stored);
+        byte[] other = "key 2".getBytes(StandardCharsets.UTF_8);
+        assertThatThrownBy(() -> tables.verifyKey(tables.key(other), stored))
+                .isInstanceOf(CorruptStoreException.class)
+                .hasMessageContaining("key 0x6b65792032 is damaged");
+        assertThatThrownBy(() -> tables.verifyKey(tables.key(key), ByteBuffer.allocate(5)))
+                .isInstanceOf(CorruptStoreException.class)
+                .hasMessageContaining("5 bytes stand beside it");
+    }
+
+    @Test
+    void whatAnOlderFormatWroteIsNotCalledDamaged() {
+        ByteBuffer own = ByteBuffer.allocate(StateLayout.appliedSize());
+        tables.writeApplied(own, 17);
+        own.flip();
+        assertThat(tables.readApplied(own)).isEqualTo(17);
+        own.put(4, (byte) 1);
+        assertThatThrownBy(() -> tables.readApplied(own)).isInstanceOf(CorruptStoreException.class);
+        CRC32C first = new CRC32C();
+        first.update(own.slice(4, own.limit() - 4));
+        own.putInt(0, (int) first.getValue());
+        assertThatThrownBy(() -> tables.readApplied(own))
+                .isNotInstanceOf(CorruptStoreException.class)
+                .hasMessageStartingWith("data.mdb was written in format 1, this program knows format 3")
+                .hasMessageEndingWith("begin with an empty data directory, which the other servers fill.");
+    }
+}

@@ -1,0 +1,50 @@
+package io.balsa.storage.state;
+
+import io.balsa.kv.machine.Reference;
+import io.balsa.storage.lmdb.Environments;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import org.lmdbjava.Dbi;
+import org.lmdbjava.DbiFlags;
+import org.lmdbjava.Env;
+import org.lmdbjava.Txn;
+
+/** Changes a stopped server's state as no checksum can show: every record is whole, and one is not what was written. */
+public final class TamperedState {
+    private static final long MAP_BYTES = 1L << 30;
+
+    private TamperedState() {}
+
+    /**
+     * Flips the lowest bit of the value of the client's {@code key}. The state's hash goes, so that the server takes up the hash
+     * of what it finds, as it would if this had happened before anybody knew of hashes.
+     *
+     * @param directory the server's data directory
+     */
+    public static void flipABitOf(String key, Path directory) {
+        Path state = directory.resolve("state");
+        StateLayout tables = new StateLayout(state.resolve(StoredState.FILE));
+        try (Env<ByteBuffer> env = Environments.open(state, MAP_BYTES, MAP_BYTES)) {
+            Dbi<ByteBuffer> dbi = env.openDbi((byte[]) null, new DbiFlags[0]);
+            try (Txn<ByteBuffer> txn = env.txnWrite()) {
+                byte[] record = Reference.record(key);
+                Segments segments = new Segments(dbi, tables);
+                Segments.Contents contents = segments.read(txn, KeyIndex.WHOLE_HASHES);
+                byte[] value = new RecordFinder(tables.file(), contents.index(), number -> segments.get(txn, number))
+                        .get(record);
+                if (value == null) {
+                    throw new AssertionError(key + " is not in " + state);
+                }
+                value[value.length - 1] ^= 1;
+                if (!dbi.delete(txn, tables.key(Reference.hashRecord()))) {
+                    throw new AssertionError("no hash in " + state);
+                }
+                SegmentWriter writer = new SegmentWriter(dbi, tables, txn, contents.next(), SegmentWriter.newBuffer());
+                writer.put(record, value);
+                writer.put(Reference.hashRecord(), MemTable.REMOVED);
+                writer.end();
+                txn.commit();
+            }
+        }
+    }
+}
