@@ -1,7 +1,7 @@
 package io.balsa.node;
 
-import io.balsa.kv.machine.KvStateMachine;
 import io.balsa.kv.QueryResult;
+import io.balsa.kv.machine.KvStateMachine;
 import io.balsa.raft.Raft;
 import java.util.ArrayDeque;
 import java.util.List;

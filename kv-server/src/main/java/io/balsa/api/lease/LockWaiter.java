@@ -140,7 +140,8 @@ final class LockWaiter {
     private void leave() {
         if (place == Place.OF_THIS_REQUEST) {
             // The caller may have lost the permission to remove its entry.
-            responses.nodeAsServer(exchange)
+            responses
+                    .nodeAsServer(exchange)
                     .write(
                             CommandCodec.encode(new LeaseCommand.End(lease)),
                             CommonParameters.TIMEOUT_MILLIS_DEFAULT,

@@ -2,7 +2,6 @@ package io.balsa.api.support;
 
 import io.balsa.kv.Access;
 import io.balsa.kv.Command;
-import io.balsa.kv.codec.CommandCodec;
 import io.balsa.kv.Credential;
 import io.balsa.kv.Holder;
 import io.balsa.kv.Key;
@@ -11,6 +10,7 @@ import io.balsa.kv.LeaseCommand;
 import io.balsa.kv.Query;
 import io.balsa.kv.QueryResult;
 import io.balsa.kv.Role;
+import io.balsa.kv.codec.CommandCodec;
 import io.balsa.node.Consistency;
 import io.balsa.node.Node;
 import io.balsa.node.ReadResult;
@@ -62,13 +62,17 @@ final class WaiterRevocation implements Consumer<ReadResult> {
     private void remove(long lease, Holder holder, Runnable done) {
         Command end = new Command.By(
                 Credential.SERVER, new Command.Fenced(holder.name(), holder.fence(), new LeaseCommand.End(lease)));
-        node.read(new Query.Leases(lease - 1, 1), Consistency.STALE, CommonParameters.TIMEOUT_MILLIS_DEFAULT, listed -> {
-            if (isOwn(lease, listed)) {
-                node.write(CommandCodec.encode(end), CommonParameters.TIMEOUT_MILLIS_DEFAULT, written -> done.run());
-            } else {
-                done.run();
-            }
-        });
+        node.read(
+                new Query.Leases(lease - 1, 1), Consistency.STALE, CommonParameters.TIMEOUT_MILLIS_DEFAULT, listed -> {
+                    if (isOwn(lease, listed)) {
+                        node.write(
+                                CommandCodec.encode(end),
+                                CommonParameters.TIMEOUT_MILLIS_DEFAULT,
+                                written -> done.run());
+                    } else {
+                        done.run();
+                    }
+                });
     }
 
     /** An operator can wait on another user's entry, which must stay. */

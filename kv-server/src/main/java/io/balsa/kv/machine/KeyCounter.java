@@ -1,7 +1,7 @@
 package io.balsa.kv.machine;
 
-import io.balsa.kv.QueryResult;
 import io.balsa.kv.Query;
+import io.balsa.kv.QueryResult;
 import org.jspecify.annotations.Nullable;
 
 /** Counts the keys of a range in slices. A count restarts if the store has changed between two of its slices. */

@@ -1,9 +1,9 @@
 package io.balsa.api.lease;
 
-import io.balsa.api.InProcessNode;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.balsa.api.InProcessNode;
 import io.balsa.api.TestServer;
 import io.balsa.api.TestServer.Answer;
 import io.balsa.node.Refusal;
