@@ -50,7 +50,7 @@ public record BackupHead(String cluster, long index, Instant time) {
         int next = in.read();
         while (next != '\n') {
             if (next < 0 || line.size() == BYTES_MAX || (line.size() == 0 && next != '{')) {
-                throw new IOException("it is no backup of Balsa");
+                throw new IOException("not a Balsa backup");
             }
             line.write(next);
             next = in.read();
@@ -64,18 +64,18 @@ public record BackupHead(String cluster, long index, Instant time) {
                 fields.put(name, json.getText());
             }
             if (!"backup".equals(fields.get("balsa"))) {
-                throw new IOException("it is no backup of Balsa");
+                throw new IOException("not a Balsa backup");
             }
             if (!Integer.toString(FORMAT).equals(fields.get("format"))) {
-                throw new IOException("it has format " + fields.get("format") + ", and this version of Balsa reads "
-                        + FORMAT + ": use the version that made it, or a later one");
+                throw new IOException("unsupported backup format " + fields.get("format") + " (expected " + FORMAT
+                        + "); use the Balsa version that created it, or a newer one");
             }
             return new BackupHead(
                     fields.getOrDefault("cluster", ""),
                     Long.parseLong(fields.getOrDefault("index", "")),
                     Instant.parse(fields.getOrDefault("time", "")));
         } catch (NumberFormatException | DateTimeParseException | com.fasterxml.jackson.core.JacksonException odd) {
-            throw new IOException("its first line is damaged", odd);
+            throw new IOException("the backup header is corrupt", odd);
         }
     }
 }

@@ -32,7 +32,7 @@ public final class BackupReader implements AutoCloseable {
         try {
             stream = Files.newInputStream(file);
         } catch (NoSuchFileException none) {
-            throw new IOException("it does not exist", none);
+            throw new IOException("the file does not exist", none);
         } catch (AccessDeniedException denied) {
             throw new IOException("permission denied", denied);
         }
@@ -52,7 +52,7 @@ public final class BackupReader implements AutoCloseable {
     public @Nullable ByteBuffer next() throws IOException {
         if (nextLength == 0) {
             if (in.read() >= 0) {
-                throw new IOException("something follows behind its end");
+                throw new IOException("unexpected data after the end of the backup");
             }
             return null;
         }
@@ -75,7 +75,7 @@ public final class BackupReader implements AutoCloseable {
         try {
             int length = in.readInt();
             if (length < 0 || length > CHUNK_BYTES_MAX) {
-                throw new IOException("it is damaged: a chunk has the invalid length " + length);
+                throw new IOException("the backup is corrupt: invalid chunk length " + length);
             }
             return length;
         } catch (EOFException cut) {
@@ -84,7 +84,7 @@ public final class BackupReader implements AutoCloseable {
     }
 
     private static IOException cut(EOFException cause) {
-        return new IOException("it is truncated: the file ends before the backup does", cause);
+        return new IOException("the backup is truncated: unexpected end of file", cause);
     }
 
     /** Reads all of a file; returns how many records it has. */
@@ -102,11 +102,11 @@ public final class BackupReader implements AutoCloseable {
                 decoder.add(chunk);
             }
             if (!decoder.whole()) {
-                throw new IOException("its end is missing");
+                throw new IOException("the backup is truncated: the end marker is missing");
             }
             return decoder.records();
         } catch (SnapshotDecoder.RefusedException damaged) {
-            throw new IOException("it is damaged: " + damaged.getMessage(), damaged);
+            throw new IOException("the backup is corrupt: " + damaged.getMessage(), damaged);
         }
     }
 

@@ -80,7 +80,7 @@ final class ChangeCall extends Call<ChangeResult> {
                         in.readUTF()));
             case REMOVE -> new MembershipChange.Remove(server);
             case PROMOTE -> new MembershipChange.Promote(server);
-            default -> throw new IllegalArgumentException("a membership change of kind " + form);
+            default -> throw new IllegalArgumentException("unknown membership change type " + form);
         };
     }
 
@@ -127,7 +127,7 @@ final class ChangeCall extends Call<ChangeResult> {
                             term);
                 case NOT_APPLIED -> new ChangeResult.NotApplied(Refusal.valueOf(in.readUTF()), leader, term);
                 case UNKNOWN -> new ChangeResult.Unknown(Uncertainty.valueOf(in.readUTF()), leader, term);
-                default -> throw new IllegalArgumentException("a membership result of kind " + form);
+                default -> throw new IllegalArgumentException("unknown membership result type " + form);
             };
         });
     }

@@ -54,13 +54,13 @@ public final class ForwardedRequests implements Consumer<ByteBuffer> {
                         result -> reply(id, ChangeCall.encode(result)));
             case Call.TRANSFER ->
                 TransferCall.run(node, Fields.nodeId((int) argument), result -> reply(id, TransferCall.encode(result)));
-            default -> throw new IllegalArgumentException("a forwarded request of kind " + kind);
+            default -> throw new IllegalArgumentException("unknown forwarded request type " + kind);
         }
     }
 
     private static ByteBuffer command(byte[] body) {
         if (body.length == 0 || body.length > CommandCodec.COMMAND_BYTES_MAX) {
-            throw new IllegalArgumentException("a forwarded command of " + body.length + " bytes");
+            throw new IllegalArgumentException("invalid forwarded command size: " + body.length + " bytes");
         }
         return ByteBuffer.wrap(body).asReadOnlyBuffer();
     }

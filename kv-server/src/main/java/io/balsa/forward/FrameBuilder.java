@@ -47,7 +47,7 @@ final class FrameBuilder {
     static byte[] readBody(ByteBuffer frame) {
         int length = frame.getInt();
         if (length < 0 || length > frame.remaining()) {
-            throw new IllegalArgumentException("a forwarded message claims " + length + " bytes");
+            throw new IllegalArgumentException("invalid forwarded message length: " + length + " bytes");
         }
         byte[] body = new byte[length];
         frame.get(body);

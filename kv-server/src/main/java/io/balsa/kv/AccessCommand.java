@@ -92,7 +92,7 @@ public sealed interface AccessCommand extends Command {
             Role.checkName(name);
             roles.forEach(Role::checkName);
             if (roles.size() > ROLES_OF_USER_MAX) {
-                throw new IllegalArgumentException("a user has at most " + ROLES_OF_USER_MAX + " roles");
+                throw new IllegalArgumentException("a user can have at most " + ROLES_OF_USER_MAX + " roles");
             }
             roles = List.copyOf(roles);
         }
@@ -124,7 +124,7 @@ public sealed interface AccessCommand extends Command {
         public PutToken {
             Role.checkName(user);
             if (token.kind != Credential.Kind.TOKEN) {
-                throw new IllegalArgumentException("only a token is given to somebody");
+                throw new IllegalArgumentException("the credential must be a token");
             }
         }
 

@@ -84,7 +84,7 @@ public sealed interface Command
         public DeleteRange {
             if (keysMax < 1 || keysMax > KEYS_MAX) {
                 throw new IllegalArgumentException(
-                        "one command deletes 1 to " + KEYS_MAX + " keys; this one asks for " + keysMax);
+                        "the delete limit must be 1 to " + KEYS_MAX + " keys, got " + keysMax);
             }
         }
 
@@ -108,10 +108,11 @@ public sealed interface Command
     record Once(IdempotencyKey id, Command command) implements Command {
         public Once {
             if (command instanceof Once) {
-                throw new IllegalArgumentException("a command has one Idempotency-Key; this one has two");
+                throw new IllegalArgumentException("a command can have only one Idempotency-Key");
             }
             if (command instanceof By || command instanceof AccessCommand) {
-                throw new IllegalArgumentException("an Idempotency-Key is for a command about keys, leases or locks");
+                throw new IllegalArgumentException(
+                        "Idempotency-Key is supported only for key, lease and lock operations");
             }
         }
 
@@ -152,7 +153,7 @@ public sealed interface Command
             int longest = Math.max(conditions.size(), Math.max(then.size(), otherwise.size()));
             if (longest > ENTRIES_MAX) {
                 throw new IllegalArgumentException(
-                        "a list of a transaction has at most " + ENTRIES_MAX + " entries, not " + longest);
+                        "each list in a transaction can have at most " + ENTRIES_MAX + " entries, got " + longest);
             }
             checkWrittenOnce("then", then);
             checkWrittenOnce("else", otherwise);
@@ -206,7 +207,7 @@ public sealed interface Command
         public Append {
             if (prefix.length() > PREFIX_BYTES_MAX) {
                 throw new IllegalArgumentException(
-                        "a prefix has at most " + PREFIX_BYTES_MAX + " bytes; this one has " + prefix.length());
+                        "a prefix must be at most " + PREFIX_BYTES_MAX + " bytes, got " + prefix.length());
             }
         }
 
@@ -253,7 +254,8 @@ public sealed interface Command
                     || command instanceof By
                     || command instanceof AccessCommand
                     || isAboutOtherLeases(command)) {
-                throw new IllegalArgumentException("a fence guards changes of keys, and one guards each");
+                throw new IllegalArgumentException(
+                        "this operation does not accept a fencing token, or already has one");
             }
         }
 
@@ -288,13 +290,13 @@ public sealed interface Command
     record Attached(long lease, long ttlMillis, Command command) implements Command {
         public Attached {
             if (lease < 0 || (lease == 0) == (ttlMillis == 0)) {
-                throw new IllegalArgumentException("a key has a lease or a time to live of its own");
+                throw new IllegalArgumentException("specify exactly one of a lease ID and a TTL");
             }
             if (lease == 0) {
                 LeaseCommand.checkTtl(ttlMillis);
             }
             if (!(command instanceof Put) && !(command instanceof Append)) {
-                throw new IllegalArgumentException("only a key that is written gets a lease");
+                throw new IllegalArgumentException("a lease can be attached only to a put or an append");
             }
         }
 
@@ -322,7 +324,7 @@ public sealed interface Command
     record By(Credential caller, Command command) implements Command {
         public By {
             if (command instanceof By) {
-                throw new IllegalArgumentException("a command has one caller; this one has two");
+                throw new IllegalArgumentException("a command can have only one caller");
             }
         }
 

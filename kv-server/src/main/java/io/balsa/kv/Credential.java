@@ -47,7 +47,7 @@ public final class Credential implements Comparable<Credential> {
      */
     public static Credential ofToken(byte[] hash) {
         if (hash.length != HASH_BYTES) {
-            throw new IllegalArgumentException("a token's hash has " + HASH_BYTES + " bytes, not " + hash.length);
+            throw new IllegalArgumentException("a token hash must be " + HASH_BYTES + " bytes, got " + hash.length);
         }
         return new Credential(Kind.TOKEN, hash.clone());
     }
@@ -90,7 +90,7 @@ public final class Credential implements Comparable<Credential> {
                         ? ofCertificate(new String(bytes, StandardCharsets.UTF_8))
                         : kind == Kind.SERVER.number ? SERVER : NOBODY;
         if (read.kind.number != kind || read.bytes.length != bytes.length) {
-            throw new MalformedCommandException("no credential of kind " + kind + " is like this");
+            throw new MalformedCommandException("invalid credential of type " + kind);
         }
         return read;
     }

@@ -9,8 +9,7 @@ public record IdempotencyKey(String text) {
     public IdempotencyKey {
         int bytes = text.getBytes(StandardCharsets.UTF_8).length;
         if (bytes == 0 || bytes > BYTES_MAX) {
-            throw new IllegalArgumentException(
-                    "an Idempotency-Key has 1 to " + BYTES_MAX + " bytes; this one has " + bytes);
+            throw new IllegalArgumentException("an Idempotency-Key must be 1 to " + BYTES_MAX + " bytes, got " + bytes);
         }
     }
 }

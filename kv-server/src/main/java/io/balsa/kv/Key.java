@@ -30,7 +30,7 @@ public final class Key implements Comparable<Key> {
     /** As {@link #of(byte[])} but keeps the array: nobody may change it afterwards. */
     public static Key owning(byte[] bytes) {
         if (bytes.length == 0 || bytes.length > BYTES_MAX) {
-            throw new IllegalArgumentException("a key has 1 to " + BYTES_MAX + " bytes; this one has " + bytes.length);
+            throw new IllegalArgumentException("a key must be 1 to " + BYTES_MAX + " bytes, got " + bytes.length);
         }
         return new Key(bytes);
     }

@@ -83,7 +83,7 @@ public sealed interface LeaseCommand extends Command {
             checkWait(waitMillis);
             if (value.remaining() > HOLDER_BYTES_MAX) {
                 throw new IllegalArgumentException(
-                        "a lock's value has at most " + HOLDER_BYTES_MAX + " bytes; this one has " + value.remaining());
+                        "a lock value must be at most " + HOLDER_BYTES_MAX + " bytes, got " + value.remaining());
             }
         }
 
@@ -104,7 +104,8 @@ public sealed interface LeaseCommand extends Command {
 
         public Elapsed {
             if (millis < 0 || millis > MILLIS_MAX) {
-                throw new IllegalArgumentException("0 to " + MILLIS_MAX + " ms pass at once, not " + millis);
+                throw new IllegalArgumentException(
+                        "a lease clock step must be 0 to " + MILLIS_MAX + " ms, got " + millis);
             }
         }
 
@@ -131,20 +132,21 @@ public sealed interface LeaseCommand extends Command {
     static void checkLock(Key name) {
         if (name.length() > LOCK_BYTES_MAX) {
             throw new IllegalArgumentException(
-                    "a lock's name has 1 to " + LOCK_BYTES_MAX + " bytes; this one has " + name.length());
+                    "a lock name must be 1 to " + LOCK_BYTES_MAX + " bytes, got " + name.length());
         }
     }
 
     /** Throws IllegalArgumentException for a ttl that no lease has. */
     static void checkTtl(long ttlMillis) {
         if (ttlMillis < TTL_MILLIS_MIN || ttlMillis > TTL_MILLIS_MAX) {
-            throw new IllegalArgumentException("a ttl is 1 second to 365 days, not " + ttlMillis + " ms");
+            throw new IllegalArgumentException("a TTL must be 1 second to 365 days, got " + ttlMillis + " ms");
         }
     }
 
     private static void checkWait(long waitMillis) {
         if (waitMillis < 0 || waitMillis > WAIT_MILLIS_MAX) {
-            throw new IllegalArgumentException("one waits 0 to " + WAIT_MILLIS_MAX + " ms, not " + waitMillis);
+            throw new IllegalArgumentException(
+                    "the wait time must be 0 to " + WAIT_MILLIS_MAX + " ms, got " + waitMillis);
         }
     }
 }

@@ -37,7 +37,7 @@ public sealed interface Precondition {
     record ModRevision(long expected) implements Precondition {
         public ModRevision {
             if (expected <= 0) {
-                throw new IllegalArgumentException("a modRevision is positive; this one is " + expected);
+                throw new IllegalArgumentException("modRevision must be positive, got " + expected);
             }
         }
 

@@ -71,7 +71,7 @@ public record Role(String name, List<Grant> grants, OfCluster cluster) {
         public Grant {
             if (rights <= 0 || rights > Right.ALL || keys.start().length > Key.BYTES_MAX) {
                 throw new IllegalArgumentException(
-                        "a grant has a prefix of up to " + Key.BYTES_MAX + " bytes and some rights");
+                        "a grant requires a prefix of at most " + Key.BYTES_MAX + " bytes and at least one permission");
             }
         }
 
@@ -83,7 +83,7 @@ public record Role(String name, List<Grant> grants, OfCluster cluster) {
     public Role {
         checkName(name);
         if (grants.size() > GRANTS_MAX) {
-            throw new IllegalArgumentException("a role has at most " + GRANTS_MAX + " grants");
+            throw new IllegalArgumentException("a role can have at most " + GRANTS_MAX + " grants");
         }
         grants = List.copyOf(grants);
     }
@@ -111,7 +111,7 @@ public record Role(String name, List<Grant> grants, OfCluster cluster) {
 
     static void checkName(String name) {
         if (!isName(name)) {
-            throw new IllegalArgumentException("a user or role is named by 1 to " + NAME_BYTES_MAX
+            throw new IllegalArgumentException("a user or role name must consist of 1 to " + NAME_BYTES_MAX
                     + " letters, digits, dots, hyphens, underscores and @");
         }
     }

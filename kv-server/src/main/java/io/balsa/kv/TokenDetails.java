@@ -21,7 +21,7 @@ public record TokenDetails(String label, long createdMillis, long expiresMillis)
         if (label.getBytes(StandardCharsets.UTF_8).length > LABEL_BYTES_MAX
                 || label.chars().anyMatch(Character::isISOControl)) {
             throw new IllegalArgumentException(
-                    "a token's label has at most " + LABEL_BYTES_MAX + " bytes and no control characters");
+                    "a token label must have at most " + LABEL_BYTES_MAX + " bytes and no control characters");
         }
     }
 

@@ -24,7 +24,7 @@ public sealed interface TxnOperation {
     record Put(Key key, ByteBuffer value, long lease) implements TxnOperation {
         public Put {
             if (lease < 0) {
-                throw new IllegalArgumentException("a lease is a positive number, not " + lease);
+                throw new IllegalArgumentException("a lease ID must be a positive number, got " + lease);
             }
         }
 

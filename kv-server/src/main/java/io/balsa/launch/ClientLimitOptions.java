@@ -31,8 +31,8 @@ final class ClientLimitOptions {
     ClientLimits limits() {
         if (connections < 1 || requestsPerSecond < 0 || mibPerSecond < 0 || mibPerSecond > 1 << 20) {
             throw new IllegalArgumentException(
-                    "--client-connections takes at least 1, --client-requests-per-s at least 0,"
-                            + " and --client-mb-per-s 0 to " + (1 << 20));
+                    "--client-connections must be at least 1, --client-requests-per-s at least 0, and"
+                            + " --client-mb-per-s 0 to " + (1 << 20));
         }
         return new ClientLimits(connections, requestsPerSecond, mibPerSecond << 20);
     }

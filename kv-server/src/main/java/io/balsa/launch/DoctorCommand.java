@@ -26,7 +26,7 @@ public final class DoctorCommand extends Doctor {
             ServerConfig config = command.config();
             return plan(config, command.check(config));
         } catch (CommandLine.PicocliException unusable) {
-            throw new IllegalArgumentException("no server could be started so: " + unusable.getMessage(), unusable);
+            throw new IllegalArgumentException("invalid server settings: " + unusable.getMessage(), unusable);
         }
     }
 

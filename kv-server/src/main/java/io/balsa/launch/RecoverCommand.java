@@ -82,7 +82,8 @@ public final class RecoverCommand implements Callable<Integer> {
     public Integer call() {
         if (!SingleNodeCluster.isAddress(raft)) {
             throw new ParameterException(
-                    spec.commandLine(), "--raft: '" + raft + "' does not look like 127.0.0.1:9082");
+                    spec.commandLine(),
+                    "--raft: '" + raft + "' is not a valid address; expected HOST:PORT, such as 127.0.0.1:9082");
         }
         PrintWriter out = spec.commandLine().getOut();
         try (Store store = Store.openExisting(dataDirectory)) {
@@ -100,13 +101,14 @@ public final class RecoverCommand implements Callable<Integer> {
         State state = store.state();
         KvStateMachine machine = new KvStateMachine(state);
         out.println(directory.node() + " of cluster " + directory.clusterId() + " in " + directory.path());
-        out.println("  its state holds revision " + machine.revision() + ", as of log entry " + state.lastApplied());
-        out.println("  its log ends with entry " + log.last().index() + ", of term "
-                + log.last().term() + ": all of it counts from now on");
+        out.println("  the state is at revision " + machine.revision() + ", as of log entry " + state.lastApplied());
+        out.println("  the log ends with entry " + log.last().index() + ", term "
+                + log.last().term() + "; recovery treats all entries as committed");
         // Before any change, so that a dry run also reports a wrong clock or minimum.
         long unused = revisions.firstRevision(machine.revision(), Instant.EPOCH, Instant.now());
         if (!yes) {
-            out.println("Nothing was changed. With --yes it becomes a cluster of one, " + cluster.id());
+            out.println("Nothing was changed. Pass --yes to convert this directory into the single-server cluster "
+                    + cluster.id());
             return;
         }
         IncompleteMarker.RECOVER.set(directory.path());

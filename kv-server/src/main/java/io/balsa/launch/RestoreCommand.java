@@ -87,7 +87,7 @@ public final class RestoreCommand implements Callable<Integer> {
             if (checkOnly) {
                 long records = BackupReader.check(RawArguments.file(file));
                 try (BackupReader backup = BackupReader.open(RawArguments.file(file))) {
-                    out.println(file + " is whole: " + records + " records of cluster "
+                    out.println(file + " is valid: " + records + " records of cluster "
                             + backup.head().cluster() + ", as of "
                             + backup.head().time());
                 }
@@ -103,8 +103,7 @@ public final class RestoreCommand implements Callable<Integer> {
 
     private void restore(PrintWriter out) throws IOException, SnapshotDecoder.RefusedException {
         if (dataDirectory == null || raft == null || !SingleNodeCluster.isAddress(raft)) {
-            throw new ParameterException(
-                    spec.commandLine(), "say where the new server is: --data-dir DIR and --raft HOST:PORT");
+            throw new ParameterException(spec.commandLine(), "restoring requires --data-dir DIR and --raft HOST:PORT");
         }
         NodeId node;
         try {
@@ -137,7 +136,7 @@ public final class RestoreCommand implements Callable<Integer> {
             public ByteBuffer next() throws IOException {
                 ByteBuffer chunk = backup.next();
                 if (chunk == null) {
-                    throw new IOException("it is empty");
+                    throw new IOException("the backup is empty");
                 }
                 return chunk;
             }

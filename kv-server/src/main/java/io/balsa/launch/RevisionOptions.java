@@ -65,8 +65,8 @@ final class RevisionOptions {
         out.println("Revisions and fencing tokens continue above " + firstRevision
                 + ". Locks, leases and keys with a TTL were removed.");
         if (firstRevision > micros(Instant.now())) {
-            out.println(
-                    "Warning: that is ahead of the clock. Record it: every later restore or recovery needs a greater --min-revision.");
+            out.println("Warning: this revision is ahead of the clock. Record it: every later restore or"
+                    + " recovery needs a greater --min-revision.");
         }
     }
 

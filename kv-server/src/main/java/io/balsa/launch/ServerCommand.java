@@ -334,7 +334,7 @@ public final class ServerCommand implements Callable<Integer> {
         if (!report.of(StartupReport.Severity.ERROR).isEmpty()) {
             return ServerRunner.EXIT_COULD_NOT_START;
         }
-        spec.commandLine().getOut().println("these settings can be used" + (settings == null ? "" : ": " + settings));
+        spec.commandLine().getOut().println("the settings are valid" + (settings == null ? "" : ": " + settings));
         return 0;
     }
 
@@ -345,7 +345,8 @@ public final class ServerCommand implements Callable<Integer> {
             HostAndPort httpAddress = address("--http", http);
             if (join && peers != null) {
                 throw new IllegalArgumentException(
-                        "--join and --peers exclude each other: a cluster that exists knows its servers");
+                        "--join and --peers are mutually exclusive: use --join for an existing cluster, or"
+                                + " --peers for a new one");
             }
             SortedMap<NodeId, HostAndPort> told = peers(self, raftAddress);
             return new ServerConfig(
@@ -384,7 +385,7 @@ public final class ServerCommand implements Callable<Integer> {
         return switch (scrub) {
             case "always" -> true;
             case "never" -> false;
-            default -> throw new IllegalArgumentException("--scrub takes always or never, not '" + scrub + "'");
+            default -> throw new IllegalArgumentException("--scrub must be always or never, not '" + scrub + "'");
         };
     }
 
@@ -405,11 +406,12 @@ public final class ServerCommand implements Callable<Integer> {
         for (String peer : peers.split(",", -1)) {
             int equals = peer.indexOf('=');
             if (equals < 0) {
-                throw new IllegalArgumentException("--peers: '" + peer + "' does not look like n1=127.0.0.1:9081");
+                throw new IllegalArgumentException("--peers: '" + peer
+                        + "' is not a valid peer; expected ID=HOST:PORT, such as n1=127.0.0.1:9081");
             }
             NodeId node = NodeId.parse(peer.substring(0, equals).strip());
             if (parsed.put(node, address("--peers", peer.substring(equals + 1).strip())) != null) {
-                throw new IllegalArgumentException("--peers names " + node + " twice");
+                throw new IllegalArgumentException("--peers lists " + node + " twice");
             }
         }
         return parsed;
@@ -422,7 +424,8 @@ public final class ServerCommand implements Callable<Integer> {
             return base.withHeartbeat(heartbeat);
         }
         if (!electionMillis.matches("[0-9]{1,7}-[0-9]{1,7}")) {
-            throw new IllegalArgumentException("--election-ms: '" + electionMillis + "' does not look like 150-300");
+            throw new IllegalArgumentException(
+                    "--election-ms: '" + electionMillis + "' is not a valid range; expected MIN-MAX, such as 150-300");
         }
         int dash = electionMillis.indexOf('-');
         return Timeouts.fixed(
@@ -454,7 +457,7 @@ public final class ServerCommand implements Callable<Integer> {
 
     private static long within(String option, long value, long min, long max) {
         if (value < min || value > max) {
-            throw new IllegalArgumentException(option + " takes " + min + " to " + max + ", not " + value);
+            throw new IllegalArgumentException(option + " must be " + min + " to " + max + ", not " + value);
         }
         return value;
     }
@@ -462,7 +465,8 @@ public final class ServerCommand implements Callable<Integer> {
     private static HostAndPort address(String option, String text) {
         HostAndPort address = HostAndPort.parseAuthority(text, -1);
         if (address == null || address.port() < 0 || address.port() > 65_535) {
-            throw new IllegalArgumentException(option + ": '" + text + "' does not look like 127.0.0.1:8081");
+            throw new IllegalArgumentException(
+                    option + ": '" + text + "' is not a valid address; expected HOST:PORT, such as 127.0.0.1:8081");
         }
         return address;
     }

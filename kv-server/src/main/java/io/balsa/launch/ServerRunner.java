@@ -57,7 +57,7 @@ final class ServerRunner {
 
     private int cannot(boolean hasServed, @Nullable String why) {
         if (hasServed) {
-            LOG.error("{} halts: {}", config.id(), why);
+            LOG.error("{} halted: {}", config.id(), why);
             return Server.EXIT_HALTED;
         }
         LOG.error("{} cannot start: {}", config.id(), why);
@@ -65,7 +65,7 @@ final class ServerRunner {
     }
 
     private void setAside(CorruptStoreException damage) {
-        LOG.error("{} has a damaged store: {}", config.id(), damage.getMessage(), damage);
+        LOG.error("{} has a corrupt store: {}", config.id(), damage.getMessage(), damage);
         Store.SetAsides setAsides = Store.setAside(
                 config.dataDirectory(),
                 config.cluster().id(),
@@ -74,8 +74,8 @@ final class ServerRunner {
                 Instant.now());
         storesSetAside++;
         LOG.error(
-                "{} has set its store aside, in {}, and goes on with an empty one that its peers fill. Stores that were"
-                        + " set aside take {} MiB there; remove them when nobody needs them",
+                "{} quarantined its corrupt store in {}; resyncing from peers. Quarantined stores use"
+                        + " {} MiB; delete them when they are no longer needed",
                 config.id(),
                 setAsides.directory(),
                 setAsides.bytes() >> 20);

@@ -37,8 +37,7 @@ record SingleNodeCluster(String id, String raft) {
     static SingleNodeCluster of(String oldId, @Nullable String newId, String raft, CommandSpec command) {
         String id = newId == null ? oldId + "-" + suffix() : newId;
         if (id.isBlank() || id.equals(oldId)) {
-            throw new ParameterException(
-                    command.commandLine(), "--new-cluster-id must be another one than '" + oldId + "'");
+            throw new ParameterException(command.commandLine(), "--new-cluster-id must differ from '" + oldId + "'");
         }
         return new SingleNodeCluster(id, raft);
     }
@@ -87,8 +86,8 @@ record SingleNodeCluster(String id, String raft) {
     void tellHowToStart(PrintWriter out, NodeId node, Path dataDirectory) {
         out.println("To add a server, start it with --join on an empty directory, then run 'balsa member add'.");
         out.println("On every server, remove the old peers and cluster-id settings. Setting the new id is optional.");
-        out.println("It is a cluster of one now, " + id
-                + ". Start it with its usual --config, or add its HTTP and TLS options to:");
+        out.println("Created the single-server cluster " + id
+                + ". Start it with the command below, adding its usual --config or its HTTP and TLS options:");
         out.println("  "
                 + ShellWords.command(
                         "balsa",

@@ -68,11 +68,11 @@ final class TlsOptions {
     /** Throws an IllegalArgumentException when they do not fit together. */
     ServerConfig.Tls config() {
         if ((certificate == null) != (key == null) || (certificate == null && authorities != null)) {
-            throw new IllegalArgumentException("--tls-cert and --tls-key go together, and --tls-ca needs both");
+            throw new IllegalArgumentException(
+                    "--tls-cert and --tls-key must be set together, and --tls-ca needs both");
         }
         if (clientAuth && authorities == null) {
-            throw new IllegalArgumentException(
-                    "--tls-client-auth needs --tls-ca, which says whose certificates are good");
+            throw new IllegalArgumentException("--tls-client-auth needs --tls-ca to verify client certificates");
         }
         TlsConfig http = certificate == null || key == null
                 ? null
@@ -93,14 +93,15 @@ final class TlsOptions {
             return TlsConfig.forPeers(raftCertificate, raftKey, raftAuthorities, names, optional);
         }
         if (raftCertificate != null || raftKey != null || raftAuthorities != null) {
-            throw new IllegalArgumentException("--raft-tls-cert, --raft-tls-key and --raft-tls-ca go together");
+            throw new IllegalArgumentException(
+                    "--raft-tls-cert, --raft-tls-key and --raft-tls-ca must be set together");
         }
         if (certificate != null && key != null && authorities != null) {
             return TlsConfig.forPeers(certificate, key, authorities, names, optional);
         }
         if (raftNames != null) {
             throw new IllegalArgumentException(
-                    "--raft-tls-names needs the certificates of the --tls or --raft-tls options");
+                    "--raft-tls-names needs peer TLS; set the --tls or --raft-tls certificate options");
         }
         return null;
     }

@@ -77,22 +77,23 @@ public final class ElectionCodec {
             int version = in.readUnsignedByte();
             if (version != VERSION) {
                 throw new IllegalArgumentException(
-                        "elections of version " + version + "; this server knows version " + VERSION);
+                        "unsupported election record version " + version + "; this server supports version " + VERSION);
             }
             int count = in.readInt();
             if (count < 0 || count > bytes.length) {
-                throw new IllegalArgumentException(count + " elections in " + bytes.length + " bytes");
+                throw new IllegalArgumentException(
+                        "invalid election count " + count + " for " + bytes.length + " bytes");
             }
             List<Election> elections = new ArrayList<>(count);
             for (int i = 0; i < count; i++) {
                 elections.add(read(in));
             }
             if (in.read() >= 0) {
-                throw new IllegalArgumentException("bytes are left over after " + count + " elections");
+                throw new IllegalArgumentException("unexpected bytes after " + count + " election records");
             }
             return elections;
         } catch (IOException ended) {
-            throw new IllegalArgumentException("the elections end within their fields", ended);
+            throw new IllegalArgumentException("an election record is truncated", ended);
         }
     }
 
@@ -128,7 +129,7 @@ public final class ElectionCodec {
     private static NodeId node(DataInputStream in) throws IOException {
         NodeId node = nodeOrNull(in);
         if (node == null) {
-            throw new IllegalArgumentException("a server is missing");
+            throw new IllegalArgumentException("an election record lacks a server ID");
         }
         return node;
     }
@@ -136,7 +137,7 @@ public final class ElectionCodec {
     private static @Nullable NodeId nodeOrNull(DataInputStream in) throws IOException {
         int value = in.readInt();
         if (value < 0) {
-            throw new IllegalArgumentException("a server numbered " + value);
+            throw new IllegalArgumentException("invalid server ID " + value);
         }
         return value == 0 ? null : new NodeId(value);
     }

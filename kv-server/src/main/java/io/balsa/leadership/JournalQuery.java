@@ -37,12 +37,13 @@ public record JournalQuery(long term, int limit) {
     /** Throws IllegalArgumentException for what no server asks. */
     public static JournalQuery decode(byte[] bytes) {
         if (bytes.length != BYTES) {
-            throw new IllegalArgumentException("a question for elections has " + BYTES + " bytes, not " + bytes.length);
+            throw new IllegalArgumentException(
+                    "an election history request must be " + BYTES + " bytes, got " + bytes.length);
         }
         ByteBuffer in = ByteBuffer.wrap(bytes);
         JournalQuery question = new JournalQuery(in.getLong(), in.getInt());
         if (question.term < 0 || question.limit < 0) {
-            throw new IllegalArgumentException("no server asks for " + question);
+            throw new IllegalArgumentException("invalid election history request: " + question);
         }
         return question;
     }

@@ -56,10 +56,10 @@ public final class History {
     public synchronized int invoke(int client, Command command) {
         Command inner = command instanceof Command.Once once ? once.command() : command;
         if (!(inner instanceof Command.Put) && !(inner instanceof Command.Delete)) {
-            throw new IllegalArgumentException("a history has puts and deletes of one key, not " + inner);
+            throw new IllegalArgumentException("a history supports only single-key puts and deletes, not " + inner);
         }
         if (!tellsStore && inner instanceof Command.Delete) {
-            throw new IllegalArgumentException("a history of keys alone has no deletes");
+            throw new IllegalArgumentException("a per-key history does not support deletes");
         }
         calls.add(new Call(client, inner, null, ++position, millis.getAsLong(), tellsStore));
         return calls.size() - 1;
@@ -69,10 +69,10 @@ public final class History {
     public synchronized int invoke(int client, Query query) {
         boolean page = query instanceof Query.Page p && !p.reverse() && !p.keysOnly() && p.delimiter() == null;
         if (!page && !(query instanceof Query.Get)) {
-            throw new IllegalArgumentException("a history has gets and plain pages, not " + query);
+            throw new IllegalArgumentException("a history supports only gets and plain listings, not " + query);
         }
         if (!tellsStore && page) {
-            throw new IllegalArgumentException("a history of keys alone has no pages");
+            throw new IllegalArgumentException("a per-key history does not support listings");
         }
         calls.add(new Call(client, null, query, ++position, millis.getAsLong(), tellsStore));
         return calls.size() - 1;
@@ -94,7 +94,7 @@ public final class History {
                 ? result instanceof QueryResult.One
                 : call.query instanceof Query.Page && result instanceof QueryResult.Page;
         if (!fits) {
-            throw new IllegalArgumentException("#" + id + " is not answered by " + result);
+            throw new IllegalArgumentException(result + " is not a valid response to #" + id);
         }
         call.result = result;
     }

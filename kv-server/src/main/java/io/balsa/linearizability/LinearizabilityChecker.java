@@ -117,7 +117,7 @@ public final class LinearizabilityChecker {
             }
             if (operation.revision() < latest.revision()
                     || (operation.revision() == latest.revision() && operation.mutated())) {
-                return "The revision did not go on: revision " + latest.revision() + " was seen by\n  " + latest
+                return "The revision did not advance: revision " + latest.revision() + " was seen by\n  " + latest
                         + "\nand afterwards, revision " + operation.revision() + " by\n  " + operation;
             }
         }

@@ -58,7 +58,7 @@ public record Operation(
             return read.revision();
         }
         if (outcome == null) {
-            throw new IllegalStateException("no answer: " + this);
+            throw new IllegalStateException("no response: " + this);
         }
         return outcome.revision();
     }

@@ -120,7 +120,7 @@ record Register(@Nullable ByteBuffer value, long version, long createRevision, l
     private Step preconditionFailed(Precondition precondition, Outcome.PreconditionFailed failed) {
         long seen = failed.modRevision();
         if (precondition.holds(seen)) {
-            return Step.refused("its condition holds for what it saw");
+            return Step.refused("its condition holds for the value that it observed");
         }
         if (exists() != (seen != 0) || seen > failed.revision() || (exists() && !matches(modRevision, seen))) {
             return Step.refused("the key was changed at " + revisionText(modRevision));
@@ -149,7 +149,7 @@ record Register(@Nullable ByteBuffer value, long version, long createRevision, l
             return "the key does not exist";
         }
         if (!seen.value().equals(value)) {
-            return "another value";
+            return "the value differs";
         }
         if (seen.version() != version) {
             return "the version is " + version;
@@ -197,7 +197,7 @@ record Register(@Nullable ByteBuffer value, long version, long createRevision, l
     }
 
     private static Step notAnAnswer(Operation operation) {
-        return Step.refused("no " + operation.kind() + " is answered so");
+        return Step.refused("this is not a valid response to a " + operation.kind());
     }
 
     private static String revisionText(long revision) {

@@ -333,12 +333,12 @@ final class RegisterSearch {
             }
             text.append('\n');
         }
-        text.append("Before it, by revision:\n");
+        text.append("Preceding operations, by revision:\n");
         answered.subList(Math.max(0, deepest - SHOWN_BEFORE), deepest).forEach(operation -> line(text, operation));
         section(text, "With unknown outcomes:", unknown, culprit);
         section(
                 text,
-                "Not applied, as their clients were told:",
+                "Reported to clients as not applied:",
                 all.stream()
                         .filter(operation -> operation.completion() == Operation.Completion.FAIL)
                         .toList(),

@@ -67,7 +67,7 @@ public final class QuietLog {
     }
 
     private static String suffix(long leftOut) {
-        return leftOut == 0 ? "" : " (" + leftOut + " lines like this were left out before)";
+        return leftOut == 0 ? "" : " (" + leftOut + " similar messages suppressed)";
     }
 
     private static final class Window {

@@ -66,7 +66,7 @@ final class Proposals {
         int known = transport.commandVersionOf(raft.self());
         if (membership.commandVersion() > known) {
             throw new StorageException("the cluster uses commands of version " + membership.commandVersion()
-                    + ", and this build knows those up to version " + known
+                    + ", but this build supports only up to version " + known
                     + ". Start the build that this server ran before, or a newer one.");
         }
     }

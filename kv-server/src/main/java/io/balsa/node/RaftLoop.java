@@ -236,10 +236,8 @@ public final class RaftLoop implements IdempotentWrites.Decided {
         }
         Divergence own = raft.digests().own();
         if (own != null) {
-            throw new CorruptStoreException(
-                    "this server's state is not what a majority of the voters has made of the same "
-                            + "entries: " + own + ", says " + raft.leader() + " in term " + raft.currentTerm()
-                            + ".");
+            throw new CorruptStoreException("this server's state has diverged from the majority of voters: " + own
+                    + " (reported by " + raft.leader() + " in term " + raft.currentTerm() + ").");
         }
     }
 

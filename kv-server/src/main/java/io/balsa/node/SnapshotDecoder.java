@@ -49,14 +49,14 @@ public final class SnapshotDecoder {
     public void add(ByteBuffer data) throws RefusedException {
         ByteBuffer chunk = data.duplicate();
         if (chunk.remaining() <= SnapshotEncoder.CHUNK_HEADER_BYTES || whole) {
-            throw new RefusedException("a chunk of " + chunk.remaining() + " bytes behind " + this);
+            throw new RefusedException("invalid chunk size of " + chunk.remaining() + " bytes after " + this);
         }
         int checksum = chunk.getInt();
         if (checksum != SnapshotEncoder.checksum(previousChecksum, data.duplicate())) {
-            throw new RefusedException("a chunk does not match its checksum, or does not follow " + this);
+            throw new RefusedException("a chunk has an invalid checksum or is out of sequence after " + this);
         }
         if (chunk.getLong() != offset) {
-            throw new RefusedException("a chunk of another place behind " + this);
+            throw new RefusedException("unexpected chunk offset after " + this);
         }
         previousChecksum = checksum;
         offset += chunk.remaining();
@@ -73,7 +73,7 @@ public final class SnapshotDecoder {
             more = recordOrEnd(in);
         }
         if (whole && in.hasRemaining()) {
-            throw new RefusedException(in.remaining() + " bytes behind the end, " + this);
+            throw new RefusedException(in.remaining() + " unexpected bytes after the end marker (read " + this + ")");
         }
         unread = Arrays.copyOfRange(unread, in.position(), unread.length);
     }
@@ -85,11 +85,11 @@ public final class SnapshotDecoder {
         byte version = in.get();
         long said = in.getLong();
         if (version != SnapshotEncoder.VERSION) {
-            throw new RefusedException("a snapshot of format " + version + "; this server reads "
-                    + SnapshotEncoder.VERSION + ". Run the same version of Balsa everywhere.");
+            throw new RefusedException("unsupported snapshot format " + version + "; this server supports format "
+                    + SnapshotEncoder.VERSION + ". Run the same version of Balsa on all servers.");
         }
         if (said != index) {
-            throw new RefusedException("a snapshot of index " + said + " where " + index + " was announced");
+            throw new RefusedException("the snapshot has index " + said + ", expected " + index);
         }
         begun = true;
         return true;
@@ -105,14 +105,15 @@ public final class SnapshotDecoder {
         if (keyBytes == 0) {
             long said = in.getLong();
             if (said != records) {
-                throw new RefusedException("a snapshot of " + said + " records, but " + records + " came");
+                throw new RefusedException("the snapshot declares " + said + " records but contains " + records);
             }
             whole = true;
             return true;
         }
         int valueBytes = in.getInt();
         if (valueBytes < 0 || valueBytes > VALUE_BYTES_MAX) {
-            throw new RefusedException("a value claims " + Integer.toUnsignedString(valueBytes) + " bytes, " + this);
+            throw new RefusedException(
+                    "invalid value length of " + Integer.toUnsignedString(valueBytes) + " bytes after " + this);
         }
         if (in.remaining() < keyBytes + valueBytes) {
             in.position(start);

@@ -14,12 +14,12 @@ public interface Snapshots {
     Snapshots NONE = new Snapshots() {
         @Override
         public void start(SnapshotTask task) {
-            throw new AssertionError("nobody is here for " + task);
+            throw new AssertionError("snapshots are disabled; cannot run " + task);
         }
 
         @Override
         public void install(SnapshotTransferId transfer, EntryId lastIncluded) {
-            throw new AssertionError("nothing came of " + transfer);
+            throw new AssertionError("no snapshot was received for " + transfer);
         }
     };
 

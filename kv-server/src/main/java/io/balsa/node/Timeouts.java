@@ -31,9 +31,8 @@ public record Timeouts(int heartbeatMillis, int electionMillisFloor, int electio
                 || electionMillisFloor < 2L * heartbeatMillis
                 || electionMillisMin < electionMillisFloor
                 || electionMillisMax < electionMillisMin + TICK_MILLIS) {
-            throw new IllegalArgumentException("timeouts must hold: " + TICK_MILLIS
-                    + " ms <= heartbeat, 2 x heartbeat <= shortest election timeout < longest; these are "
-                    + heartbeatMillis
+            throw new IllegalArgumentException("timeouts must satisfy " + TICK_MILLIS
+                    + " ms <= heartbeat and 2 x heartbeat <= minimum election timeout < maximum; got " + heartbeatMillis
                     + ", " + electionMillisMin + " and " + electionMillisMax + " ms");
         }
     }
@@ -57,7 +56,7 @@ public record Timeouts(int heartbeatMillis, int electionMillisFloor, int electio
             case "wan" -> WAN;
             default ->
                 throw new IllegalArgumentException(
-                        "'" + name + "' is not a preset of timeouts; there are lan, standard and wan");
+                        "unknown timeout preset '" + name + "'; valid presets are lan, standard and wan");
         };
     }
 

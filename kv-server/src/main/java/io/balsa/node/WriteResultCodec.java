@@ -100,10 +100,10 @@ public final class WriteResultCodec {
                             in.readLong(), Outcome.AccessChanged.Result.valueOf(in.readUTF()));
                     yield new WriteResult.Applied(changed, index, term);
                 }
-                default -> throw new IllegalArgumentException("a write's result of kind " + kind);
+                default -> throw new IllegalArgumentException("unknown write result type " + kind);
             };
         } catch (IOException ended) {
-            throw new IllegalArgumentException("a write's result ends within its fields", ended);
+            throw new IllegalArgumentException("a write result is truncated", ended);
         }
     }
 
@@ -111,7 +111,7 @@ public final class WriteResultCodec {
         try {
             return OutcomeCodec.decode(bytes);
         } catch (AssertionError notOurs) { // Here they are another server's, not this one's state.
-            throw new IllegalArgumentException("a write's result with no outcome that is known here", notOurs);
+            throw new IllegalArgumentException("a write result has an unknown outcome type", notOurs);
         }
     }
 

@@ -27,7 +27,7 @@ public record Divergence(
 
     @Override
     public String toString() {
-        StringBuilder text = new StringBuilder("behind entry ").append(index);
+        StringBuilder text = new StringBuilder("at entry ").append(index);
         hashes.forEach((server, hash) ->
                 text.append(", ").append(server).append(" hashes to ").append(Long.toHexString(hash)));
         return text.append(

@@ -54,7 +54,7 @@ public record LogEntry(long index, long term, Kind kind, ByteBuffer command) {
 
     /** The membership that this entry brings; of an entry of that kind. */
     public Membership membership() {
-        Check.that(kind == Kind.MEMBERSHIP, "entry %s brings no membership", id());
+        Check.that(kind == Kind.MEMBERSHIP, "entry %s contains no membership", id());
         return MembershipCodec.decode(index, command);
     }
 

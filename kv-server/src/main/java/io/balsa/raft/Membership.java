@@ -43,8 +43,11 @@ public final class Membership {
                 .toList();
         this.voters =
                 this.members.stream().filter(Member::isVoter).map(Member::id).toList();
-        Check.that(members.size() <= MEMBERS_MAX, "%d servers in a cluster", members.size());
-        Check.that(this.members.stream().map(Member::id).distinct().count() == members.size(), "twice in %s", members);
+        Check.that(members.size() <= MEMBERS_MAX, "invalid cluster size %d", members.size());
+        Check.that(
+                this.members.stream().map(Member::id).distinct().count() == members.size(),
+                "duplicate member in %s",
+                members);
     }
 
     /** A cluster of voters that are told apart by nothing but their ids. */

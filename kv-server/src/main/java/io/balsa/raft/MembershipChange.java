@@ -5,7 +5,7 @@ public sealed interface MembershipChange {
     /** Takes in a server that is no member, as a learner. */
     record Add(Member learner) implements MembershipChange {
         public Add {
-            Check.that(!learner.isVoter(), "%s would be a voter at once", learner);
+            Check.that(!learner.isVoter(), "%s must join as a learner", learner);
         }
     }
 

@@ -66,18 +66,19 @@ final class MembershipChanges {
                     Proposal.Reason.NOT_READY, "the leader has just been elected and has committed nothing yet");
         }
         if (raft.commitIndex() < raft.membership().revision()) {
-            return rejected(Proposal.Reason.CHANGE_IN_PROGRESS, "the last change is not committed yet");
+            return rejected(Proposal.Reason.CHANGE_IN_PROGRESS, "the previous membership change is not committed yet");
         }
         return null;
     }
 
     private Proposal add(Membership now, Member learner) {
         if (now.contains(learner.id())) {
-            return rejected(Proposal.Reason.ALREADY_A_MEMBER, learner.id() + " is a member already");
+            return rejected(Proposal.Reason.ALREADY_A_MEMBER, learner.id() + " is already a member");
         }
         if (now.members().size() >= Membership.MEMBERS_MAX) {
             return rejected(
-                    Proposal.Reason.TOO_MANY_MEMBERS, "a cluster has at most " + Membership.MEMBERS_MAX + " members");
+                    Proposal.Reason.TOO_MANY_MEMBERS,
+                    "a cluster can have at most " + Membership.MEMBERS_MAX + " members");
         }
         return append(now.with(learner));
     }
@@ -97,7 +98,7 @@ final class MembershipChanges {
             return rejected(Proposal.Reason.NO_SUCH_MEMBER, server + " is not a member");
         }
         if (member.isVoter()) {
-            return rejected(Proposal.Reason.ALREADY_A_MEMBER, server + " is a voter already");
+            return rejected(Proposal.Reason.ALREADY_A_MEMBER, server + " is already a voter");
         }
         Progress progress = leader.progressOf(server);
         if (progress.caughtUpTicks == 0 || otherDisks.containsKey(server)) {
@@ -106,8 +107,8 @@ final class MembershipChanges {
                     server + " has not caught up: it has " + progress.matchIndex + " of "
                             + raft.lastLog().index() + " entries, and "
                             + (progress.ticksSinceContact < raft.config().electionTicksMin()
-                                    ? "keeps up for less than a moment"
-                                    : "was not heard from for " + progress.ticksSinceContact + " ticks"));
+                                    ? "has not stayed up to date for long enough"
+                                    : "has not responded for " + progress.ticksSinceContact + " ticks"));
         }
         Membership next = now.with(member.as(Member.Standing.VOTER));
         Proposal.Rejected costly = costly(next, "with " + server);
@@ -121,7 +122,7 @@ final class MembershipChanges {
         }
         if (member.address().equals(move.address())) {
             return rejected(
-                    Proposal.Reason.ALREADY_A_MEMBER, move.server() + " is known at " + move.address() + " already");
+                    Proposal.Reason.ALREADY_A_MEMBER, move.server() + " already has the address " + move.address());
         }
         return append(now.with(member.at(move.address())));
     }

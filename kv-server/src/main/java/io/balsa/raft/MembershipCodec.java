@@ -59,16 +59,16 @@ public final class MembershipCodec {
         try {
             byte version = bytes.get();
             if (version != VERSION && version != VERSION_WITH_COMMANDS) {
-                throw new IllegalArgumentException("a membership of version " + version);
+                throw new IllegalArgumentException("unsupported membership version " + version);
             }
             int commandVersion = version == VERSION ? 1 : bytes.get();
             if (commandVersion < 1) {
-                throw new IllegalArgumentException("commands of version " + commandVersion);
+                throw new IllegalArgumentException("invalid command version " + commandVersion);
             }
             String clusterId = readText(bytes);
             int count = bytes.getInt();
             if (count < 0 || count > Membership.MEMBERS_MAX) {
-                throw new IllegalArgumentException("a membership of " + count + " servers");
+                throw new IllegalArgumentException("invalid membership size of " + count + " servers");
             }
             List<Member> members = new ArrayList<>();
             for (int i = 0; i < count; i++) {
@@ -79,7 +79,7 @@ public final class MembershipCodec {
             }
             return new Membership(revision, clusterId, commandVersion, members);
         } catch (BufferUnderflowException tooShort) {
-            throw new IllegalArgumentException("a membership ends within its fields", tooShort);
+            throw new IllegalArgumentException("the membership record is truncated", tooShort);
         }
     }
 
@@ -88,18 +88,18 @@ public final class MembershipCodec {
         byte number = in.get();
         Member.Standing standing = Member.Standing.of(number);
         if (id <= 0 || standing == null) {
-            throw new IllegalArgumentException("a member " + id + " of standing " + number);
+            throw new IllegalArgumentException("invalid member ID " + id + " or role " + number);
         }
         NodeId node = new NodeId(id);
         if (before.stream().anyMatch(member -> member.id().equals(node))) {
-            throw new IllegalArgumentException(node + " twice in a membership");
+            throw new IllegalArgumentException(node + " appears twice in the membership");
         }
         return new Member(node, standing, readText(in), readText(in));
     }
 
     private static byte[] utf8(String text) {
         byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
-        Check.that(bytes.length <= TEXT_BYTES_MAX, "a text of %d bytes in a membership", bytes.length);
+        Check.that(bytes.length <= TEXT_BYTES_MAX, "a membership string is too long: %d bytes", bytes.length);
         return bytes;
     }
 
@@ -111,7 +111,7 @@ public final class MembershipCodec {
     private static String readText(ByteBuffer in) {
         int length = Short.toUnsignedInt(in.getShort());
         if (length > TEXT_BYTES_MAX || length > in.remaining()) {
-            throw new IllegalArgumentException("a text of " + length + " bytes in a membership");
+            throw new IllegalArgumentException("invalid string length of " + length + " bytes in the membership");
         }
         ByteBuffer bytes = in.slice(in.position(), length);
         in.position(in.position() + length);
@@ -120,7 +120,7 @@ public final class MembershipCodec {
             // may have.
             return StandardCharsets.UTF_8.newDecoder().decode(bytes).toString();
         } catch (CharacterCodingException notText) {
-            throw new IllegalArgumentException("a text in a membership that is not UTF-8", notText);
+            throw new IllegalArgumentException("a membership string is not UTF-8", notText);
         }
     }
 }

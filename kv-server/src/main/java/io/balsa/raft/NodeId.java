@@ -5,13 +5,13 @@ import org.jspecify.annotations.Nullable;
 /** A server's identity, unique in the cluster and the same across restarts; 1 is written {@code n1}. */
 public record NodeId(int value) implements Comparable<NodeId> {
     public NodeId {
-        Check.that(value > 0, "a node id is positive, not %d", value);
+        Check.that(value > 0, "a node id must be positive, got %d", value);
     }
 
     /** Reads {@code "n1"} as 1. Throws IllegalArgumentException for anything else than n and a positive int. */
     public static NodeId parse(String text) {
         if (!text.matches("n[1-9][0-9]{0,8}")) {
-            throw new IllegalArgumentException("'" + text + "' is not a node id; it looks like n1, n2, n3");
+            throw new IllegalArgumentException("'" + text + "' is not a node id; expected n1, n2, n3 and so on");
         }
         return new NodeId(Integer.parseInt(text.substring(1)));
     }

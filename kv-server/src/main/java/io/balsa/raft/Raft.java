@@ -57,7 +57,7 @@ public final class Raft {
         Check.that(
                 stored.anchor().index() <= lastApplied
                         && lastApplied <= stored.last().index(),
-                "the state has applied entry %d, but the log begins behind %s and ends at %s",
+                "the state has applied entry %d, but the log starts after %s and ends at %s",
                 lastApplied,
                 stored.anchor(),
                 stored.last());
@@ -155,7 +155,7 @@ public final class Raft {
      * @param command not empty, not changed by anyone afterwards
      */
     public Proposal propose(ByteBuffer command) {
-        Check.that(command.hasRemaining(), "an empty command");
+        Check.that(command.hasRemaining(), "the command is empty");
         return role instanceof Leader leader
                 ? leader.propose(command)
                 : new Proposal.NotLeader(role.leaderForClients());

@@ -49,7 +49,7 @@ public record RaftConfig(
                 electionTicksMax);
         Check.that(
                 windowMessagesMax > 0 && windowBytesMax > 0 && messageBytesMax > 0 && snapshotWindowMax > 0,
-                "an empty window");
+                "the replication window must not be empty");
     }
 
     /** The limits of production with the given timeouts, in ticks, which are the same whatever happens. */

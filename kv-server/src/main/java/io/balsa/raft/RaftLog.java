@@ -86,7 +86,7 @@ final class RaftLog {
         }
         Check.that(
                 index > anchor.index() && index < last.index(),
-                "no entry %d in a log that begins behind %s and ends at %s",
+                "no entry %d in a log that starts after %s and ends at %s",
                 index,
                 anchor,
                 last);
@@ -163,7 +163,7 @@ final class RaftLog {
     List<LogEntry> read(long firstIndex, long lastIndex, long bytesMax) {
         Check.that(
                 anchor().index() < firstIndex && firstIndex <= lastIndex && lastIndex <= lastIndex(),
-                "no entries %d to %d in a log that begins behind %s and ends at %s",
+                "no entries %d to %d in a log that starts after %s and ends at %s",
                 firstIndex,
                 lastIndex,
                 anchor(),

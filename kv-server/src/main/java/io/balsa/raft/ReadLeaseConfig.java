@@ -14,8 +14,11 @@ public record ReadLeaseConfig(long pledgeNanos, long formerPledgeNanos, int cloc
 
     public ReadLeaseConfig {
         Check.that(
-                pledgeNanos >= 0 && formerPledgeNanos >= 0, "pledges of %d and %d ns", pledgeNanos, formerPledgeNanos);
-        Check.that(clockDriftPercent >= 0 && clockDriftPercent < 100, "a drift of %d %%", clockDriftPercent);
+                pledgeNanos >= 0 && formerPledgeNanos >= 0,
+                "invalid read lease durations: %d and %d ns",
+                pledgeNanos,
+                formerPledgeNanos);
+        Check.that(clockDriftPercent >= 0 && clockDriftPercent < 100, "invalid clock drift: %d %%", clockDriftPercent);
     }
 
     boolean isOn() {

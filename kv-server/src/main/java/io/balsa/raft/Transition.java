@@ -13,16 +13,16 @@ public record Transition(long term, String role, @Nullable NodeId leader, Trigge
     public enum Trigger {
         STARTED("started"),
         FORMED("its cluster has just been formed"),
-        ELECTION_TIMEOUT("heard from no leader for an election timeout"),
+        ELECTION_TIMEOUT("election timeout expired"),
         CONNECTION_CLOSED("the leader's process closed its connection"),
-        PRE_VOTE_WON("a majority would vote for it"),
+        PRE_VOTE_WON("won the pre-vote"),
         LEADER_TRANSFER("the leader asked it to take over"),
         ELECTION_WON("a majority voted for it"),
         VOTED("voted for another server"),
-        NO_MAJORITY_CONTACT("heard from no majority for an election timeout"),
+        NO_MAJORITY_CONTACT("lost contact with the majority"),
         HIGHER_TERM("saw a higher term"),
         FOUND_LEADER("heard from the leader of its term"),
-        REMOVED("it is no voter any more, and that is committed");
+        REMOVED("its removal as a voter was committed");
 
         private final String sentence;
 

@@ -53,7 +53,7 @@ final class DiskSpaceMonitor implements SpaceStatus, AutoCloseable {
         try {
             look();
         } catch (RuntimeException bug) {
-            LOG.error("{}: the room on the disk is not known", self, bug);
+            LOG.error("{}: cannot determine free disk space", self, bug);
         }
     }
 
@@ -73,15 +73,15 @@ final class DiskSpaceMonitor implements SpaceStatus, AutoCloseable {
         seen = now;
         if (before == null && now != null) {
             LOG.error(
-                    "{}: {} is short of room ({}): {} bytes, the limit is {}. Writes are refused until there is more; reads and"
-                            + " deletes go on",
+                    "{}: {} is low on storage space ({}): {} bytes, limit {}. Writes that add data are"
+                            + " rejected until space is available; reads and deletes still work",
                     self,
                     own == null ? "another voter" : "this server",
                     now.kind(),
                     now.actual(),
                     now.limit());
         } else if (before != null && now == null) {
-            LOG.info("{}: there is room again, here for {} MiB", self, space.roomBytes() >> 20);
+            LOG.info("{}: storage space recovered: {} MiB available on this server", self, space.roomBytes() >> 20);
         }
     }
 

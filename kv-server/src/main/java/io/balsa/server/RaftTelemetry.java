@@ -127,7 +127,7 @@ final class RaftTelemetry implements Observer, SnapshotObserver {
 
     @Override
     public void readEnded(SnapshotTransferId transfer, long index, long bytes, String reason) {
-        LOG.warn("{} ends a snapshot up to {} behind {} bytes: {}, {}", self, index, bytes, reason, transfer);
+        LOG.warn("{} stopped sending a snapshot up to {} after {} bytes: {}, {}", self, index, bytes, reason, transfer);
         metrics.snapshots().failed("sent");
     }
 
@@ -171,9 +171,10 @@ final class RaftTelemetry implements Observer, SnapshotObserver {
                 self,
                 found,
                 found.agreed() == null
-                        ? "No majority says which is right. If that lasts, compare their contents, and start the wrong one with an"
-                                + " empty directory; until then the leader fills nobody from its own state"
-                        : found.diverged() + " cannot be trusted; each sets its store aside by itself");
+                        ? "The correct state cannot be determined without a majority. If this persists, compare"
+                                + " the servers' data and restart the incorrect one with an empty data directory. Until"
+                                + " then, the leader sends no snapshots"
+                        : "The diverged servers " + found.diverged() + " will quarantine their stores automatically");
     }
 
     @Override
@@ -214,11 +215,11 @@ final class RaftTelemetry implements Observer, SnapshotObserver {
             return;
         }
         LOG.warn(
-                "{}: a commit of the log took {} ms, more than {} ms: the disk is slow, or the process was paused{}",
+                "{}: a log commit took {} ms, more than {} ms: the disk is slow, or the process was paused{}",
                 self,
                 TimeUnit.NANOSECONDS.toMillis(nanos),
                 slowCommitMillis,
-                slowCommitsLeftOut == 0 ? "" : " (and " + slowCommitsLeftOut + " others since the last such line)");
+                slowCommitsLeftOut == 0 ? "" : " (" + slowCommitsLeftOut + " similar messages suppressed)");
         lastSlowLineNanos = now;
         slowCommitsLeftOut = 0;
     }

@@ -281,7 +281,7 @@ public final class Server implements AutoCloseable {
         vertx.setPeriodic(WATCHES_RELAX_MILLIS, timer -> watches.relax());
         vertx.setTimer(JVM_METERS_MILLIS, timer -> vertx.executeBlocking(Executors.callable(metrics::addJvm)));
         LOG.info(
-                "{} {} of cluster {} serves HTTP{} on {}:{}, peers{} on port {}, data in {}, sockets by {}",
+                "{} {} of cluster {} serves HTTP{} on {}:{}, peers{} on port {}, data in {}, network transport {}",
                 config.id(),
                 version(),
                 store.directory().clusterId(),
@@ -291,7 +291,7 @@ public final class Server implements AutoCloseable {
                 ServerTls.words(encryption.raft()),
                 raftPort,
                 config.dataDirectory(),
-                vertx.isNativeTransportEnabled() ? "epoll" : "the JDK");
+                vertx.isNativeTransportEnabled() ? "epoll" : "NIO");
     }
 
     private void manageTokens() throws IOException {
@@ -362,9 +362,9 @@ public final class Server implements AutoCloseable {
             return;
         }
         if (failure instanceof StorageException) {
-            LOG.error("{} halts, its disk failed: {}", config.id(), failure.getMessage(), failure);
+            LOG.error("{} halted after a storage failure: {}", config.id(), failure.getMessage(), failure);
         } else {
-            LOG.error("{} halts, an invariant is broken; this is a bug in Balsa", config.id(), failure);
+            LOG.error("{} halted after an internal error; this is a bug in Balsa", config.id(), failure);
         }
         Runtime.getRuntime().halt(EXIT_HALTED);
     }
@@ -391,7 +391,7 @@ public final class Server implements AutoCloseable {
             Throwable cause = failed.getCause();
             throw cause instanceof IOException io ? io : new IOException(String.valueOf(cause), cause);
         } catch (TimeoutException late) {
-            throw new IOException("not done within " + seconds + " s", late);
+            throw new IOException("timed out after " + seconds + " s", late);
         }
     }
 }

@@ -29,7 +29,7 @@ final class StoreTelemetry implements StoreObserver {
     public void scrubbed(Scrub.Result read) {
         if (read.records() > 0) {
             LOG.info(
-                    "{} has checked its store: {} records on {} MiB in {} ms",
+                    "{} verified its store: {} records, {} MiB in {} ms",
                     self,
                     read.records(),
                     read.bytes() >> 20,
@@ -49,11 +49,11 @@ final class StoreTelemetry implements StoreObserver {
 
     @Override
     public void waitsForRoom(StorageException why) {
-        CHECKPOINTS.warn("{}: {} It is tried again until there is room", self, why.getMessage());
+        CHECKPOINTS.warn("{}: {} Retrying until disk space is available", self, why.getMessage());
     }
 
     @Override
     public void votersNotNoted(StorageException why) {
-        LOG.warn("{} cannot note who votes: {}", self, why.getMessage());
+        LOG.warn("{} cannot save the list of voters: {}", self, why.getMessage());
     }
 }

@@ -90,7 +90,8 @@ public final class DiskSpace implements SpaceStatus {
             fileStore = store;
             free = store.getUsableSpace();
         } catch (IOException failure) {
-            throw new StorageException("the room on " + directory.path() + " cannot be measured: " + failure, failure);
+            throw new StorageException(
+                    "cannot determine the free space in " + directory.path() + ": " + failure, failure);
         }
         reserve.keep(free, limits.minFreeBytes());
         long reusable =

@@ -84,8 +84,8 @@ public final class LmdbJournal implements AutoCloseable {
             return open(path, warnings);
         } catch (StorageException | IllegalArgumentException damaged) {
             Path aside = directory.path().resolve("journal.damaged-" + System.currentTimeMillis());
-            warnings.accept("the journal of elections cannot be read: " + damaged.getMessage() + " It is kept as "
-                    + aside + ", and a new one begins.");
+            warnings.accept("the election journal cannot be read: " + damaged.getMessage() + " It was moved to " + aside
+                    + ", and a new journal was created.");
             try {
                 Files.move(path, aside);
             } catch (IOException failure) {
@@ -108,7 +108,7 @@ public final class LmdbJournal implements AutoCloseable {
             return new LmdbJournal(env, file, warnings);
         } catch (LmdbException failure) {
             env.close();
-            throw Environments.failed(file, "opening it", failure);
+            throw Environments.failed(file, "opening the file", failure);
         } catch (RuntimeException failure) {
             env.close();
             throw failure;
@@ -122,14 +122,14 @@ public final class LmdbJournal implements AutoCloseable {
     /** A copy of the record's bytes, without the checksum. */
     static byte[] checked(Path file, ByteBuffer stored) {
         if (stored.remaining() < Integer.BYTES) {
-            throw Corruption.found(file, "an election", "it has " + stored.remaining() + " bytes");
+            throw Corruption.found(file, "an election record", "invalid size of " + stored.remaining() + " bytes");
         }
         int checksum = stored.order(ByteOrder.BIG_ENDIAN).getInt();
         byte[] bytes = new byte[stored.remaining()];
         stored.get(bytes);
         int computed = checksum(bytes);
         if (checksum != computed) {
-            throw Corruption.found(file, "an election", Corruption.checksums(checksum, computed));
+            throw Corruption.found(file, "an election record", Corruption.checksums(checksum, computed));
         }
         return bytes;
     }
@@ -170,7 +170,7 @@ public final class LmdbJournal implements AutoCloseable {
             txn.commit();
         } catch (LmdbException failure) {
             failed = true;
-            warnings.accept("elections are no longer kept on disk: "
+            warnings.accept("election history is no longer saved to disk: "
                     + Environments.failed(file, "a commit", failure).getMessage());
         }
     }

@@ -114,17 +114,17 @@ public final class Scrub {
         boolean ofThisKind = data.getLong(40) == -1 || (data.getShort(4) & 0xffff) == keys;
         if (!ofThisKind || (free.getShort(4) & KINDS_OF_KEYS) != INTEGER_KEYS) {
             throw Corruption.found(
-                    file, "a meta page", "its trees' kinds are " + data.getShort(4) + " and " + free.getShort(4));
+                    file, "a meta page", "invalid tree flags " + data.getShort(4) + " and " + free.getShort(4));
         }
         long filePages = channel.size() / pageBytes;
         TreeWalk walk = new TreeWalk(file, channel, pageBytes, lastPage, filePages);
-        long records = walk.walk(data, "tree of records", order, visitor);
+        long records = walk.walk(data, "data tree", order, visitor);
         FreeRecords freeRecords = new FreeRecords(file, meta);
-        walk.walk(free, "tree of free pages", TreeWalk.Order.INTEGERS, freeRecords);
+        walk.walk(free, "free list", TreeWalk.Order.INTEGERS, freeRecords);
         BitSet freePages = freeRecords.pages();
         if (freePages.intersects(walk.met())) {
             freePages.and(walk.met());
-            throw Corruption.found(file, "page " + freePages.nextSetBit(0), "it is in use and among the free pages");
+            throw Corruption.found(file, "page " + freePages.nextSetBit(0), "it is both in use and on the free list");
         }
         int missing = freePages.nextClearBit((int) Math.min(filePages, lastPage + 1));
         if (missing <= lastPage) { // LMDB need not write pages that it frees again in the same transaction.
@@ -165,7 +165,7 @@ public final class Scrub {
                 throw Corruption.found(
                         codec.file(),
                         "the log",
-                        "it begins with entry " + index + " but was cut after " + head.anchor());
+                        "it begins with entry " + index + " but was compacted up to " + head.anchor());
             }
             term = Math.max(term, head.anchor().term());
             while (reader.next()) {
@@ -185,7 +185,7 @@ public final class Scrub {
             if (term > head.hardState().currentTerm()) {
                 throw Corruption.found(
                         codec.file(),
-                        "the record of term and vote",
+                        "the term and vote record",
                         "its term is " + head.hardState().currentTerm() + ", but the log has an entry of term " + term);
             }
         }

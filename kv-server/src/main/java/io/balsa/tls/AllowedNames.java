@@ -18,8 +18,9 @@ public record AllowedNames(List<String> names) {
                 .toList();
         for (String name : names) {
             if (name.isEmpty() || name.lastIndexOf('*') > 0 || (name.startsWith("*") && !name.startsWith("*."))) {
-                throw new IllegalArgumentException("'" + name
-                        + "' is no name like n1.example, nor one like *.example for all names of one more label");
+                throw new IllegalArgumentException(
+                        "'" + name + "' is not a valid name; expected a host name such as n1.example or a single-label"
+                                + " wildcard such as *.example");
             }
         }
     }

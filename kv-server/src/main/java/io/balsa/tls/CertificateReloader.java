@@ -66,7 +66,7 @@ final class CertificateReloader {
         } catch (IOException unusable) {
             refused = files;
             LOG.error(
-                    "{}: {}. The certificate that was there before stays in use, until {}",
+                    "{}: {}. The previous certificate stays in use; it expires at {}",
                     config.port(),
                     unusable.getMessage(),
                     end());
@@ -76,9 +76,15 @@ final class CertificateReloader {
     private void say() {
         PeerCertificate whose = PeerCertificate.of(inUse.certificate());
         if (Instant.now().plus(SOON).isAfter(end())) {
-            LOG.warn("{}: {} is for {}, and soon expires, at {}", config.port(), config.certificate(), whose, end());
+            LOG.warn(
+                    "{}: certificate {} for {} expires soon, at {}", config.port(), config.certificate(), whose, end());
         } else {
-            LOG.info("{}: {} is for {}, until {}", config.port(), config.certificate(), whose, end());
+            LOG.info(
+                    "{}: loaded certificate {} for {}, valid until {}",
+                    config.port(),
+                    config.certificate(),
+                    whose,
+                    end());
         }
     }
 
@@ -86,8 +92,7 @@ final class CertificateReloader {
         if (!endWasSaid && Instant.now().isAfter(end())) {
             endWasSaid = true;
             LOG.error(
-                    "{}: the certificate in use has expired at {}, and new connections are refused by whoever checks it:"
-                            + " put a new one into {}",
+                    "{}: the certificate in use expired at {}, so new connections fail verification; replace {}",
                     config.port(),
                     end(),
                     config.certificate());

@@ -75,7 +75,7 @@ record Contexts(SslContext server, @Nullable SslContext client, X509Certificate 
             trust.checkServerTrusted(chain, PeerTrust.ANY_KEY_EXCHANGE);
         } catch (CertificateException refused) {
             throw new IOException(
-                    config.certificate() + " would be refused by the other servers: " + refused.getMessage(), refused);
+                    config.certificate() + " would be rejected by the other servers: " + refused.getMessage(), refused);
         }
     }
 }

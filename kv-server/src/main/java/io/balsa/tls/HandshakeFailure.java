@@ -45,16 +45,16 @@ public final class HandshakeFailure extends IOException {
         }
         for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
             if (cause instanceof SslHandshakeTimeoutException) {
-                return "the TLS handshake did not end in time";
+                return "the TLS handshake timed out";
             }
             if (cause instanceof NotSslRecordException) {
-                return "the other end speaks plain text, not TLS";
+                return "the peer uses plain text, not TLS";
             }
             if (cause instanceof SSLException) {
                 return reason((SSLException) cause);
             }
         }
-        return "the other end closed the connection during the TLS handshake";
+        return "the peer closed the connection during the TLS handshake";
     }
 
     private static String reason(SSLException failure) {
@@ -62,13 +62,15 @@ public final class HandshakeFailure extends IOException {
         Matcher alert = ALERT.matcher(message);
         if (alert.find()) {
             return OF_CERTIFICATES.matcher(alert.group(1)).matches()
-                    ? "the other end refuses this server's certificate (" + alert.group(1) + ")"
-                    : "the other end ends the TLS handshake (" + alert.group(1) + ")";
+                    ? "the peer rejected this server's certificate (" + alert.group(1) + ")"
+                    : "the peer aborted the TLS handshake (" + alert.group(1) + ")";
         }
         // Newer JDKs put the alert that they send in front of it, in brackets.
         if (message.contains(PLAIN_ALERT)) {
-            return "the other end ends the TLS handshake; most likely it does not trust this server's certificate";
+            return "the peer aborted the TLS handshake; it timed out or does not trust this server's certificate";
         }
-        return message.endsWith("Empty client certificate chain") ? "it shows no certificate" : "TLS: " + message;
+        return message.endsWith("Empty client certificate chain")
+                ? "the peer presented no certificate"
+                : "TLS: " + message;
     }
 }

@@ -60,7 +60,7 @@ final class PeerTrust extends X509ExtendedTrustManager {
                     "the certificate for " + certificate + " " + reason(refused) + " (" + authorities + ")", refused);
         }
         if (!names.allow(certificate)) {
-            throw new CertificateException("the certificate is for " + certificate + "; allowed is one for " + names);
+            throw new CertificateException("the certificate is for " + certificate + "; allowed names: " + names);
         }
     }
 
@@ -71,7 +71,7 @@ final class PeerTrust extends X509ExtendedTrustManager {
         }
         // An authority that was made anew has the name of the old one, and another key.
         return cause instanceof CertPathBuilderException || cause instanceof SignatureException
-                ? "was not issued by an authority that is trusted here"
+                ? "was not issued by a trusted CA"
                 : "cannot be used: " + cause.getMessage();
     }
 

@@ -29,7 +29,7 @@ public final class PrivateFile {
         PosixFileAttributeView view = Files.getFileAttributeView(path, PosixFileAttributeView.class);
         try {
             return view != null && view.readAttributes().permissions().contains(PosixFilePermission.OTHERS_READ)
-                    ? path + " has a " + secret + ", and every user of this machine may read it: chmod o-rwx " + path
+                    ? path + " contains a " + secret + " but is world-readable; run: chmod o-rwx " + path
                     : null;
         } catch (IOException gone) {
             return null;

@@ -79,7 +79,7 @@ public final class TlsPort implements AutoCloseable {
     public void open(Channel channel, Consumer<@Nullable HandshakeFailure> done) {
         SslContext context = renewal.newest().client();
         if (context == null) {
-            throw new IllegalStateException(config.port() + " opens no connections");
+            throw new IllegalStateException(config.port() + " does not support outgoing connections");
         }
         SslHandler handler = handler(context, channel, HANDSHAKE_MILLIS_MAX);
         channel.pipeline().addFirst(HANDLER, handler);
@@ -107,7 +107,7 @@ public final class TlsPort implements AutoCloseable {
                 failed.increment();
                 log.warn(
                         peer.getHostString(),
-                        config.port() + ": refused a connection from " + peer.getHostString() + ":" + peer.getPort()
+                        config.port() + ": rejected a connection from " + peer.getHostString() + ":" + peer.getPort()
                                 + ": " + HandshakeFailure.reason(shaken.cause()));
             }
         });

@@ -19,7 +19,7 @@ final class Validity {
             return whose + " expired at " + to;
         }
         return now.isBefore(from)
-                ? whose + " is not valid before " + from + "; the clock here says " + now.truncatedTo(SECONDS)
+                ? whose + " is not valid before " + from + "; the current time is " + now.truncatedTo(SECONDS)
                 : null;
     }
 }

@@ -65,7 +65,7 @@ final class AcceptedConnection {
     void start() {
         helloTimer = vertx.setTimer(
                 PeerConnection.HELLO_TIMEOUT_MILLIS,
-                late -> acceptor.refuse(this, "no hello within " + PeerConnection.HELLO_TIMEOUT_MILLIS + " ms"));
+                late -> acceptor.refuse(this, "no handshake within " + PeerConnection.HELLO_TIMEOUT_MILLIS + " ms"));
         socket.exceptionHandler(failure -> {
             // The close handler follows.
         });

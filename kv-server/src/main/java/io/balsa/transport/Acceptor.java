@@ -86,13 +86,15 @@ final class Acceptor {
             Iterator<AcceptedConnection> oldest = greeting.iterator();
             AcceptedConnection evicted = oldest.next();
             oldest.remove();
-            refuse(evicted, "more than " + GREETING_MAX + " connections have not said hello");
+            refuse(evicted, "more than " + GREETING_MAX + " connections have not completed the handshake");
         }
         AcceptedConnection connection = new AcceptedConnection(vertx, socket, this);
         greeting.add(connection);
         connection.start();
         if (tls != null) {
-            tls.accept(Wire.channel(socket), () -> refuse(connection, "it speaks plain text, and this server TLS"));
+            tls.accept(
+                    Wire.channel(socket),
+                    () -> refuse(connection, "the peer uses plain text, but this server requires TLS"));
         }
     }
 
@@ -102,7 +104,7 @@ final class Acceptor {
         listener.dialledBy(hello);
         String reason = listener.objection(hello);
         if (reason == null && hello.from().equals(self)) {
-            reason = "this server is " + self + " itself";
+            reason = "the peer has this server's own ID, " + self;
         }
         if (reason == null && established.size() >= ESTABLISHED_MAX && !established.containsKey(hello.from())) {
             reason = "more than " + ESTABLISHED_MAX + " servers are connected to " + self;
@@ -148,7 +150,7 @@ final class Acceptor {
     void refuse(AcceptedConnection connection, String reason) {
         greeting.remove(connection);
         counters.refusals.increment();
-        log.warn("refused " + connection.host(), "refused a connection from " + connection.address() + ": " + reason);
+        log.warn("refused " + connection.host(), "rejected a connection from " + connection.address() + ": " + reason);
         connection.close();
     }
 
@@ -162,13 +164,13 @@ final class Acceptor {
         log.warn(
                 "malformed " + connection.host(),
                 "closed the connection from " + (peer == null ? "" : peer + " at ") + connection.address()
-                        + ": malformed bytes: " + reason);
+                        + ": malformed data: " + reason);
         connection.close();
     }
 
     /** This server has no answer to what {@code peer} asks. */
     void unanswered(@Nullable NodeId peer, Throwable cause) {
-        log.warn("unanswered " + peer, "cannot answer a question of " + peer + ": " + cause);
+        log.warn("unanswered " + peer, "cannot respond to a request from " + peer + ": " + cause);
     }
 
     /** The other end closed {@code connection}, or the network did. */

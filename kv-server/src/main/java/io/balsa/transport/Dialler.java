@@ -53,7 +53,7 @@ final class Dialler {
             } else if (port.isOptional() && !failure.isLate()) {
                 log.warn(
                         "plain " + address,
-                        "speaks plain text to " + address + ", since TLS failed: " + failure.getMessage());
+                        "connecting to " + address + " in plain text, since TLS failed: " + failure.getMessage());
                 client.connect(address.port(), address.host()).onComplete(encrypted);
             } else {
                 encrypted.fail(failure);

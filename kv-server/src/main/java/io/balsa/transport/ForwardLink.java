@@ -78,7 +78,7 @@ final class ForwardLink implements PeerLink {
         try {
             receiver.accept(body);
         } catch (IllegalArgumentException | BufferUnderflowException malformed) {
-            throw new MalformedFrameException("an invalid forwarding frame: " + malformed);
+            throw new MalformedFrameException("invalid forwarding frame: " + malformed);
         }
     }
 

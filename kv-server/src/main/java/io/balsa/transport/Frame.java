@@ -68,7 +68,7 @@ final class Frame {
     /** Fills in the length and the checksum of the frame that starts at {@code start} and ends at the writer index. */
     static void end(ByteBuf out, int start) {
         int length = out.writerIndex() - start - PREFIX_BYTES;
-        Check.that(length <= LENGTH_MAX, "a frame of %d bytes; at most %d can be sent", length, LENGTH_MAX);
+        Check.that(length <= LENGTH_MAX, "frame too large: %d bytes; at most %d can be sent", length, LENGTH_MAX);
         out.setInt(start, length);
         out.setInt(start + 4, checksum(length, out.nioBuffer(start + PREFIX_BYTES, length)));
     }

@@ -50,11 +50,11 @@ final class FrameReader {
         ByteBuffer unread = ByteBuffer.wrap(bytes, start, end - start);
         int length = unread.getInt();
         if (length >>> 24 == HANDSHAKE) {
-            throw new MalformedFrameException("it begins with a handshake of TLS, and this server speaks plain text");
+            throw new MalformedFrameException("received a TLS handshake, but this server uses plain text");
         }
         if (length < Frame.HEADER_BYTES - Frame.PREFIX_BYTES || length > lengthMax) {
-            throw new MalformedFrameException("a frame claims " + Integer.toUnsignedString(length) + " bytes; at most "
-                    + lengthMax + " are taken");
+            throw new MalformedFrameException("invalid frame length of " + Integer.toUnsignedString(length)
+                    + " bytes; the maximum is " + lengthMax);
         }
         if (end - start < Frame.PREFIX_BYTES + length) {
             return null;

@@ -113,12 +113,13 @@ record Hello(
             byte version = frame.get();
             byte kind = frame.get();
             if (kind != Frame.HELLO || frame.getInt() != MAGIC) {
-                throw new MalformedFrameException("the first frame is not a Balsa server's hello");
+                throw new MalformedFrameException("the first frame is not a Balsa handshake");
             }
             String refusal = readText(frame);
             if (version != Frame.VERSION) {
-                throw new RefusedException("it speaks protocol version " + version + ", this server version "
-                        + Frame.VERSION + (refusal.isEmpty() ? "" : "; it says: " + refusal));
+                throw new RefusedException(
+                        "the peer uses protocol version " + version + ", but this server uses version " + Frame.VERSION
+                                + (refusal.isEmpty() ? "" : "; the peer reports: " + refusal));
             }
             NodeId from = readNodeId(frame);
             NodeId to = readNodeId(frame);
@@ -142,11 +143,11 @@ record Hello(
                     Math.max(1, last / 2),
                     refusal);
             if (frame.hasRemaining()) {
-                throw new MalformedFrameException(frame.remaining() + " bytes left over after a hello");
+                throw new MalformedFrameException(frame.remaining() + " bytes left over after the handshake");
             }
             return hello;
         } catch (BufferUnderflowException tooShort) {
-            throw new MalformedFrameException("a hello ends within its fields");
+            throw new MalformedFrameException("the handshake is truncated");
         }
     }
 
@@ -158,8 +159,8 @@ record Hello(
                     + "'";
         }
         if (!other.to.equals(from)) {
-            return other.from + " looks for " + other.to + " at this address, but " + from
-                    + " is here; check the addresses of the peers";
+            return other.from + " expected " + other.to + " at this address but found " + from
+                    + "; check the peer addresses";
         }
         return null;
     }
@@ -167,7 +168,7 @@ record Hello(
     private static NodeId readNodeId(ByteBuffer in) throws MalformedFrameException {
         int value = in.getInt();
         if (value <= 0) {
-            throw new MalformedFrameException("a node id of " + value);
+            throw new MalformedFrameException("invalid node id " + value);
         }
         return new NodeId(value);
     }
@@ -184,8 +185,8 @@ record Hello(
     private static String readText(ByteBuffer in) throws MalformedFrameException {
         int length = Short.toUnsignedInt(in.getShort());
         if (length > TEXT_BYTES_MAX || length > in.remaining()) {
-            throw new MalformedFrameException("a text of " + length + " bytes in a hello; " + in.remaining()
-                    + " are left, at most " + TEXT_BYTES_MAX + " are taken");
+            throw new MalformedFrameException("invalid string length of " + length + " bytes in the handshake; "
+                    + in.remaining() + " bytes remain and the maximum is " + TEXT_BYTES_MAX);
         }
         ByteBuffer bytes = in.slice(in.position(), length);
         in.position(in.position() + length);
@@ -197,7 +198,7 @@ record Hello(
         } catch (CharacterCodingException notUtf8) {
             // Said below, with the control characters: neither may reach a log file.
         }
-        throw new MalformedFrameException("a text in a hello is not plain UTF-8");
+        throw new MalformedFrameException("a handshake string is not printable UTF-8");
     }
 
     private static boolean hasControls(String text) {

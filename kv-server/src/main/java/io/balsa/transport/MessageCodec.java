@@ -73,7 +73,7 @@ final class MessageCodec {
     static int frameBytesMax(Message message) {
         if (message instanceof Message.InstallSnapshot install) {
             int dataBytes = install.data().remaining();
-            Check.that(dataBytes > 0 && dataBytes <= CHUNK_BYTES_MAX, "a chunk of %d bytes", dataBytes);
+            Check.that(dataBytes > 0 && dataBytes <= CHUNK_BYTES_MAX, "invalid chunk size of %d bytes", dataBytes);
             return Frame.HEADER_BYTES + INSTALL_SNAPSHOT_BYTES + dataBytes;
         }
         if (!(message instanceof Message.AppendEntries append)) {
@@ -109,7 +109,7 @@ final class MessageCodec {
             byte version = frame.get();
             if (version != Frame.VERSION) {
                 throw new MalformedFrameException(
-                        "a frame of protocol version " + version + "; this server speaks " + Frame.VERSION);
+                        "unsupported protocol version " + version + "; this server uses version " + Frame.VERSION);
             }
             Message message = body(frame.get(), frame);
             if (frame.hasRemaining()) {
@@ -117,7 +117,7 @@ final class MessageCodec {
             }
             return message;
         } catch (BufferUnderflowException tooShort) {
-            throw new MalformedFrameException("a frame ends within its message");
+            throw new MalformedFrameException("the message is truncated");
         }
     }
 
@@ -137,7 +137,7 @@ final class MessageCodec {
             case INSTALL_SNAPSHOT -> installSnapshot(in);
             case INSTALL_SNAPSHOT_REPLY ->
                 new Message.InstallSnapshotReply(number(in), number(in), flag(in), number(in), number(in));
-            default -> throw new MalformedFrameException("a message of unknown kind " + kind);
+            default -> throw new MalformedFrameException("unknown message type " + kind);
         };
     }
 
@@ -152,15 +152,15 @@ final class MessageCodec {
         long index = prevLog.index();
         while (in.hasRemaining()) {
             if (entries.size() == ENTRIES_MAX || index == Long.MAX_VALUE) {
-                throw new MalformedFrameException("an AppendEntries of more than " + ENTRIES_MAX
-                        + " entries, or beyond the last index there can be, after " + prevLog);
+                throw new MalformedFrameException("AppendEntries after " + prevLog + " has more than " + ENTRIES_MAX
+                        + " entries or exceeds the maximum index");
             }
             long entryTerm = number(in);
             LogEntry.Kind kind = kind(in);
             int length = in.getInt();
             if (length < 0 || length > in.remaining()) {
-                throw new MalformedFrameException("a command claims " + Integer.toUnsignedString(length)
-                        + " bytes where " + in.remaining() + " are left in the frame");
+                throw new MalformedFrameException("invalid command length of " + Integer.toUnsignedString(length)
+                        + " bytes; " + in.remaining() + " bytes remain in the frame");
             }
             byte[] command = new byte[length];
             in.get(command);
@@ -178,8 +178,8 @@ final class MessageCodec {
         boolean done = flag(in);
         int length = in.remaining();
         if (length == 0 || length > CHUNK_BYTES_MAX || offset > Long.MAX_VALUE - length) {
-            throw new MalformedFrameException("a chunk of " + length + " bytes at offset " + offset + "; it has 1 to "
-                    + CHUNK_BYTES_MAX + " bytes");
+            throw new MalformedFrameException("invalid chunk of " + length + " bytes at offset " + offset
+                    + "; the size must be 1 to " + CHUNK_BYTES_MAX + " bytes");
         }
         byte[] data = new byte[length];
         in.get(data);
@@ -190,7 +190,7 @@ final class MessageCodec {
         byte number = in.get();
         LogEntry.Kind kind = LogEntry.Kind.of(number);
         if (kind == null) {
-            throw new MalformedFrameException("an entry of unknown kind " + number);
+            throw new MalformedFrameException("unknown entry type " + number);
         }
         return kind;
     }
@@ -212,7 +212,7 @@ final class MessageCodec {
     private static long number(ByteBuffer in) throws MalformedFrameException {
         long number = in.getLong();
         if (number < 0) {
-            throw new MalformedFrameException("a term, an index or a round of " + number);
+            throw new MalformedFrameException("invalid term, index or round " + number);
         }
         return number;
     }
@@ -220,7 +220,7 @@ final class MessageCodec {
     private static boolean flag(ByteBuffer in) throws MalformedFrameException {
         byte flag = in.get();
         if (flag != 0 && flag != 1) {
-            throw new MalformedFrameException("a flag of " + flag + ", which is neither 0 nor 1");
+            throw new MalformedFrameException("invalid flag " + flag + "; expected 0 or 1");
         }
         return flag == 1;
     }
@@ -283,7 +283,7 @@ final class MessageCodec {
             long index = request.prevLog().index();
             for (LogEntry entry : request.entries()) {
                 index++;
-                Check.that(entry.index() == index, "entry %s where index %d follows", entry.id(), index);
+                Check.that(entry.index() == index, "found entry %s, expected index %d", entry.id(), index);
                 out.writeLong(entry.term()).writeByte(entry.kind().number);
                 out.writeInt(entry.command().remaining());
                 out.writeBytes(entry.command().duplicate());

@@ -175,7 +175,7 @@ final class PeerConnection {
     Future<byte[]> ask(byte[] question, long timeoutMillis) {
         NetSocket target = socket;
         return target == null || state != State.ESTABLISHED
-                ? Future.failedFuture(new IOException("it is not connected"))
+                ? Future.failedFuture(new IOException("the server is not connected"))
                 : questions.ask(target, question, timeoutMillis);
     }
 
@@ -247,7 +247,7 @@ final class PeerConnection {
         socket = connected;
         FrameReader reader = new FrameReader(Hello.LENGTH_MAX);
         connected.setWriteQueueMaxSize(SOCKET_QUEUE_BYTES);
-        ending = "the connection was closed by the other end";
+        ending = "the connection was closed by the peer";
         connected.exceptionHandler(failure -> {
             // The close handler follows, and says it.
             if (connected == socket && failure.getCause() instanceof SSLException refused) {
@@ -268,7 +268,7 @@ final class PeerConnection {
         timer = vertx.setTimer(HELLO_TIMEOUT_MILLIS, late -> {
             timer = -1;
             counters.connectFailures.increment();
-            lose("it did not answer the hello within " + HELLO_TIMEOUT_MILLIS + " ms");
+            lose("no handshake response within " + HELLO_TIMEOUT_MILLIS + " ms");
         });
         Wire.write(
                 connected,
@@ -292,7 +292,7 @@ final class PeerConnection {
             }
         } catch (MalformedFrameException malformed) {
             counters.malformedFrames.increment();
-            lose("malformed bytes: " + malformed.getMessage());
+            lose("malformed data: " + malformed.getMessage());
         } catch (RefusedException refused) {
             counters.connectFailures.increment();
             lose(String.valueOf(refused.getMessage()));
@@ -301,10 +301,10 @@ final class PeerConnection {
 
     private void welcome(Hello answer) throws RefusedException {
         if (!answer.refusal().isEmpty()) {
-            throw new RefusedException("refused by the other end: " + answer.refusal());
+            throw new RefusedException("rejected by the peer: " + answer.refusal());
         }
         if (!answer.from().equals(peer)) {
-            throw new RefusedException(answer.from() + " answers where " + peer + " was expected");
+            throw new RefusedException("expected " + peer + ", but " + answer.from() + " responded");
         }
         String objection = acquaintances.objection(answer);
         if (objection != null) {
@@ -334,7 +334,7 @@ final class PeerConnection {
         } else if (version == Frame.VERSION && kind == Frame.PONG && frame.remaining() == Frame.PONG_BYTES) {
             pong(frame);
         } else {
-            throw new MalformedFrameException("a frame of kind " + kind + " where only pongs and answers may come");
+            throw new MalformedFrameException("unexpected frame type " + kind + "; expected a response");
         }
     }
 
@@ -342,7 +342,7 @@ final class PeerConnection {
         byte number = frame.get();
         SpaceShortage.Kind shortOf = SpaceShortage.Kind.of(number);
         if (shortOf == null && number != 0) {
-            throw new MalformedFrameException("a pong that tells of a shortage of kind " + number);
+            throw new MalformedFrameException("unknown disk space status " + number + " in a ping response");
         }
         long limit = frame.getLong();
         long actual = frame.getLong();
@@ -369,7 +369,7 @@ final class PeerConnection {
             ticksSinceProgress = 0;
             Wire.write(target, Frame.HEADER_BYTES, out -> Frame.empty(out, Frame.PING));
         } else if (ticksSinceProgress * TICK_MILLIS >= PONG_TIMEOUT_MILLIS) {
-            lose("it did not answer a ping within " + PONG_TIMEOUT_MILLIS + " ms");
+            lose("no ping response within " + PONG_TIMEOUT_MILLIS + " ms");
             return;
         }
         scheduleTick();

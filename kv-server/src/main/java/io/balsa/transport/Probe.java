@@ -32,8 +32,8 @@ final class Probe {
     Future<Greeting> run(long timeoutMillis) {
         long timer = vertx.setTimer(
                 timeoutMillis,
-                late -> fail("nothing answered at " + address + " within " + timeoutMillis
-                        + " ms; is the server running, and reachable from here?"));
+                late -> fail("no response from " + address + " within " + timeoutMillis
+                        + " ms; check that the server is running and reachable"));
         dialler.dial(address, false).onComplete(connected -> {
             if (connected.failed()) {
                 fail("cannot connect to " + address + ": " + SocketFailure.reason(connected.cause()));
@@ -52,7 +52,8 @@ final class Probe {
         socket.exceptionHandler(failure -> {
             // The close handler follows.
         });
-        socket.closeHandler(closed -> fail(address + " closed the connection; is a Balsa server there?"));
+        socket.closeHandler(closed ->
+                fail(address + " closed the connection; check that this is the Raft address of a Balsa server"));
         socket.handler(chunk -> answer(reader, chunk));
         Wire.write(socket, Hello.LENGTH_MAX + Frame.PREFIX_BYTES, hello::encode);
     }
@@ -65,7 +66,7 @@ final class Probe {
                 judge(Hello.decode(frame));
             }
         } catch (MalformedFrameException | RefusedException strange) {
-            fail("what answers at " + address + " is not to be used: " + strange.getMessage());
+            fail("invalid response from " + address + ": " + strange.getMessage());
         }
     }
 
@@ -77,7 +78,7 @@ final class Probe {
         } else if (!answer.from().equals(looked)) {
             fail(answer.from() + " is at " + address + ", not " + looked);
         } else if (!answer.refusal().isEmpty()) {
-            fail(looked + " at " + address + " refuses: " + answer.refusal());
+            fail(looked + " at " + address + " rejected the connection: " + answer.refusal());
         } else {
             String objection = acquaintances.objection(answer);
             if (objection == null) {

@@ -25,7 +25,7 @@ final class Questions {
     /** Fails with an IOException whose message can be shown to an operator. */
     Future<byte[]> ask(NetSocket socket, byte[] question, long timeoutMillis) {
         if (open.size() >= OPEN_MAX) {
-            return Future.failedFuture(new IOException(OPEN_MAX + " earlier questions have no answer yet"));
+            return Future.failedFuture(new IOException(OPEN_MAX + " earlier requests are still pending"));
         }
         lastId++;
         long id = lastId;
@@ -37,7 +37,7 @@ final class Questions {
                 .recover(failure -> Future.failedFuture(
                         failure instanceof IOException
                                 ? failure
-                                : new IOException("it did not answer within " + timeoutMillis + " ms")))
+                                : new IOException("no response within " + timeoutMillis + " ms")))
                 .onComplete(ended -> open.remove(id));
     }
 
@@ -51,7 +51,7 @@ final class Questions {
                 asked.tryComplete(answer);
             }
         } catch (BufferUnderflowException tooShort) {
-            throw new MalformedFrameException("an answer ends within its number");
+            throw new MalformedFrameException("the response ID is truncated");
         }
     }
 
@@ -59,6 +59,6 @@ final class Questions {
     void lost() {
         List<Promise<byte[]>> all = new ArrayList<>(open.values());
         open.clear();
-        all.forEach(asked -> asked.tryFail(new IOException("the connection was lost before it answered")));
+        all.forEach(asked -> asked.tryFail(new IOException("the connection was lost before a response arrived")));
     }
 }

@@ -243,7 +243,7 @@ public final class TcpTransport implements Transport {
                         started.fail(new IOException(
                                 "cannot listen for other servers on " + config.bind() + ": "
                                         + SocketFailure.reason(cause)
-                                        + "; is another server running there, or is the address not of this machine?",
+                                        + "; check that the port is free and the address belongs to this machine",
                                 cause));
                         return;
                     }
@@ -280,13 +280,14 @@ public final class TcpTransport implements Transport {
     public Future<byte[]> ask(NodeId peer, byte[] question, long timeoutMillis) {
         int version = commandVersionOf(peer);
         if (version > 0 && version < Frame.ASKED_SINCE) {
-            return Future.failedFuture(new IOException("it runs an older version, which does not tell"));
+            return Future.failedFuture(
+                    new IOException("the server runs an older version that does not support this request"));
         }
         Promise<byte[]> answer = Promise.promise();
         context.runOnContext(go -> {
             PeerConnection connection = connections.get(peer);
             if (connection == null) {
-                answer.fail(new IOException("it is not connected"));
+                answer.fail(new IOException("the server is not connected"));
             } else {
                 connection.ask(question, timeoutMillis).onComplete(answer);
             }
@@ -407,8 +408,8 @@ public final class TcpTransport implements Transport {
             int required = membership.commandVersion();
             return mismatch != null || hello.commandVersion() >= required
                     ? mismatch
-                    : "this cluster uses commands of version " + required + ", and the build of " + hello.from()
-                            + " knows those up to version " + hello.commandVersion() + "; start it with a newer one";
+                    : "this cluster uses commands of version " + required + ", but " + hello.from()
+                            + " supports only up to version " + hello.commandVersion() + "; upgrade that server";
         }
 
         @Override
@@ -418,8 +419,8 @@ public final class TcpTransport implements Transport {
             if (before != null && !before.dataDirectoryId().equals(hello.dataDirectoryId())) {
                 log.warn(
                         "data directory " + hello.from(),
-                        hello.from() + " came back with another data directory: '" + hello.dataDirectoryId()
-                                + "', was '" + before.dataDirectoryId() + "'");
+                        hello.from() + " reconnected with a different data directory: '" + hello.dataDirectoryId()
+                                + "', previously '" + before.dataDirectoryId() + "'");
             }
         }
 

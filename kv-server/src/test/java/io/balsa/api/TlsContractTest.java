@@ -156,9 +156,9 @@ final class TlsContractTest {
 
         Instant now = Instant.now();
         assertRefused(AUTHORITY.issue("EC", now.minus(Duration.ofDays(3)), now.minus(Duration.ofDays(1)), "bob"), port);
-        awaitLine("http: refused a connection from 127.0.0.1:", "the certificate for bob expired at 2");
+        awaitLine("http: rejected a connection from 127.0.0.1:", "the certificate for bob expired at 2");
         assertRefused(new TestAuthority("Test CA").issue("carol"), port);
-        awaitLine("the certificate for carol was not issued by an authority that is trusted here", "ca.crt");
+        awaitLine("the certificate for carol was not issued by a trusted CA", "ca.crt");
     }
 
     private static void assertRefused(TestAuthority.Issued shown, int port) {
@@ -171,7 +171,7 @@ final class TlsContractTest {
         assertThatThrownBy(() ->
                         assertServed(new TestAuthority("Another").client(null).getSocketFactory(), port))
                 .isInstanceOf(SSLException.class);
-        awaitLine("refused a connection from 127.0.0.1:", "the other end refuses this server's certificate");
+        awaitLine("rejected a connection from 127.0.0.1:", "the peer rejected this server's certificate");
     }
 
     @Test
@@ -186,7 +186,7 @@ final class TlsContractTest {
         }
         assertThat(Duration.ofNanos(System.nanoTime() - start))
                 .isBetween(Duration.ofSeconds(4), Duration.ofSeconds(15));
-        awaitLine("the TLS handshake did not end in time");
+        awaitLine("the TLS handshake timed out");
     }
 
     @Test

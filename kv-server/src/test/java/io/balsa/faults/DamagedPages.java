@@ -83,7 +83,7 @@ final class DamagedPages implements Scenario {
         trial.load().awaitAcknowledged(50);
         trial.load().stop();
         verify(trial, victim, where);
-        boolean found = cluster.log(victim).substring(before).contains(" has set its store aside, ");
+        boolean found = cluster.log(victim).substring(before).contains(" quarantined its corrupt store in ");
         String what = damage.name().toLowerCase(Locale.ROOT).replace('_', ' ');
         trial.saw("damage (" + what + "): "
                 + (found ? "set aside, and filled by its peers" : "in no use, the content is right"));

@@ -15,7 +15,7 @@ final class FullDisk implements Scenario {
     /** Longer than changes stay in memory. */
     private static final long CHECKPOINT_NANOS_MAX = 7_000_000_000L;
 
-    private static final String WAITS_FOR_ROOM = "It is tried again until there is room";
+    private static final String WAITS_FOR_ROOM = "Retrying until disk space is available";
 
     @Override
     public String name() {

@@ -60,7 +60,7 @@ final class SickServer {
                             : "disk faults: the server took nothing more");
         } else {
             int exit = server.awaitExit();
-            if (exit != EXIT_HALTED || !printed().contains(" halts, its disk failed")) {
+            if (exit != EXIT_HALTED || !printed().contains(" halted after a storage failure")) {
                 trial.history().violation("no message: " + server + " ended with exit code " + exit);
             }
             trial.saw("disk faults: the server halted with a message");

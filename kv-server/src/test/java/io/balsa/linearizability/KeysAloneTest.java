@@ -70,7 +70,7 @@ class KeysAloneTest {
     @Test
     void itHasNoDeletes() {
         assertThatThrownBy(() -> history.invoke(1, new Command.Delete(Key.of("a"), Precondition.NONE, false)))
-                .hasMessageContaining("no deletes");
+                .hasMessageContaining("does not support deletes");
     }
 
     /** Creates the key. */

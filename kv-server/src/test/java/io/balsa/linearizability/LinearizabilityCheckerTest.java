@@ -54,7 +54,7 @@ class LinearizabilityCheckerTest {
         history.ok(put(1, "a", "x", NONE), written(1, 1, 1));
         history.ok(put(1, "a", "y", NONE), written(2, 2, 1));
         history.ok(get(2, "a"), found(1, "a", "x", 1, 1, 1));
-        rejected("did not go on");
+        rejected("did not advance");
     }
 
     @Test
@@ -62,7 +62,7 @@ class LinearizabilityCheckerTest {
         history.ok(put(1, "a", "x", NONE), written(1, 1, 1));
         history.ok(put(1, "a", "y", NONE), written(2, 2, 1));
         history.ok(get(2, "a"), found(2, "a", "x", 1, 1, 1));
-        rejected("another value");
+        rejected("the value differs");
     }
 
     @Test
@@ -71,7 +71,7 @@ class LinearizabilityCheckerTest {
         history.ok(get(2, "a"), found(1, "a", "x", 1, 1, 1));
         history.ok(get(3, "a"), absent(0));
         history.ok(write, written(1, 1, 1));
-        rejected("did not go on");
+        rejected("did not advance");
     }
 
     @Test
@@ -96,7 +96,7 @@ class LinearizabilityCheckerTest {
     void aReadOfAFailedWriteIsRejectedAndTheWriteIsShown() {
         history.fail(put(1, "a", "x", NONE));
         history.ok(get(2, "a"), found(1, "a", "x", 1, 1, 1));
-        rejected("Not applied, as their clients were told");
+        rejected("Reported to clients as not applied");
     }
 
     @Test
@@ -141,7 +141,7 @@ class LinearizabilityCheckerTest {
         history.ok(get(2, "a"), found(1, "a", "x", 1, 1, 1));
         history.ok(put(2, "a", "y", NONE), written(2, 2, 1));
         history.ok(get(2, "a"), found(3, "a", "x", 3, 1, 3));
-        rejected("another value");
+        rejected("the value differs");
     }
 
     @Test
@@ -157,7 +157,7 @@ class LinearizabilityCheckerTest {
         history.info(put(2, "a", "y", new Precondition.ModRevision(1)));
         history.ok(put(1, "a", "z", NONE), written(2, 2, 1));
         history.ok(get(1, "a"), found(3, "a", "y", 3, 1, 3));
-        rejected("another value");
+        rejected("the value differs");
     }
 
     @Test
@@ -211,7 +211,7 @@ class LinearizabilityCheckerTest {
     void aWriteThatBeganAfterAnotherKeysWriteHasAGreaterRevision() {
         history.ok(put(1, "a", "x", NONE), written(5, 1, 5));
         history.ok(put(2, "b", "y", NONE), written(4, 1, 4));
-        rejected("did not go on");
+        rejected("did not advance");
     }
 
     @Test

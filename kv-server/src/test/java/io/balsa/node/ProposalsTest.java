@@ -119,7 +119,7 @@ final class ProposalsTest {
         assertThatThrownBy(() -> older.turn(List.of()))
                 .isInstanceOf(StorageException.class)
                 .hasMessageContaining("the cluster uses commands of version 2")
-                .hasMessageContaining("this build knows those up to version 1");
+                .hasMessageContaining("this build supports only up to version 1");
     }
 
     @Test

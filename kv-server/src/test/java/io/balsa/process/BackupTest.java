@@ -74,12 +74,12 @@ final class BackupTest {
             ServerProcess.Run run = balsa("backup", file.toString(), "--endpoints", String.join(",", urls(cluster)));
             over.set(true);
             writer.join();
-            assertThat(run.output()).contains("is whole");
+            assertThat(run.output()).contains("is valid");
             assertThat(run.exit()).isZero();
             client.put("later", "x");
         }
         assertThat(BackupReader.check(file)).isPositive();
-        assertThat(balsa("restore", file.toString(), "--check").output()).contains("is whole");
+        assertThat(balsa("restore", file.toString(), "--check").output()).contains("is valid");
         assertDamageIsFound(file);
         Path data = directory.resolve("data");
         int raft = Ports.free();
@@ -143,7 +143,7 @@ final class BackupTest {
         ServerProcess.Run run =
                 balsa("restore", damaged.toString(), "--data-dir", data.toString(), "--raft", "127.0.0.1:9081");
         assertThat(run.exit()).isEqualTo(4);
-        assertThat(run.output()).contains("damaged");
+        assertThat(run.output()).contains("corrupt");
         assertThat(data).doesNotExist();
     }
 }

@@ -31,8 +31,8 @@ final class DivergenceTest {
             long pid = wrong.pid();
             await("it sets its store aside")
                     .atMost(FOUND_MAX)
-                    .until(() -> wrong.logged().contains("has set its store aside"));
-            assertThat(wrong.logged()).contains("is not what a majority of the voters has made of the same entries");
+                    .until(() -> wrong.logged().contains("quarantined its corrupt store"));
+            assertThat(wrong.logged()).contains("has diverged from the majority of voters");
             // The leader says so, too, if that answer has reached it: the server does not wait for that before it
             // stops.
             String metrics = cluster.kv().read(leader.http(), "/metrics").body();
@@ -42,7 +42,9 @@ final class DivergenceTest {
             if (heard) {
                 await("its log says so")
                         .untilAsserted(() -> assertThat(leader.logged())
-                                .contains("the servers' states differ", "[" + wrong.id() + "] cannot be trusted"));
+                                .contains(
+                                        "the servers' states differ",
+                                        "[" + wrong.id() + "] will quarantine their stores"));
             }
             for (ServerProcess other : cluster.othersThan(wrong)) {
                 assertThat(other.isAlive()).as("%s", other).isTrue();

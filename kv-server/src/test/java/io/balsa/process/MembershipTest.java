@@ -80,7 +80,7 @@ final class MembershipTest {
                 ServerProcess removed = cluster.server("n2");
                 await("it learns that it was removed")
                         .atMost(Duration.ofSeconds(60))
-                        .until(() -> removed.logged().contains("n2 was removed from the cluster, says n"));
+                        .until(() -> removed.logged().contains("n2 was removed from the cluster, according to n"));
                 cluster.discard(removed);
                 awaitVoters(cluster, "n1", "n3", "n4");
                 writers.awaitApplied(100);
@@ -121,7 +121,7 @@ final class MembershipTest {
                     .atMost(Duration.ofSeconds(60))
                     .until(() -> revision(cluster) > before
                             && awaitVoters(cluster, "n1", "n2", "n3").membershipRevision() > before + 1);
-            assertThat(wiped.logged()).contains("by another data directory");
+            assertThat(wiped.logged()).contains("has a different data directory on record");
             writers.awaitApplied(100);
             // It counts again: without it there would be no majority now.
             other.kill();
@@ -212,7 +212,7 @@ final class MembershipTest {
             List<String> really = new java.util.ArrayList<>(arguments);
             really.addAll(List.of("--yes", "--new-cluster-id", "phoenix"));
             ServerProcess.Run done = ServerProcess.balsa("recover", really);
-            assertThat(done.output()).contains("It is a cluster of one now, phoenix");
+            assertThat(done.output()).contains("Created the single-server cluster phoenix");
 
             ServerProcess old = cluster.server("n1");
             ServerProcess lost = cluster.server("n3");

@@ -132,7 +132,8 @@ final class SickDiskTest {
                 sick.start();
                 writers.awaitApplied(100);
                 awaitVoterOnAnotherDirectory(cluster, sick, before);
-                assertThat(sick.logged()).contains("has set its store aside", "waits, without a vote");
+                assertThat(sick.logged())
+                        .contains("quarantined its corrupt store", "has lost its store and will not vote");
                 assertThat(setAside(cluster, sick)).hasSize(round);
                 Path kept = setAside(cluster, sick).stream().sorted().toList().get(round - 1);
                 assertThat(kept.resolve(round == 1 ? "state" : "log").resolve("data.mdb"))
@@ -182,7 +183,7 @@ final class SickDiskTest {
                         return answer.status() != 200;
                     });
             awaitVoterOnAnotherDirectory(cluster, leader, before);
-            assertThat(leader.logged()).contains("key 0x", "is damaged: CRC32C", "has set its store aside");
+            assertThat(leader.logged()).contains("key 0x", "is corrupt: CRC32C", "quarantined its corrupt store");
             assertThat(leader.pid()).isEqualTo(pid);
             assertThat(leader.isAlive()).isTrue();
             assertThat(cluster.kv().read(leader.http(), "/metrics").body())
@@ -222,7 +223,7 @@ final class SickDiskTest {
                 // As it halts.
             }
             assertThat(alone.awaitExit()).isEqualTo(EXIT_HALTED);
-            assertThat(alone.logged()).contains("n1 halts: ");
+            assertThat(alone.logged()).contains("n1 halted: ");
             assertThat(setAside(cluster, alone)).isEmpty();
         }
     }

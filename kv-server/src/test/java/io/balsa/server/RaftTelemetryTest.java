@@ -63,10 +63,10 @@ final class RaftTelemetryTest {
                 .satisfiesExactly(
                         line -> assertThat(line)
                                 .contains(
-                                        "the servers' states differ behind entry 7",
+                                        "the servers' states differ at entry 7",
                                         "n2 hashes to b",
-                                        "[n2] cannot be trusted"),
-                        line -> assertThat(line).contains("behind entry 8", "No majority says which is right"));
+                                        "[n2] will quarantine their stores"),
+                        line -> assertThat(line).contains("at entry 8", "cannot be determined without a majority"));
     }
 
     private static RaftTelemetry telemetry(Metrics metrics) {

@@ -88,7 +88,7 @@ class LmdbJournalTest {
         assertThat(warnings)
                 .singleElement()
                 .asString()
-                .contains("an election is damaged")
+                .contains("an election record is corrupt")
                 .contains("journal.damaged-");
         try (Stream<Path> files = Files.list(directory)) {
             assertThat(files.map(file -> file.getFileName().toString()))

@@ -152,9 +152,8 @@ final class PageSizeTest {
         use(directory, 1);
         int magic = 16;
         int version = 20;
-        assertRefused(
-                directory, magic, Integer::reverseBytes, "was written on a machine that has the bytes of a number");
-        assertRefused(directory, version, one -> 2, "was written in format 2, this program knows format 1");
+        assertRefused(directory, magic, Integer::reverseBytes, "was written on a machine with a different byte order");
+        assertRefused(directory, version, one -> 2, "was written in format 2, but this build supports format 1");
         use(directory, 2);
     }
 

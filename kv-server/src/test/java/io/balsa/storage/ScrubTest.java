@@ -152,12 +152,12 @@ final class ScrubTest {
         int leaf = file.getShort(node) * PAGE;
         int record = leaf + file.getShort(leaf + 16);
         int freed = free + file.getShort(free + 16);
-        assertRefused(root, "it says that it is page");
-        assertRefused(root + 10, "of kind 0 at level 1");
-        assertRefused(leaf + 10, "of kind 3");
-        assertRefused(root + 12, "their places end at");
+        assertRefused(root, "its header contains page number");
+        assertRefused(root + 10, "page type 0 at level 1");
+        assertRefused(leaf + 10, "page type 3");
+        assertRefused(root + 12, "node offsets end at");
         assertRefused(root + 15, "page ");
-        assertRefused(root + 16, "lies at");
+        assertRefused(root + 16, "has invalid offset");
         assertRefused(node, "page ");
         assertRefused(node + 8, "the keys are not in order");
         assertRefused(record, "");
@@ -169,7 +169,7 @@ final class ScrubTest {
         assertRefused(freed + 8 + 16, "page ");
         assertRefused(meta + 16 + 72 + 6, "level");
         assertRefused(meta + 16 + 72 + 32, "it counts");
-        assertRefused(meta + 16 + 72 + 4, "its trees' kinds");
+        assertRefused(meta + 16 + 72 + 4, "invalid tree flags");
         assertRefused(meta + 16 + 120 + 2, "but the file ends before page "); // The next page would lie 256 MiB behind.
         String text = new String(content, StandardCharsets.ISO_8859_1);
         int big = text.indexOf("big".repeat(1000));
@@ -203,7 +203,8 @@ final class ScrubTest {
                     Files.write(state.resolve("data.mdb"), file.array());
                     assertThatThrownBy(() -> Scrub.state(state))
                             .isInstanceOf(CorruptStoreException.class)
-                            .hasMessageContaining("page " + child + " is damaged: it is in use and among the free");
+                            .hasMessageContaining(
+                                    "page " + child + " is corrupt: it is both in use and on the free list");
                     file.putLong(at, found);
                     put++;
                 }

@@ -95,7 +95,7 @@ final class CertificateReloaderTest {
         assertThat(errors())
                 .singleElement()
                 .asString()
-                .contains("raft: " + directory.resolve("n.key") + " is not the key of", "stays in use, until");
+                .contains("raft: " + directory.resolve("n.key") + " is not the key of", "stays in use; it expires at");
         Files.delete(directory.resolve("n.crt"));
         for (int i = 0; i < 5; i++) {
             renewal.look();
@@ -113,8 +113,8 @@ final class CertificateReloaderTest {
         assertThatThrownBy(() -> renewal(directory))
                 .isInstanceOf(IOException.class)
                 .hasMessageContainingAll(
-                        directory.resolve("n.crt") + " would be refused by the other servers",
-                        "the certificate for first was not issued by an authority that is trusted here",
+                        directory.resolve("n.crt") + " would be rejected by the other servers",
+                        "the certificate for first was not issued by a trusted CA",
                         directory.resolve("ca.crt").toString());
     }
 }

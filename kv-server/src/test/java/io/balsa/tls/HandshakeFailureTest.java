@@ -18,10 +18,10 @@ final class HandshakeFailureTest {
         for (String alert :
                 new String[] {"certificate_unknown", "unknown_ca", "bad_certificate", "certificate_expired"}) {
             assertThat(reason("Received fatal alert: " + alert))
-                    .isEqualTo("the other end refuses this server's certificate (" + alert + ")");
+                    .isEqualTo("the peer rejected this server's certificate (" + alert + ")");
         }
         assertThat(reason("Received fatal alert: protocol_version"))
-                .isEqualTo("the other end ends the TLS handshake (protocol_version)");
+                .isEqualTo("the peer aborted the TLS handshake (protocol_version)");
         assertThat(
                         reason(
                                 "Insufficient buffer remaining for AEAD cipher fragment (2). Needs to be more than tag size (16)"))
@@ -30,7 +30,7 @@ final class HandshakeFailureTest {
 
     @Test
     void whoShowsNothingOrLeavesIsToldApart() {
-        assertThat(reason("Empty client certificate chain")).isEqualTo("it shows no certificate");
+        assertThat(reason("Empty client certificate chain")).isEqualTo("the peer presented no certificate");
         assertThat(HandshakeFailure.reason(new ClosedChannelException())).contains("closed the connection");
         assertThat(reason("no cipher suites in common")).isEqualTo("TLS: no cipher suites in common");
     }

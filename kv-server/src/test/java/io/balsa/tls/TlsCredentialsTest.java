@@ -163,7 +163,7 @@ final class TlsCredentialsTest {
     @Test
     void aKeyThatEverybodyMayReadIsRefusedWithItsRemedy() throws IOException {
         Files.setPosixFilePermissions(key, PosixFilePermissions.fromString("rw-r--r--"));
-        assertRefused(key + " has a private key, and every user of this machine may read it: chmod o-rwx " + key);
+        assertRefused(key + " contains a private key but is world-readable; run: chmod o-rwx " + key);
         Files.setPosixFilePermissions(key, PosixFilePermissions.fromString("rw-r-----"));
         assertThat(read().key()).isEqualTo(issued.key());
     }
@@ -184,7 +184,7 @@ final class TlsCredentialsTest {
         authority
                 .issue("EC", now.plus(Duration.ofDays(1)), now.plus(Duration.ofDays(2)), "new")
                 .write(directory, "n1");
-        assertRefused(certificate + ": the certificate for new is not valid before 2", "the clock here says 2");
+        assertRefused(certificate + ": the certificate for new is not valid before 2", "the current time is 2");
     }
 
     @Test

@@ -62,12 +62,12 @@ final class CommandVersionTest extends TransportFixture {
         Server newer = knowing(2, N1);
         newer.transport.membership(requiring(2));
         Server older = knowing(1, N2);
-        String why = "this cluster uses commands of version 2, and the build of n2 knows those up to version 1; start"
-                + " it with a newer one";
+        String why = "this cluster uses commands of version 2, but n2 supports only up to version 1;"
+                + " upgrade that server";
         await().until(() ->
                 logLines.lines.stream().anyMatch(line -> line.startsWith("no connection to n1") && line.endsWith(why)));
         await().until(() -> logLines.lines.stream()
-                .anyMatch(line -> line.startsWith("refused a connection") && line.endsWith(why)));
+                .anyMatch(line -> line.startsWith("rejected a connection") && line.endsWith(why)));
         assertThat(newer.transport.isConnectedTo(N2)).isFalse();
         assertThat(older.transport.isConnectedTo(N1)).isFalse();
         assertThatThrownBy(() -> get(newer.transport.probe(N2, Objects.requireNonNull(addresses.get(N2)), 5_000)))

@@ -66,7 +66,8 @@ final class HelloTest {
         frame.put(0, (byte) 2);
         assertThatThrownBy(() -> Hello.decode(frame))
                 .isInstanceOf(RefusedException.class)
-                .hasMessage("it speaks protocol version 2, this server version 1; it says: too old");
+                .hasMessage(
+                        "the peer uses protocol version 2, but this server uses version 1; the peer reports: too old");
     }
 
     @Test
@@ -104,7 +105,7 @@ final class HelloTest {
         Hello stranger = new Hello(new NodeId(2), new NodeId(1), "away", "d-2", "", "", "", 0, false, 1, "");
         assertThat(HELLO.mismatch(stranger)).isEqualTo("n2 belongs to cluster 'away', n1 to cluster 'home'");
         Hello lost = new Hello(new NodeId(2), new NodeId(5), "home", "d-2", "", "", "", 0, false, 1, "");
-        assertThat(HELLO.mismatch(lost)).startsWith("n2 looks for n5 at this address, but n1 is here");
+        assertThat(HELLO.mismatch(lost)).startsWith("n2 expected n5 at this address but found n1");
         assertThat(HELLO.mismatch(new Hello(new NodeId(2), new NodeId(1), "home", "d-2", "", "", "", 0, false, 1, "")))
                 .isNull();
     }

@@ -43,7 +43,7 @@ final class MeetingTest extends TransportFixture {
                 .anyMatch(line -> line.startsWith("no connection to n1")
                         && line.contains("n2 belongs to cluster 'away', n1 to cluster 'home'")));
         await().until(() -> logLines.lines.stream()
-                .anyMatch(line -> line.startsWith("refused a connection")
+                .anyMatch(line -> line.startsWith("rejected a connection")
                         && line.contains("n2 belongs to cluster 'away', n1 to cluster 'home'")));
         assertThat(servers.get(0).transport.stats().refusals()).isPositive();
         assertThat(servers.get(0).transport.isConnectedTo(N2)).isFalse();
@@ -55,12 +55,12 @@ final class MeetingTest extends TransportFixture {
         Server first = new Server(N1, "home");
         RawPeer double_ = RawPeer.dial(first.port);
         double_.send(helloToFirst(N1));
-        assertThat(double_.readHello().refusal()).isEqualTo("this server is n1 itself");
+        assertThat(double_.readHello().refusal()).isEqualTo("the peer has this server's own ID, n1");
         assertThat(double_.readsEnd()).isTrue();
 
         RawPeer lost = RawPeer.dial(first.port);
         lost.send(new Hello(N2, N3, "home", "d", "", "", "", 0, false, 1, ""));
-        assertThat(lost.readHello().refusal()).startsWith("n2 looks for n3 at this address, but n1 is here");
+        assertThat(lost.readHello().refusal()).startsWith("n2 expected n3 at this address but found n1");
         assertThat(lost.readsEnd()).isTrue();
 
         RawPeer newer = RawPeer.dial(first.port);
@@ -137,7 +137,7 @@ final class MeetingTest extends TransportFixture {
         try (ServerSocket silent = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             HostAndPort silentAddress = HostAndPort.create(LOOPBACK, silent.getLocalPort());
             assertThatThrownBy(() -> get(first.transport.probe(N3, silentAddress, 200)))
-                    .hasMessageContaining("nothing answered");
+                    .hasMessageContaining("no response from");
         }
     }
 

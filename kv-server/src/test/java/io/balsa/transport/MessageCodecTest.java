@@ -127,7 +127,9 @@ final class MessageCodecTest {
                             .isEqualTo(
                                     ((Message.AppendEntries) message).entries().subList(0, shorter.size()));
                 } catch (MalformedFrameException refused) {
-                    assertThat(refused).hasMessageMatching("a frame ends within.*|a command claims.*|a chunk of 0.*");
+                    assertThat(refused)
+                            .hasMessageMatching(
+                                    "the message is truncated|invalid command length.*|invalid chunk of 0.*");
                 }
             }
         }
@@ -146,7 +148,7 @@ final class MessageCodecTest {
                     assertThat(decodeAll(flipped)).as("bit %d", bit).isEmpty();
                     assertThat(ByteBuffer.wrap(flipped).getInt()).isGreaterThan(flipped.length - Frame.PREFIX_BYTES);
                 } catch (MalformedFrameException refused) {
-                    assertThat(refused).hasMessageMatching("a frame (claims|of).*");
+                    assertThat(refused).hasMessageMatching("(invalid frame length|a frame of).*");
                 }
             }
         }
@@ -161,7 +163,7 @@ final class MessageCodecTest {
             try {
                 assertThat(decodeAll(garbage)).isEmpty();
             } catch (MalformedFrameException refused) {
-                assertThat(refused.getMessage()).containsAnyOf("frame", "a handshake of TLS");
+                assertThat(refused.getMessage()).containsAnyOf("frame", "a TLS handshake");
             }
         }
     }
@@ -191,7 +193,7 @@ final class MessageCodecTest {
             byte[] claim = ByteBuffer.allocate(4).putInt(length).array();
             assertThatThrownBy(() -> decodeAll(claim))
                     .isInstanceOf(MalformedFrameException.class)
-                    .hasMessageContaining("claims");
+                    .hasMessageContaining("invalid frame length");
         }
     }
 
@@ -203,7 +205,7 @@ final class MessageCodecTest {
             body.putInt(length).flip();
             assertThatThrownBy(() -> decodeAll(frame(Frame.VERSION, 5, body)))
                     .isInstanceOf(MalformedFrameException.class)
-                    .hasMessageContaining("a command claims");
+                    .hasMessageContaining("invalid command length");
         }
     }
 
@@ -214,7 +216,7 @@ final class MessageCodecTest {
             body.put(9 * Long.BYTES, kind);
             assertThatThrownBy(() -> decodeAll(frame(Frame.VERSION, 5, body)))
                     .isInstanceOf(MalformedFrameException.class)
-                    .hasMessageContaining(kind == 1 ? "membership" : "unknown kind");
+                    .hasMessageContaining(kind == 1 ? "membership" : "unknown entry type");
         }
     }
 
@@ -223,7 +225,7 @@ final class MessageCodecTest {
         assertThatThrownBy(() -> decodeAll(frame((byte) 9, 9, ByteBuffer.allocate(8))))
                 .isInstanceOf(MalformedFrameException.class)
                 .hasMessageContaining("version 9")
-                .hasMessageContaining("speaks 1");
+                .hasMessageContaining("uses version 1");
     }
 
     @Test

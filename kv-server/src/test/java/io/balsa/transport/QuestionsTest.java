@@ -66,13 +66,12 @@ final class QuestionsTest extends TransportFixture {
         Server asked = connected(N1, N2);
         TcpTransport asking = servers.get(0).transport;
         assertThatThrownBy(() -> get(asking.ask(N3, bytes("?"), PATIENCE_MILLIS)))
-                .hasMessageContaining("it is not connected");
+                .hasMessageContaining("the server is not connected");
         asked.answers = question -> {
             throw new IllegalArgumentException("no such question");
         };
-        assertThatThrownBy(() -> get(asking.ask(N2, bytes("?"), 50)))
-                .hasMessageContaining("it did not answer within 50 ms");
-        assertThat(logLines.lines).anyMatch(line -> line.contains("cannot answer a question of n1"));
+        assertThatThrownBy(() -> get(asking.ask(N2, bytes("?"), 50))).hasMessageContaining("no response within 50 ms");
+        assertThat(logLines.lines).anyMatch(line -> line.contains("cannot respond to a request from n1"));
         asked.answers = question -> question;
         assertThat(get(asking.ask(N2, bytes("again"), PATIENCE_MILLIS))).isEqualTo(bytes("again"));
     }
@@ -109,7 +108,7 @@ final class QuestionsTest extends TransportFixture {
         new Server(N2, "home");
         newer.awaitConnected(N2);
         assertThatThrownBy(() -> get(newer.transport.ask(N2, bytes("?"), PATIENCE_MILLIS)))
-                .hasMessageContaining("it runs an older version");
+                .hasMessageContaining("the server runs an older version");
         assertThat(newer.transport.isConnectedTo(N2)).isTrue();
     }
 }

@@ -256,7 +256,7 @@ final class TcpTransportTest extends TransportFixture {
             RawPeer again = new RawPeer(slow.accept());
             assertThat(again.readHello().from()).isEqualTo(N1);
             await().until(() -> first.transport.stats().bytesQueued() == 0);
-            assertThat(logLines.lines).anyMatch(line -> line.contains("did not answer a ping"));
+            assertThat(logLines.lines).anyMatch(line -> line.contains("no ping response"));
             peer.close();
             again.close();
         }
@@ -302,7 +302,7 @@ final class TcpTransportTest extends TransportFixture {
         assertThat(silent.readsEnd()).isTrue();
         assertThat(slow.readsEnd()).isTrue();
         assertThat(first.transport.stats().refusals()).isEqualTo(2);
-        assertThat(logLines.lines).anyMatch(line -> line.contains("no hello within"));
+        assertThat(logLines.lines).anyMatch(line -> line.contains("no handshake within"));
     }
 
     @Test

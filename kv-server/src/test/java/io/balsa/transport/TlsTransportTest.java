@@ -99,9 +99,8 @@ final class TlsTransportTest extends TransportFixture {
         addresses.put(N3, freeAddress());
         Server n3 = serve(N3, tls(AUTHORITY.issue("alice"), false));
         awaitLine(
-                "raft: refused a connection from 127.0.0.1:",
-                "the certificate is for alice; allowed is one for *.balsa");
-        awaitLine("no connection to n1", "the other end refuses this server's certificate");
+                "raft: rejected a connection from 127.0.0.1:", "the certificate is for alice; allowed names: *.balsa");
+        awaitLine("no connection to n1", "the peer rejected this server's certificate");
         assertThat(n3.transport.isConnectedTo(N1)).isFalse();
         assertThat(n1.transport.isConnectedTo(N3)).isFalse();
     }
@@ -111,7 +110,7 @@ final class TlsTransportTest extends TransportFixture {
         TestAuthority.Issued client = AUTHORITY.issueToClient("alice");
         assertThatThrownBy(() -> tls(client, false))
                 .isInstanceOf(IOException.class)
-                .hasMessageContainingAll("own.crt would be refused by the other servers", "server authentication");
+                .hasMessageContainingAll("own.crt would be rejected by the other servers", "server authentication");
         Server n1 = serve(N1, tls(AUTHORITY.issue("n1"), false));
         try (Socket dialled = AUTHORITY.client(client).getSocketFactory().createSocket()) {
             dialled.connect(new InetSocketAddress(InetAddress.getLoopbackAddress(), n1.port));
@@ -122,7 +121,7 @@ final class TlsTransportTest extends TransportFixture {
                     })
                     .isInstanceOf(IOException.class);
         }
-        awaitLine("raft: refused a connection from 127.0.0.1:", "the certificate for alice cannot be used", "server");
+        awaitLine("raft: rejected a connection from 127.0.0.1:", "the certificate for alice cannot be used", "server");
         assertThat(n1.met).isEmpty();
     }
 
@@ -130,7 +129,7 @@ final class TlsTransportTest extends TransportFixture {
     void aServerOfAnotherAuthorityIsRefusedByBoth() throws Exception {
         serve(N1, tls(AUTHORITY.issue("n1"), false));
         Server n2 = serve(N2, tls(new TestAuthority("Another CA").issue("n2"), false));
-        awaitLine("no connection to n1", "the certificate for n1 was not issued by an authority that is trusted here");
+        awaitLine("no connection to n1", "the certificate for n1 was not issued by a trusted CA");
         assertThat(n2.transport.isConnectedTo(N1)).isFalse();
         assertThatThrownBy(() -> get(n2.transport.probe(N1, HostAndPort.create(LOOPBACK, servers.get(0).port), 5_000)))
                 .hasMessageContaining("the certificate for n1 was not issued by");
@@ -143,7 +142,7 @@ final class TlsTransportTest extends TransportFixture {
             plain.send(helloToFirst(N2));
             assertThat(plain.readsEnd()).isTrue();
         }
-        awaitLine("refused a connection from 127.0.0.1:", "it speaks plain text, and this server TLS");
+        awaitLine("rejected a connection from 127.0.0.1:", "the peer uses plain text, but this server requires TLS");
         assertThat(n1.met).isEmpty();
         assertThat(n1.transport.stats().refusals()).isEqualTo(1);
     }
@@ -161,7 +160,7 @@ final class TlsTransportTest extends TransportFixture {
     void tlsTowardsAPlainPortIsLoggedThere() throws Exception {
         Server n1 = serve(N1, null);
         serve(N2, tls(AUTHORITY.issue("n2"), false));
-        awaitLine("closed the connection from 127.0.0.1:", "it begins with a handshake of TLS");
+        awaitLine("closed the connection from 127.0.0.1:", "received a TLS handshake");
         assertThat(n1.transport.isConnectedTo(N2)).isFalse();
     }
 
@@ -171,7 +170,7 @@ final class TlsTransportTest extends TransportFixture {
         TlsPort optional = tls(AUTHORITY.issue("n2"), true);
         Server both = serve(N2, optional);
         assertTheyTalk(plain, both);
-        awaitLine("speaks plain text to 127.0.0.1:" + plain.port + ", since TLS failed");
+        awaitLine("connecting to 127.0.0.1:" + plain.port + " in plain text, since TLS failed");
         addresses.put(N3, freeAddress());
         Server encrypted = serve(N3, tls(AUTHORITY.issue("n3"), false));
         both.transport.membership(MeetingTest.members(N1, N2, N3));

@@ -155,7 +155,7 @@ public final class AccessCodec implements AccessCommand.AccessHandler<ByteBuffer
         byte number = in.get();
         Role.OfCluster cluster = Role.OfCluster.numbered(number);
         if (cluster == null) {
-            throw new MalformedCommandException("no right on the cluster has the number " + number);
+            throw new MalformedCommandException("unknown cluster permission " + number);
         }
         List<Role.Grant> grants = new ArrayList<>();
         for (int left = Byte.toUnsignedInt(in.get()); left > 0; left--) {

@@ -138,25 +138,25 @@ public final class CommandCodec {
         ByteBuffer in = bytes.duplicate();
         if (in.remaining() > COMMAND_BYTES_MAX) {
             throw new MalformedCommandException(
-                    "a command has at most " + COMMAND_BYTES_MAX + " bytes; this one has " + in.remaining());
+                    "a command must be at most " + COMMAND_BYTES_MAX + " bytes, got " + in.remaining());
         }
         try {
             byte version = in.get();
             if (version < FIRST_VERSION || version > VERSION) {
                 throw new MalformedCommandException(
-                        "this server reads commands of versions 1 to " + VERSION + ", not of " + version);
+                        "unsupported command version " + version + "; this server supports versions 1 to " + VERSION);
             }
             Command command = readBody(in);
             if (command.version() != version) {
-                throw new MalformedCommandException(
-                        "no command of version " + version + " says this; it is one of version " + command.version());
+                throw new MalformedCommandException("the command is marked as version " + version
+                        + ", but its content is version " + command.version());
             }
             if (in.hasRemaining()) {
-                throw new MalformedCommandException("bytes left over behind the command: " + in.remaining());
+                throw new MalformedCommandException("unexpected bytes after the command: " + in.remaining());
             }
             return command;
         } catch (BufferUnderflowException tooShort) {
-            throw new MalformedCommandException("the bytes end before the command does");
+            throw new MalformedCommandException("the command is truncated");
         } catch (IllegalArgumentException outOfBounds) { // From the constructors of keys, conditions and commands.
             throw new MalformedCommandException(String.valueOf(outOfBounds.getMessage()));
         }
@@ -182,7 +182,7 @@ public final class CommandCodec {
             long all = head.length + 1 + bytes;
             if (all > COMMAND_BYTES_MAX) {
                 throw new IllegalArgumentException(
-                        "a command has at most " + COMMAND_BYTES_MAX + " bytes; this one has " + all);
+                        "a command must be at most " + COMMAND_BYTES_MAX + " bytes, got " + all);
             }
             return ByteBuffer.allocate((int) all).put(head).put(kind);
         }
@@ -330,7 +330,7 @@ public final class CommandCodec {
                         && (inner == ONCE
                                 || (outer != ONCE && inner == FENCED)
                                 || (outer == ATTACHED && inner == ATTACHED)))) {
-            throw new MalformedCommandException("a command of kind " + inner + " within one of kind " + outer);
+            throw new MalformedCommandException("command type " + inner + " cannot be nested in type " + outer);
         }
         return readBody(in);
     }
@@ -360,14 +360,14 @@ public final class CommandCodec {
             case ABSENT -> Precondition.ABSENT;
             case PRESENT -> Precondition.PRESENT;
             case MOD_REVISION -> new Precondition.ModRevision(in.getLong());
-            default -> throw new MalformedCommandException("no precondition has the tag " + tag);
+            default -> throw new MalformedCommandException("unknown precondition tag " + tag);
         };
     }
 
     static boolean readFlag(ByteBuffer in, String field) throws MalformedCommandException {
         byte flag = in.get();
         if (flag != 0 && flag != 1) {
-            throw new MalformedCommandException(field + " is 0 or 1, not " + flag);
+            throw new MalformedCommandException(field + " must be 0 or 1, got " + flag);
         }
         return flag == 1;
     }
@@ -376,7 +376,7 @@ public final class CommandCodec {
         int length = in.getInt();
         if (length < 0 || length > in.remaining()) {
             throw new MalformedCommandException(
-                    "a value of " + length + " bytes where " + in.remaining() + " are left");
+                    "invalid value length " + length + "; only " + in.remaining() + " bytes remain");
         }
         ByteBuffer value = in.slice(in.position(), length).asReadOnlyBuffer();
         in.position(in.position() + length);
@@ -393,7 +393,7 @@ public final class CommandCodec {
                     .decode(ByteBuffer.wrap(id))
                     .toString());
         } catch (CharacterCodingException notText) {
-            throw new MalformedCommandException("an Idempotency-Key that is not UTF-8");
+            throw new MalformedCommandException("the Idempotency-Key is not UTF-8");
         }
     }
 
@@ -417,7 +417,7 @@ public final class CommandCodec {
     private static byte[] readBytes(ByteBuffer in, int bytesMax) throws MalformedCommandException {
         int length = Short.toUnsignedInt(in.getShort());
         if (length > bytesMax) {
-            throw new MalformedCommandException("at most " + bytesMax + " bytes belong here, not " + length);
+            throw new MalformedCommandException("the field must be at most " + bytesMax + " bytes, got " + length);
         }
         byte[] bytes = new byte[length];
         in.get(bytes);

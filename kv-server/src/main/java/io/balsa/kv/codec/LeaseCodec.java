@@ -76,7 +76,7 @@ final class LeaseCodec implements LeaseCommand.LeaseHandler<ByteBuffer> {
                 new LeaseCommand.Acquire(
                         CommandCodec.readKey(in), in.getLong(), in.getLong(), CommandCodec.readValue(in));
             case ELAPSED -> new LeaseCommand.Elapsed(in.getInt());
-            default -> throw new MalformedCommandException("no command has the kind " + kind);
+            default -> throw new MalformedCommandException("unknown command type " + kind);
         };
     }
 }

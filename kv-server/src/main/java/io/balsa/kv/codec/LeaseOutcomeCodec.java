@@ -83,7 +83,7 @@ final class LeaseOutcomeCodec {
                         revision, fence, ByteBuffer.wrap(OutcomeCodec.rest(in)).asReadOnlyBuffer());
             }
             case FENCE_LOST -> new Outcome.FenceLost(revision, in.getLong());
-            default -> throw new AssertionError("an outcome of kind " + kind + " in the state");
+            default -> throw new AssertionError("unknown stored outcome type " + kind);
         };
     }
 }

@@ -118,15 +118,15 @@ public final class OutcomeCodec {
         try {
             byte version = in.get();
             if (version != VERSION) {
-                throw new AssertionError("an outcome of version " + version + " in the state");
+                throw new AssertionError("unknown stored outcome version " + version);
             }
             Outcome outcome = decodeKind(in.get(), in.getLong(), in);
             if (in.hasRemaining()) {
-                throw new AssertionError("bytes left over behind an outcome in the state: " + in.remaining());
+                throw new AssertionError("unexpected bytes after a stored outcome: " + in.remaining());
             }
             return outcome;
         } catch (BufferUnderflowException | IllegalArgumentException broken) {
-            throw new AssertionError("a broken outcome in the state", broken);
+            throw new AssertionError("a stored outcome is corrupt", broken);
         }
     }
 
@@ -179,7 +179,7 @@ public final class OutcomeCodec {
             return null;
         }
         if (present != 1 && present != 2) {
-            throw new AssertionError("an outcome with a previous value of form " + present + " in the state");
+            throw new AssertionError("invalid previous-value tag " + present + " in a stored outcome");
         }
         long lease = present == 1 ? 0 : in.getLong();
         long version = in.getLong();

@@ -145,8 +145,8 @@ final class TxnCodec {
     private static int count(ByteBuffer in) throws MalformedCommandException {
         int count = Byte.toUnsignedInt(in.get());
         if (count > Command.Txn.ENTRIES_MAX) {
-            throw new MalformedCommandException(
-                    "a list of a transaction has at most " + Command.Txn.ENTRIES_MAX + " entries, not " + count);
+            throw new MalformedCommandException("each list in a transaction can have at most " + Command.Txn.ENTRIES_MAX
+                    + " entries, got " + count);
         }
         return count;
     }
@@ -158,7 +158,7 @@ final class TxnCodec {
             case VERSION -> new TxnCondition.FieldIs(key, TxnCondition.Field.VERSION, in.getLong());
             case VALUE -> new TxnCondition.ValueIs(key, CommandCodec.readValue(in));
             case EXISTS -> new TxnCondition.Exists(key, CommandCodec.readFlag(in, "exists"));
-            default -> throw new MalformedCommandException("no condition of a transaction has the kind " + kind);
+            default -> throw new MalformedCommandException("unknown transaction condition type " + kind);
         };
     }
 
@@ -175,8 +175,7 @@ final class TxnCodec {
                         case DELETE -> new TxnOperation.Delete(key);
                         case GET -> new TxnOperation.Get(key);
                         case INCREMENT -> new TxnOperation.Increment(key, in.getLong());
-                        default ->
-                            throw new MalformedCommandException("no operation of a transaction has the kind " + kind);
+                        default -> throw new MalformedCommandException("unknown transaction operation type " + kind);
                     });
         }
         return operations;
@@ -184,7 +183,7 @@ final class TxnCodec {
 
     private static TxnOperation readLeased(Key key, long lease, ByteBuffer in) throws MalformedCommandException {
         if (lease == 0) {
-            throw new MalformedCommandException("a put with a lease that is none");
+            throw new MalformedCommandException("a put has an invalid lease ID");
         }
         return new TxnOperation.Put(key, CommandCodec.readValue(in), lease);
     }
@@ -252,11 +251,11 @@ final class TxnCodec {
                             case DELETE -> new TxnResult.Deleted(in.getLong());
                             case GET -> new TxnResult.Found(readFound(in.get(), in));
                             case INCREMENT -> new TxnResult.Incremented(in.getLong(), in.getLong(), in.getLong());
-                            default -> throw new AssertionError("a result of kind " + kind + " in the state");
+                            default -> throw new AssertionError("unknown stored result type " + kind);
                         });
             }
         } catch (MalformedCommandException broken) {
-            throw new AssertionError("a broken result in the state", broken);
+            throw new AssertionError("a stored result is corrupt", broken);
         }
         return List.copyOf(results);
     }

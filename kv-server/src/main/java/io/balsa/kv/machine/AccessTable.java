@@ -78,7 +78,7 @@ final class AccessTable implements AccessCommand.AccessHandler<Outcome> {
         try {
             return AccessCodec.readRole(name, ByteBuffer.wrap(record));
         } catch (MalformedCommandException broken) {
-            throw new AssertionError("a broken role in the state", broken);
+            throw new AssertionError("a stored role is corrupt", broken);
         }
     }
 

@@ -351,7 +351,7 @@ public final class KvStateMachine {
 
     private void checkNext(long index) {
         if (index != state.lastApplied() + 1 || isApplying()) {
-            throw new AssertionError("entry " + index + " applied behind entry " + state.lastApplied());
+            throw new AssertionError("entry " + index + " applied out of order, after entry " + state.lastApplied());
         }
     }
 

@@ -113,7 +113,7 @@ final class LeaseTable {
     StoredLease known(long lease) {
         StoredLease found = find(lease);
         if (found == null) {
-            throw new AssertionError("the state names lease " + lease + " and does not have it");
+            throw new AssertionError("the state refers to missing lease " + lease);
         }
         return found;
     }

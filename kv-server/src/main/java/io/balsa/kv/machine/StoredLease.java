@@ -127,7 +127,7 @@ record StoredLease(
             in.get(name);
             owner = new String(name, StandardCharsets.US_ASCII);
             if (!Role.isName(owner)) {
-                throw new AssertionError("an owner of a lease in the state who has no user's name");
+                throw new AssertionError("a stored lease has an invalid owner name");
             }
         }
         return read(kind & ~IS_OWNED, id, deadline, ttlMillis, keys, in).ownedBy(owner);
@@ -149,7 +149,7 @@ record StoredLease(
                         new Place(previous, next, Key.owning(name), in.slice().asReadOnlyBuffer());
                 yield at(place, id, deadline, ttlMillis).withKeys(keys);
             }
-            default -> throw new AssertionError("a lease of kind " + kind + " in the state");
+            default -> throw new AssertionError("unknown stored lease type " + kind);
         };
     }
 }

@@ -96,8 +96,8 @@ public final class OperatorToken {
             throw new IOException(noText.getMessage(), noText);
         }
         if (!token.matches("[\\x21-\\x7e]{" + CHARS_MIN + "," + FILE_BYTES_MAX + "}")) {
-            throw new IOException(
-                    file + " holds no token: that is one word of ASCII with at least " + CHARS_MIN + " characters");
+            throw new IOException(file + " does not contain a valid token: expected at least " + CHARS_MIN
+                    + " ASCII characters without spaces");
         }
         return token;
     }
@@ -155,7 +155,7 @@ public final class OperatorToken {
 
     private void report(Access access) {
         if (generated != null && access.userOf(Tokens.credential(generated)) != null) {
-            console.println("Access is limited. This is the operator's token; it is shown once:");
+            console.println("Authentication is enabled. Save this operator token; it is shown once:");
             console.println(generated);
             generated = null;
         }

@@ -65,8 +65,8 @@ final class AddressCheck {
         if (Listeners.isEveryAddress(raft)) {
             unreachable(
                     "--advertise-raft",
-                    "other servers are told to connect to " + raft + ", which leads each of them to itself",
-                    "Set it to an address at which they reach this server.");
+                    "the advertised address " + raft + " would make other servers connect to themselves",
+                    "Set it to an address at which other servers can reach this server.");
         }
         HostAndPort listed = config.cluster().peers().getOrDefault(config.id(), raft);
         if (raft.equals(addresses.raft()) && listed.host().equals(raft.host()) && listed.port() != raft.port()) {

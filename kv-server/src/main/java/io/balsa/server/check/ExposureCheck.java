@@ -35,15 +35,15 @@ public final class ExposureCheck {
     public void warn(ServerConfig config) {
         if (http && !config.access().limited()) {
             LOG.warn(
-                    "{} lets everybody who reaches {} read and write everything. Keep others away from that port, or use"
-                            + " --auth: docs/SECURITY.md",
+                    "{} has no authentication: anyone who can reach {} can read and write all data."
+                            + " Restrict access to that port, or use --auth; see docs/SECURITY.md",
                     config.id(),
                     config.addresses().http());
         }
         if (raft) {
             LOG.warn(
-                    "{} believes everybody who reaches {} to be a server of its cluster. Keep others away from that port, or"
-                            + " use --tls-ca: docs/SECURITY.md",
+                    "{} does not authenticate peers: anyone who can reach {} can act as a cluster member."
+                            + " Restrict access to that port, or use --tls-ca; see docs/SECURITY.md",
                     config.id(),
                     config.addresses().raft());
         }

@@ -29,7 +29,7 @@ public final class ServiceUserCheck {
                 report.warning(
                         "unusable-file",
                         file.toString(),
-                        "its owner and mode do not let " + user + ", who owns the data directory, read it",
+                        "the file is not readable by " + user + ", the owner of the data directory",
                         "Run chown " + user + " " + file + ", or repeat this check as the server's user.");
             }
         }

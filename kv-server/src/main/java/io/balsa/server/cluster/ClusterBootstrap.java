@@ -61,8 +61,8 @@ final class ClusterBootstrap {
         if (!greeting.expects().isEmpty() && !greeting.expects().equals(directoryId)) {
             if (objectors.add(peer)) {
                 LOG.warn(
-                        "{} knows {} by another data directory: this one is new here, as after a wiped disk. It does not"
-                                + " vote, and waits until the leader has taken it in again",
+                        "{} has a different data directory on record for {}; the disk may have been wiped."
+                                + " This server will not vote until the leader has added it again",
                         peer,
                         self);
             }
@@ -71,8 +71,9 @@ final class ClusterBootstrap {
         if (greeting.expects().isEmpty() && greeting.lastLogIndex() > 0) {
             if (objectors.add(peer)) {
                 LOG.warn(
-                        "{} belongs to a cluster already, which does not know {}: this one begins none with it. To take it in there,"
-                                + " start it with --join instead of --peers, then: balsa member add {}={}",
+                        "{} already belongs to a cluster that does not include {}, so no new cluster is"
+                                + " formed. To join that cluster, start this server with --join instead of --peers, then"
+                                + " run: balsa member add {}={}",
                         peer,
                         self,
                         self,
@@ -81,7 +82,7 @@ final class ClusterBootstrap {
             return;
         }
         if (met.put(peer, greeting) == null) {
-            LOG.info("{} has met {}; {} of {} servers are here", self, peer, met.size() + 1, told.size());
+            LOG.info("{} discovered {}; {} of {} initial members found", self, peer, met.size() + 1, told.size());
         }
         formIfComplete();
     }

@@ -84,7 +84,7 @@ public final class Peers implements SpaceStatus {
 
     private void adopted(String clusterId) {
         directory.adopt(clusterId);
-        LOG.info("{} joins cluster {}", config.id(), clusterId);
+        LOG.info("{} is joining cluster {}", config.id(), clusterId);
     }
 
     private TransportConfig transportConfig() {
@@ -118,7 +118,8 @@ public final class Peers implements SpaceStatus {
                 config.cluster().peers().keySet(),
                 first -> {
                     directory.form(first); // Durably, before this server votes or acknowledges anything.
-                    LOG.info("{} begins the cluster {} with {}", config.id(), directory.clusterId(), first);
+                    LOG.info(
+                            "{} bootstrapped cluster {} with membership {}", config.id(), directory.clusterId(), first);
                     node.get().form(first);
                 });
     }
@@ -181,8 +182,8 @@ public final class Peers implements SpaceStatus {
         } else if (node.get().status().membership().isEmpty()) {
             LOG.info(
                     directory.isReplacement()
-                            ? "{} has lost its store and waits, without a vote, until the leader takes it in again"
-                            : "{} waits to be taken in: balsa member add {}={}",
+                            ? "{} has lost its store and will not vote until the leader has added it again"
+                            : "{} is waiting to join a cluster; run: balsa member add {}={}",
                     config.id(),
                     config.id(),
                     listeners.raftAddress());

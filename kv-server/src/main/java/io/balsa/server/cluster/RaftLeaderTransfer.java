@@ -47,7 +47,7 @@ public final class RaftLeaderTransfer implements LeaderTransfer {
                 } else if (result.mayHaveBegun()) {
                     watch(before, System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(timeoutMillis), reply);
                 } else {
-                    reply.accept(new Answer.NoTarget("no other server has been heard from"));
+                    reply.accept(new Answer.NoTarget("no other voter is reachable"));
                 }
             });
         }

@@ -23,8 +23,9 @@ final class RemovalDetector {
                 && greeting.lastLogIndex() > own.log().lastIndex();
         if (isRemoved && by == null) {
             LOG.warn(
-                    "{} was removed from the cluster, says {}. It serves nothing any more: stop it. To take it in again, start it with an"
-                            + " empty data directory and --join. On this directory, --peers, --join, --auth and --operator-token have no effect",
+                    "{} was removed from the cluster, according to {}. It no longer serves requests and"
+                            + " should be stopped. To add it again, start it with an empty data directory and"
+                            + " --join. With the current directory, --peers, --join, --auth and --operator-token have no effect",
                     own.id(),
                     greeting.from());
         }

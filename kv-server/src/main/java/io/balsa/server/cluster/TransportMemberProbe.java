@@ -19,7 +19,8 @@ public final class TransportMemberProbe implements MemberProbe {
     public void probe(NodeId node, String address, long timeoutMillis, Consumer<Answer> reply) {
         HostAndPort dialled = HostAndPort.parseAuthority(address, -1);
         if (dialled == null || dialled.port() <= 0) {
-            reply.accept(new Answer.Unusable("'" + address + "' does not look like 10.0.0.4:9081"));
+            reply.accept(new Answer.Unusable(
+                    "'" + address + "' is not a valid address; expected HOST:PORT, such as 10.0.0.4:9081"));
             return;
         }
         transport

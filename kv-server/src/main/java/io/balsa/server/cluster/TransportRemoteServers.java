@@ -40,7 +40,7 @@ public record TransportRemoteServers(TcpTransport transport, Node forwardingNode
             return switch (question[0]) {
                 case REPORT -> api.report();
                 case SingleWrites.KIND -> writes.serve(api.cluster().node(), question);
-                default -> throw new IllegalArgumentException("a question of kind " + question[0]);
+                default -> throw new IllegalArgumentException("unknown peer request type " + question[0]);
             };
         }
     }

@@ -68,7 +68,8 @@ public final class DataDirectory implements AutoCloseable {
     /** Opens a directory that a server has used, whatever its cluster and node are; else as {@link #open}. */
     public static DataDirectory openExisting(Path directory) {
         if (!Files.exists(directory.resolve("identity"))) {
-            throw new StorageException(directory + " is not the data directory of a Balsa server: it has no identity");
+            throw new StorageException(
+                    directory + " is not the data directory of a Balsa server: it has no identity file");
         }
         return open(directory, path -> Identity.readFrom(path.resolve("identity")));
     }
@@ -153,7 +154,7 @@ public final class DataDirectory implements AutoCloseable {
 
     private static StorageException inUse(Path path) {
         return new StorageException("the data directory " + path
-                + " is in use by a running server. Stop that one first, or give this one a directory of its own.");
+                + " is in use by a running server. Stop that server, or use a different directory.");
     }
 
     private static FileChannel lock(Path path) throws IOException {
@@ -357,22 +358,24 @@ public final class DataDirectory implements AutoCloseable {
         List<NodeId> voters = identity.known().voters();
         long others = voters.stream().filter(voter -> !voter.equals(node())).count();
         if (others < voters.size() / 2 + 1) {
-            throw new StorageException(reason + " The store is not set aside: of the cluster's voters " + voters
-                    + " the others are no majority without " + node() + ", so it may be the only copy. Make one of "
-                    + path
-                    + "; then put a backup in its place, or, if another server has the data, start a new cluster from that"
-                    + " one's directory (balsa recover).");
+            throw new StorageException(
+                    reason + " The store was not quarantined because it may be the only copy: the voters " + voters
+                            + " have no majority without " + node() + ". Make a copy of " + path
+                            + ". Then restore a backup or, if another server has the data, run balsa recover on that"
+                            + " server's directory.");
         }
         List<QuarantinedStore> before = setAsides();
         if (before.size() >= Quarantine.STORES_MAX) {
-            throw new StorageException(reason + " The store is not set aside: " + before.size() + " others were, in "
-                    + path + ". A disk that damages so much should be replaced; else move them away and start again.");
+            throw new StorageException(
+                    reason + " The store was not quarantined because " + path + " already contains " + before.size()
+                            + " quarantined stores. Repeated corruption suggests a failing disk. Replace the disk,"
+                            + " or move those stores elsewhere and restart.");
         }
         try {
             identity = new Quarantine(path, () -> {}).run(identity, reason, now);
             makeStores();
         } catch (IOException failure) {
-            throw new StorageException(reason + " The store cannot be set aside: " + failure, failure);
+            throw new StorageException(reason + " The store cannot be quarantined: " + failure, failure);
         }
     }
 

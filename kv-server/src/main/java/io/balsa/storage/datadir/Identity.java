@@ -113,7 +113,7 @@ record Identity(
             int equals = member.indexOf('=');
             int slash = member.lastIndexOf('/');
             if (equals < 0 || slash < equals) {
-                throw new IllegalArgumentException("'" + member + "' is not a member");
+                throw new IllegalArgumentException("invalid member '" + member + "'");
             }
             members.add(new Member(
                     NodeId.parse(member.substring(0, equals)),
@@ -123,7 +123,7 @@ record Identity(
         }
         if (members.size() > Membership.MEMBERS_MAX
                 || members.stream().map(Member::id).distinct().count() < members.size()) {
-            throw new IllegalArgumentException("'" + text + "' names a server twice, or too many");
+            throw new IllegalArgumentException("'" + text + "' lists duplicate or too many servers");
         }
         return new Membership(0, clusterId, members);
     }
@@ -180,7 +180,7 @@ record Identity(
     /** Reads what {@link #writeTo} wrote; refuses anything else with a {@link StorageException}. */
     static Identity readFrom(Path file) throws IOException {
         if (Files.size(file) > FILE_BYTES_MAX) {
-            throw unreadable(file, "it has " + Files.size(file) + " bytes", null);
+            throw unreadable(file, "invalid size of " + Files.size(file) + " bytes", null);
         }
         return read(Files.readAllBytes(file), file);
     }
@@ -189,20 +189,21 @@ record Identity(
     static Identity read(byte[] bytes, Path file) {
         Map<String, String> fields = fields(bytes, file);
         if (!String.valueOf(FORMAT).equals(fields.get("format"))) {
-            throw new StorageException(file + " is of format " + fields.get("format") + ", this program knows format "
-                    + FORMAT + ". Run the version of Balsa that wrote it, or a newer one.");
+            throw new StorageException(
+                    file + " has format " + fields.get("format") + ", but this build supports format " + FORMAT
+                            + ". Run the version of Balsa that wrote it, or a newer one.");
         }
         String cluster = fields.get("cluster");
         String node = fields.get("node");
         String directory = fields.get("directory");
         if (cluster == null || node == null || directory == null || !directory.matches("[0-9a-f]{32}")) {
-            throw unreadable(file, "it holds " + fields, null);
+            throw unreadable(file, "missing or invalid fields in " + fields, null);
         }
         try {
             String members = fields.get("members");
             long pledgeMillis = Long.parseLong(fields.getOrDefault("pledgeMillis", "0"));
             if (pledgeMillis < 0) {
-                throw new IllegalArgumentException("a pledge of " + pledgeMillis + " ms");
+                throw new IllegalArgumentException("invalid read lease duration of " + pledgeMillis + " ms");
             }
             Membership first = members == null ? null : members(cluster, members);
             return new Identity(
@@ -215,7 +216,7 @@ record Identity(
                     fields.get("replaces"),
                     moving(fields.get("moving")));
         } catch (IllegalArgumentException wrong) {
-            throw unreadable(file, "it holds " + fields, wrong);
+            throw unreadable(file, "missing or invalid fields in " + fields, wrong);
         }
     }
 
@@ -235,7 +236,7 @@ record Identity(
 
     private static @Nullable String moving(@Nullable String name) {
         if (name != null && !name.matches(Quarantine.PREFIX + "[0-9TZ-]+")) {
-            throw new IllegalArgumentException("'" + name + "' is no place to move a store to");
+            throw new IllegalArgumentException("invalid quarantine directory name '" + name + "'");
         }
         return name;
     }
@@ -249,7 +250,7 @@ record Identity(
             while (json.nextToken() == JsonToken.FIELD_NAME) {
                 String name = json.currentName();
                 if (!json.nextToken().isScalarValue()) {
-                    throw unreadable(file, "'" + name + "' is neither text nor a number", null);
+                    throw unreadable(file, "'" + name + "' is neither a string nor a number", null);
                 }
                 fields.put(name, json.getText());
             }
@@ -260,8 +261,8 @@ record Identity(
     }
 
     private static StorageException unreadable(Path file, String found, @Nullable Exception cause) {
-        String message = file + " cannot be understood: " + found
-                + ". Restore it from a copy, or move the data directory" + " aside and start with an empty one.";
+        String message = file + " cannot be parsed: " + found
+                + ". Restore it from a copy, or move the data directory aside and start with an empty one.";
         return cause == null ? new StorageException(message) : new StorageException(message, cause);
     }
 }

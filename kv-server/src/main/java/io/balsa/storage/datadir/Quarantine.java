@@ -88,8 +88,8 @@ final class Quarantine {
             Path source = directory.resolve(part);
             if (Files.exists(source)) {
                 if (Files.exists(target.resolve(part))) {
-                    throw new StorageException(source + " and " + target.resolve(part) + " are both there, which is"
-                            + " nothing that this program does. Move one of them away.");
+                    throw new StorageException("cannot complete the quarantine because both " + source + " and "
+                            + target.resolve(part) + " exist. Move one of them elsewhere.");
                 }
                 Files.move(source, target.resolve(part), StandardCopyOption.ATOMIC_MOVE);
                 Directories.flush(target);

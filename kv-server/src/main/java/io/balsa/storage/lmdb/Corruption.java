@@ -15,24 +15,25 @@ public final class Corruption {
      * @param found as in "its checksum is …"
      */
     public static CorruptStoreException found(Path file, String what, String found) {
-        return new CorruptStoreException(file + ": " + what + " is damaged: " + found + ".");
+        return new CorruptStoreException(file + ": " + what + " is corrupt: " + found + ".");
     }
 
     /** The same, found by LMDB. */
     static CorruptStoreException found(Path file, String what, Throwable cause) {
-        return new CorruptStoreException(file + ": " + what + " met damage: " + cause.getMessage() + ".", cause);
+        return new CorruptStoreException(
+                file + ": " + what + " failed because the data is corrupt: " + cause.getMessage() + ".", cause);
     }
 
     /** Not damage: it is whole, and of another build. */
     public static StorageException version(Path file, int found, int known) {
-        return new StorageException(file + " was written in format " + found + ", this program knows format " + known
-                + ". Run the version of Balsa that wrote it, or "
+        return new StorageException(file + " was written in format " + found + ", but this build supports format "
+                + known + ". Run the version of Balsa that wrote it, or "
                 + (found < known
-                        ? "begin with an empty data directory, which the other servers fill."
+                        ? "start with an empty data directory to resync from the other servers."
                         : "a newer one."));
     }
 
     public static String checksums(int stored, int computed) {
-        return String.format("CRC32C %08x is stored with it, but its bytes give %08x", stored, computed);
+        return String.format("CRC32C mismatch: stored %08x, computed %08x", stored, computed);
     }
 }

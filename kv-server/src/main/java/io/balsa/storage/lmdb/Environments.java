@@ -41,7 +41,7 @@ public final class Environments {
                 return withNamesFlushed(directory, env);
             } catch (LmdbException failure) {
                 if (size / 2 < mapBytesMin) {
-                    throw failed(directory, "opening it with a map of " + size + " bytes", failure);
+                    throw failed(directory, "opening the file with a map of " + size + " bytes", failure);
                 }
                 size /= 2;
             }
@@ -82,13 +82,14 @@ public final class Environments {
         }
         if (failure instanceof Env.MapFullException) {
             return new StorageException(
-                    file + ": " + what + " failed: LMDB's map is full. Start the server with a larger one.", failure);
+                    file + ": " + what
+                            + " failed: LMDB's map is full. Restart the server with a larger --log-map-gb or --state-map-gb.",
+                    failure);
         }
         String advice = isFull(file, failure)
-                ? "the disk, or a quota on it, is full (" + freeBytes(file)
-                        + " bytes free). Make room, and start the server again if it has ended."
-                : failure.getMessage()
-                        + ". Nothing that the disk says later may be trusted: check it, then start again.";
+                ? "the disk is full or its quota is exceeded (" + freeBytes(file)
+                        + " bytes free). Free some space, and restart the server if it has exited."
+                : failure.getMessage() + ". The disk may be failing: check it, then restart the server.";
         return new StorageException(file + ": " + what + " failed: " + advice, failure);
     }
 

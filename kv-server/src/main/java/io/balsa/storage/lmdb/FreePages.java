@@ -61,7 +61,7 @@ final class FreePages {
             check(kind == BRANCH, number);
             number = part(node) | (part(node + 2) << 16) | (part(node + 4) << 32);
         }
-        throw Corruption.found(file, "the tree of free pages", "it is deeper than " + DEPTH_MAX + " pages");
+        throw Corruption.found(file, "the free list", "it is deeper than " + DEPTH_MAX + " pages");
     }
 
     private long part(int at) {
@@ -89,7 +89,7 @@ final class FreePages {
 
     private void check(boolean holds, long number) {
         if (!holds) {
-            throw Corruption.found(file, "page " + number + " in the tree of free pages", "it is none of LMDB's");
+            throw Corruption.found(file, "page " + number + " of the free list", "it is not a valid LMDB page");
         }
     }
 }

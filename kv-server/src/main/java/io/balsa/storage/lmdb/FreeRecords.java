@@ -34,13 +34,13 @@ public final class FreeRecords implements TreeWalk.Visitor {
         value.order(ByteOrder.nativeOrder());
         long count = value.remaining() < Long.BYTES ? -1 : value.getLong(0);
         if (transaction > lastTransaction || count < 0 || count > value.remaining() / Long.BYTES - 1) {
-            throw damaged(transaction, "it says " + count + " in " + value.remaining() + " bytes");
+            throw damaged(transaction, "invalid page count " + count + " for " + value.remaining() + " bytes");
         }
         long above = lastPage + 1;
         for (int i = 1; i <= count; i++) {
             long page = value.getLong(i * Long.BYTES);
             if (page < FIRST_PAGE || page >= above || pages.get((int) page)) {
-                throw damaged(transaction, "page " + page + " is not below " + above + ", or is there twice");
+                throw damaged(transaction, "page " + page + " is a duplicate or is not below " + above);
             }
             pages.set((int) page);
             above = page;
@@ -48,6 +48,6 @@ public final class FreeRecords implements TreeWalk.Visitor {
     }
 
     private StorageException damaged(long transaction, String found) {
-        return Corruption.found(file, "the record of the pages that transaction " + transaction + " freed", found);
+        return Corruption.found(file, "the free list record of transaction " + transaction, found);
     }
 }

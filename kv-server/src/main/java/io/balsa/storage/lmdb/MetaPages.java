@@ -111,12 +111,12 @@ public final class MetaPages {
         Meta even = readOne(file, channel, 0);
         int pageBytes = even.bytes().getInt(FREE_AT);
         if (pageBytes < META_BYTES || pageBytes > PAGE_BYTES_MAX) {
-            throw Corruption.found(file, "a meta page", "it says that a page has " + pageBytes + " bytes");
+            throw Corruption.found(file, "a meta page", "invalid page size of " + pageBytes + " bytes");
         }
         Meta odd = readOne(file, channel, pageBytes);
         int version = even.bytes().getInt(VERSION_AT);
         if (odd.bytes().getInt(FREE_AT) != pageBytes || odd.bytes().getInt(VERSION_AT) != version) {
-            throw Corruption.found(file, "a meta page", "the two differ in LMDB's version, or in how large a page is");
+            throw Corruption.found(file, "a meta page", "the two meta pages differ in LMDB version or page size");
         }
         if (version != VERSION) {
             throw Corruption.version(file, version, VERSION);
@@ -134,11 +134,11 @@ public final class MetaPages {
         int magic = bytes.getInt(MAGIC_AT);
         if (magic == Integer.reverseBytes(MAGIC)) {
             throw new StorageException(
-                    file + " was written on a machine that has the bytes of a number in the other order."
-                            + " Run the server on one like that, or begin with an empty data directory, which the other servers fill.");
+                    file + " was written on a machine with a different byte order. Run the server on a matching"
+                            + " architecture, or start with an empty data directory to resync from the other servers.");
         }
         if (magic != MAGIC) {
-            throw Corruption.found(file, "a meta page", "it does not begin as LMDB's do");
+            throw Corruption.found(file, "a meta page", "invalid LMDB header");
         }
         return new Meta(bytes);
     }
@@ -176,7 +176,7 @@ public final class MetaPages {
                         || (evenNumber & 1) != 0
                         || evenNumber < 0
                         || oddNumber < 0)) {
-            throw damaged("transactions " + evenNumber + " and " + oddNumber + " do not follow each other");
+            throw damaged("transactions " + evenNumber + " and " + oddNumber + " are not consecutive");
         }
         if (newer().lastPage() < older().lastPage()) {
             throw damaged("the last page of transactions " + evenNumber + " and " + oddNumber + " is " + even.lastPage()

@@ -132,7 +132,7 @@ public final class TreeWalk {
         int lower = page.getShort(12) & 0xffff;
         int upper = page.getShort(14) & 0xffff;
         if (lower < HEADER_BYTES || lower % 2 != 0 || lower > upper || upper > pageBytes) {
-            throw damaged(number, "its nodes lie from " + upper + " on, their places end at " + lower);
+            throw damaged(number, "invalid bounds: node data starts at " + upper + ", node offsets end at " + lower);
         }
         int kind = page.getShort(10) & 0xffff;
         int nodes = (lower - HEADER_BYTES) / 2;
@@ -147,7 +147,7 @@ public final class TreeWalk {
             walkLeaf(page, number, nodes, upper);
         } else {
             if (kind != BRANCH || level >= depth) {
-                throw damaged(number, "it is of kind " + kind + " at level " + level);
+                throw damaged(number, "unexpected page type " + kind + " at level " + level);
             }
             if (nodes < 1) {
                 throw damaged(number, "it is a branch without pages");
@@ -169,7 +169,7 @@ public final class TreeWalk {
             walkPage(part(page, node) | (part(page, node + 2) << 16) | (part(page, node + 4) << 32), level + 1);
         }
         if (bytes != pageBytes - upper) {
-            throw damaged(number, "its nodes take " + bytes + " bytes from " + upper + " on");
+            throw damaged(number, "invalid node data size of " + bytes + " bytes at offset " + upper);
         }
     }
 
@@ -194,14 +194,14 @@ public final class TreeWalk {
             visitor.record(page.slice(keyAt, keyBytes).order(ByteOrder.nativeOrder()), value);
         }
         if (bytes != pageBytes - upper) {
-            throw damaged(number, "its nodes take " + bytes + " bytes from " + upper + " on");
+            throw damaged(number, "invalid node data size of " + bytes + " bytes at offset " + upper);
         }
     }
 
     private int place(ByteBuffer page, long number, int index, int upper) {
         int node = page.getShort(HEADER_BYTES + 2 * index) & 0xffff;
         if (node < upper || node % 2 != 0 || node > pageBytes - NODE_HEADER_BYTES) {
-            throw damaged(number, "node " + index + " lies at " + node);
+            throw damaged(number, "node " + index + " has invalid offset " + node);
         }
         return node;
     }
@@ -259,7 +259,7 @@ public final class TreeWalk {
         page.clear();
         fill(page, number);
         if (page.getLong(0) != number) {
-            throw damaged(number, "it says that it is page " + page.getLong(0));
+            throw damaged(number, "its header contains page number " + page.getLong(0));
         }
         return page;
     }
@@ -277,7 +277,7 @@ public final class TreeWalk {
         if (overflow.getLong(0) != number || (overflow.getShort(10) & 0xffff) != OVERFLOW || count < needed) {
             throw damaged(
                     number,
-                    "it says that it is page " + overflow.getLong(0) + " of kind " + overflow.getShort(10) + " and has "
+                    "invalid overflow header: page " + overflow.getLong(0) + ", type " + overflow.getShort(10) + ", "
                             + count + " pages for a value that needs " + needed);
         }
         meet(number + needed, count - needed);
@@ -291,7 +291,7 @@ public final class TreeWalk {
         }
         for (int page = (int) number; page < number + count; page++) {
             if (met.get(page)) {
-                throw damaged(page, "two places lead to it");
+                throw damaged(page, "it is referenced twice");
             }
             met.set(page);
         }
@@ -302,7 +302,7 @@ public final class TreeWalk {
         while (target.hasRemaining()) {
             int count = channel.read(target, at + target.position());
             if (count < 0) {
-                throw damaged(number, "the file ends before it");
+                throw damaged(number, "it is beyond the end of the file");
             }
         }
     }

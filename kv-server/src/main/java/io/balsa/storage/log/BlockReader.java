@@ -35,7 +35,7 @@ public final class BlockReader {
         int size = value.remaining();
         if (size < EntryCodec.BLOCK_HEADER_BYTES) {
             refuseEarlierFormat(value);
-            throw damagedBlock("it has " + size + " bytes");
+            throw damagedBlock("invalid size of " + size + " bytes");
         }
         int stored = value.getInt(EntryCodec.BLOCK_CHECKSUM_AT);
         int computed = codec.checksum(value, 0, EntryCodec.BLOCK_CHECKSUM_AT);
@@ -48,8 +48,8 @@ public final class BlockReader {
         }
         count = value.getInt(4);
         if (value.getLong(8) != key || value.getInt(16) != size || count < 1) {
-            throw damagedBlock("it says that it starts at " + value.getLong(8) + " and has " + count + " entries in "
-                    + value.getInt(16) + " bytes, but it has " + size + " bytes");
+            throw damagedBlock("invalid header: first index " + value.getLong(8) + ", " + count + " entries, "
+                    + value.getInt(16) + " bytes; the actual size is " + size + " bytes");
         }
         at = EntryCodec.BLOCK_HEADER_BYTES;
         position = -1;
@@ -70,7 +70,7 @@ public final class BlockReader {
     }
 
     private StorageException damagedBlock(String found) {
-        return Corruption.found(codec.file(), "the block of entries from " + firstIndex + " on", found);
+        return Corruption.found(codec.file(), "the block starting at entry " + firstIndex, found);
     }
 
     long firstIndex() {
@@ -97,7 +97,9 @@ public final class BlockReader {
         int claimed = room < 0 ? -1 : block.getInt(at + 4);
         if (claimed < 0 || claimed > room) {
             throw Corruption.found(
-                    codec.file(), "entry " + index(), "its length is " + claimed + ", the block has " + room);
+                    codec.file(),
+                    "entry " + index(),
+                    "invalid length " + claimed + "; the block has " + room + " bytes left");
         }
         length = claimed;
         term = block.getLong(at + 8);
@@ -125,8 +127,8 @@ public final class BlockReader {
         }
         byte kind = block.get(at + 16);
         if (LogEntry.Kind.of(kind) == null) {
-            throw new StorageException(codec.file() + ": entry " + index() + " is of kind " + kind
-                    + ", which this program does not know. Run the version of Balsa that wrote it, or a newer one.");
+            throw new StorageException(codec.file() + ": entry " + index() + " has unknown type " + kind
+                    + ". Run the version of Balsa that wrote it, or a newer one.");
         }
     }
 

@@ -204,19 +204,20 @@ public final class EntryCodec {
             throw Corruption.version(file, 1, VERSION);
         }
         if (source.remaining() != HEAD_BYTES) {
-            throw Corruption.found(file, "the record of term and vote", "it has " + source.remaining() + " bytes");
+            throw Corruption.found(
+                    file, "the term and vote record", "invalid size of " + source.remaining() + " bytes");
         }
         int expected = source.getInt(HEAD_CHECKSUM_AT);
         int actual = checksum(source, 0, HEAD_CHECKSUM_AT);
         if (expected != actual) {
-            throw Corruption.found(file, "the record of term and vote", Corruption.checksums(expected, actual));
+            throw Corruption.found(file, "the term and vote record", Corruption.checksums(expected, actual));
         }
         if (source.get(0) != VERSION) {
             throw Corruption.version(file, source.get(0), VERSION);
         }
         int vote = source.getInt(4);
         if (vote < 0) {
-            throw Corruption.found(file, "the record of term and vote", "it has a vote for server " + vote);
+            throw Corruption.found(file, "the term and vote record", "invalid vote for server " + vote);
         }
         HardState hardState = new HardState(source.getLong(8), vote == 0 ? null : new NodeId(vote));
         return new Head(hardState, new EntryId(source.getLong(20), source.getLong(28)), source.getLong(36));

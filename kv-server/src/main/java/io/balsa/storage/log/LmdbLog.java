@@ -187,7 +187,7 @@ public final class LmdbLog implements Storage, AutoCloseable {
     private void checkHeld(long index) {
         Check.that(
                 index > anchor().index() && index <= last().index(),
-                "entry %d is not in the log, which holds what follows %s up to %s",
+                "entry %d is not in the log, which starts after %s and ends at %s",
                 index,
                 anchor(),
                 last());
@@ -238,7 +238,7 @@ public final class LmdbLog implements Storage, AutoCloseable {
 
     private void checkNotFailed() {
         if (failed) {
-            throw new StorageException(file + ": an earlier commit failed, so no later one may be trusted");
+            throw new StorageException(file + ": an earlier commit failed, so further commits are rejected");
         }
     }
 
@@ -253,7 +253,7 @@ public final class LmdbLog implements Storage, AutoCloseable {
                 expected,
                 last());
         for (LogEntry entry : newEntries) {
-            Check.that(entry.index() == expected, "entry %d stands where %d belongs", entry.index(), expected);
+            Check.that(entry.index() == expected, "found entry %d, expected %d", entry.index(), expected);
             expected++;
         }
     }
@@ -264,7 +264,7 @@ public final class LmdbLog implements Storage, AutoCloseable {
      */
     @Override
     public void truncateBefore(long index) {
-        Check.that(index <= last().index() + 1, "cannot cut before %d, the log ends at %s", index, last());
+        Check.that(index <= last().index() + 1, "cannot compact up to %d; the log ends at %s", index, last());
         trimDue |= trimTarget <= anchor().index() + 1; // The first step: an idle log would wait long for it.
         trimTarget = Math.max(trimTarget, index);
     }

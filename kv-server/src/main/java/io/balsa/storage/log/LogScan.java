@@ -77,7 +77,7 @@ final class LogScan {
             throw Corruption.found(
                     codec.file(),
                     "the log",
-                    "it begins with entry " + nextIndex + " but was cut after " + head.anchor());
+                    "it begins with entry " + nextIndex + " but was compacted up to " + head.anchor());
         }
         if (blocks + heads != records) {
             throw Corruption.found(

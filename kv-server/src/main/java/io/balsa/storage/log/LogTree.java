@@ -92,7 +92,7 @@ final class LogTree implements AutoCloseable {
             return new LogTree(env, file, blockBytes, verifiedBytes);
         } catch (LmdbException failure) {
             env.close();
-            throw Environments.failed(file, "opening it", failure);
+            throw Environments.failed(file, "opening the file", failure);
         } catch (RuntimeException failure) {
             env.close();
             throw failure;
@@ -160,7 +160,7 @@ final class LogTree implements AutoCloseable {
         if (!reader.next()) {
             long found = readCursor.next() ? keyOf(readCursor) : -1;
             if (found != index) {
-                throw Corruption.found(codec.file(), "entry " + index, "it is missing; what follows is " + found);
+                throw Corruption.found(codec.file(), "entry " + index, "it is missing; the next entry is " + found);
             }
             reader.open(found, readCursor.val());
             Check.that(reader.next(), "the block at %d is empty", found);
@@ -178,7 +178,7 @@ final class LogTree implements AutoCloseable {
             readCursor.renew(readTxn);
             return reading.run();
         } catch (LmdbException failure) {
-            throw Environments.failed(codec.file(), "reading it", failure);
+            throw Environments.failed(codec.file(), "reading the file", failure);
         } finally {
             readTxn.reset(); // An idle read transaction would keep every freed page.
             mapAnewWhenDue();
@@ -197,7 +197,7 @@ final class LogTree implements AutoCloseable {
         try {
             env.setMapSize(env.info().mapSize);
         } catch (LmdbException failure) {
-            throw Environments.failed(codec.file(), "mapping it anew", failure);
+            throw Environments.failed(codec.file(), "remapping the file", failure);
         }
     }
 

@@ -82,7 +82,7 @@ public final class WriteAheadLog implements AutoCloseable {
             file.force(true);
             Directories.flush(path.resolveSibling(""));
         } catch (IOException failure) {
-            throw failed(path, "making it", failure);
+            throw failed(path, "creating the file", failure);
         }
         return open(path, bytesMax);
     }
@@ -97,7 +97,7 @@ public final class WriteAheadLog implements AutoCloseable {
         try {
             return new WriteAheadLog(path, FileChannel.open(path, StandardOpenOption.WRITE), bytesMax);
         } catch (IOException failure) {
-            throw failed(path, "opening it", failure);
+            throw failed(path, "opening the file", failure);
         }
     }
 
@@ -111,8 +111,7 @@ public final class WriteAheadLog implements AutoCloseable {
     private static StorageException failed(Path path, String what, IOException failure) {
         return new StorageException(
                 path + ": " + what + " failed: " + failure.getMessage()
-                        + ". Nothing that the disk says later may be trusted: check it, and that there is room on it,"
-                        + " then start again.",
+                        + ". The disk may be failing or full: check it, then restart the server.",
                 failure);
     }
 
@@ -137,7 +136,8 @@ public final class WriteAheadLog implements AutoCloseable {
                 throw Corruption.found(
                         path,
                         "entry " + index,
-                        "its block is not whole, though the one of entry " + EntryCodec.firstIndex(block) + " follows");
+                        "its block is incomplete but is followed by the block of entry "
+                                + EntryCodec.firstIndex(block));
             }
             if (block == null || !isWhole(reader, index, block)) {
                 at += PAGE_BYTES; // The end, unless something follows.
@@ -168,9 +168,9 @@ public final class WriteAheadLog implements AutoCloseable {
             }
             return content;
         } catch (NoSuchFileException missing) {
-            throw Corruption.found(path, "the file", "it is missing, and the log's last entries with it");
+            throw Corruption.found(path, "the file", "it is missing, so the latest log entries may be lost");
         } catch (IOException failure) {
-            throw failed(path, "reading it", failure);
+            throw failed(path, "reading the file", failure);
         }
     }
 
@@ -256,7 +256,7 @@ public final class WriteAheadLog implements AutoCloseable {
         try {
             file.close();
         } catch (IOException failure) {
-            throw failed(path, "closing it", failure);
+            throw failed(path, "closing the file", failure);
         }
     }
 }

@@ -179,7 +179,7 @@ final class KeyIndex {
             bucket = bucketOf(hash);
         }
         long size = rounded(recordBytes) / SIZE_UNIT_BYTES;
-        Check.that(place != 0 && size <= SIZE_MASK, "no record at place %d takes %d bytes", place, recordBytes);
+        Check.that(place != 0 && size <= SIZE_MASK, "invalid record location %d or size %d", place, recordBytes);
         store(bucket, place, (hash & ~SIZE_MASK) | size);
         keys++;
         units += size;
@@ -264,9 +264,9 @@ final class KeyIndex {
             return ByteBuffer.allocateDirect(SLAB_BUCKETS * BUCKET_BYTES).order(ByteOrder.nativeOrder());
         } catch (OutOfMemoryError full) {
             throw new StorageException(
-                    "the index of " + keys + " keys finds no more memory outside the Java heap (" + full.getMessage()
-                            + "). Nothing is lost: start the server with a larger -XX:MaxDirectMemorySize; a key takes"
-                            + " up to 40 bytes.",
+                    "out of off-heap memory for the index of " + keys + " keys (" + full.getMessage()
+                            + "). No data is lost: restart the server with a larger -XX:MaxDirectMemorySize,"
+                            + " allowing 40 bytes per key.",
                     full);
         }
     }

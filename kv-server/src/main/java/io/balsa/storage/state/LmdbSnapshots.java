@@ -140,7 +140,7 @@ public final class LmdbSnapshots implements Snapshots, AutoCloseable {
             var unused = sender.schedule(guarded(() -> read(read.transfer())), at - now, TimeUnit.NANOSECONDS);
         } else if (task instanceof SnapshotTask.EndRead end) {
             wanted.remove(end.transfer());
-            sender.execute(guarded(() -> end(end.transfer(), "it is no longer wanted")));
+            sender.execute(guarded(() -> end(end.transfer(), "the transfer was cancelled")));
         } else if (task instanceof SnapshotTask.Store store) {
             receiver.execute(guarded(() -> store(store.chunk())));
         }
@@ -191,7 +191,7 @@ public final class LmdbSnapshots implements Snapshots, AutoCloseable {
             long readNanosMax = READ_NANOS_MIN
                     + (long) (READ_SLACK * (double) state.usedBytes() / bytesPerSecond * TimeUnit.SECONDS.toNanos(1));
             if (backup != null && (isIdle(backup.reader, now) || now - backup.reader.openedNanos() > readNanosMax)) {
-                backup.end("it took too long, and the state's file could not use freed pages again meanwhile");
+                backup.end("the transfer took too long and was preventing reuse of free pages");
             }
             for (Map.Entry<SnapshotTransferId, SnapshotReader> open :
                     Map.copyOf(readers).entrySet()) {
@@ -199,7 +199,7 @@ public final class LmdbSnapshots implements Snapshots, AutoCloseable {
                 boolean idle = isIdle(open.getValue(), now);
                 if (idle || now - open.getValue().openedNanos() > readNanosMax) {
                     wanted.remove(transfer);
-                    end(transfer, idle ? "nobody asked for more for a while" : "it takes too long");
+                    end(transfer, idle ? "the receiver stopped requesting data" : "the transfer took too long");
                     outcomes.get().readFailed(transfer);
                 }
             }
@@ -237,7 +237,7 @@ public final class LmdbSnapshots implements Snapshots, AutoCloseable {
         public @Nullable ByteBuffer next() {
             synchronized (readers) {
                 if (ended != null) {
-                    throw new IllegalStateException("the backup has ended: " + ended);
+                    throw new IllegalStateException("the backup was aborted: " + ended);
                 }
                 if (done) {
                     return null;
@@ -259,7 +259,7 @@ public final class LmdbSnapshots implements Snapshots, AutoCloseable {
         @Override
         public void close() {
             synchronized (readers) {
-                end("it was closed");
+                end("the stream was closed");
             }
         }
     }
@@ -300,7 +300,7 @@ public final class LmdbSnapshots implements Snapshots, AutoCloseable {
         }
         SnapshotWriter current = writer;
         if (current == null || !current.transfer().equals(chunk.transferId())) {
-            throw new SnapshotDecoder.RefusedException("its beginning is not here");
+            throw new SnapshotDecoder.RefusedException("the first chunk is missing");
         }
         return current;
     }
@@ -319,14 +319,14 @@ public final class LmdbSnapshots implements Snapshots, AutoCloseable {
                 whole != null
                         && whole.transfer().equals(transfer)
                         && whole.lastIncluded().equals(lastIncluded),
-                "%s has not arrived whole",
+                "%s is incomplete",
                 transfer);
         Segments.Contents contents = Objects.requireNonNull(whole).contents();
         arrived = null;
         synchronized (readers) {
             wanted.clear();
             if (backup != null) {
-                backup.end("this server has got another state from its leader");
+                backup.end("this server installed a snapshot from the leader");
             }
             readers.values().forEach(SnapshotReader::close);
             readers.clear();
@@ -343,7 +343,7 @@ public final class LmdbSnapshots implements Snapshots, AutoCloseable {
             discard();
             synchronized (readers) {
                 if (backup != null) {
-                    backup.end("this server stops");
+                    backup.end("this server is shutting down");
                 }
                 readers.values().forEach(SnapshotReader::close);
                 readers.clear();

@@ -148,7 +148,7 @@ public final class LmdbState implements State, AutoCloseable {
         checkOpen();
         Check.that(
                 key.length > 0 && key.length <= StateLayout.KEY_BYTES_MAX,
-                "a key has 1 to %d bytes, not %d",
+                "a key must be 1 to %d bytes, got %d",
                 StateLayout.KEY_BYTES_MAX,
                 key.length);
         Check.that(!disk.isBeingRead(), "the state must not be changed while it is scanned");
@@ -218,7 +218,7 @@ public final class LmdbState implements State, AutoCloseable {
     /** Blocks until everything applied is durable, however slow the disk is. */
     public void checkpoint() {
         checkOpen();
-        Check.that(!inTheMiddle, "no checkpoint amid an entry");
+        Check.that(!inTheMiddle, "cannot checkpoint while applying an entry");
         disk.waitNoMore();
         while (flush != null || lastApplied > flushedIndex) {
             if (await(flush == null ? startFlush() : flush, Long.MAX_VALUE) == null) {
@@ -293,7 +293,7 @@ public final class LmdbState implements State, AutoCloseable {
     @Override
     public boolean hasRoom() {
         checkOpen();
-        Check.that(!disk.isBeingRead(), "not while the state is scanned");
+        Check.that(!disk.isBeingRead(), "not allowed while the state is scanned");
         collect();
         if (!inTheMiddle) {
             checkpointIfDue(
@@ -328,11 +328,11 @@ public final class LmdbState implements State, AutoCloseable {
     public void replaceBy(Path file, EntryId lastIncluded, Segments.Contents contents) {
         checkOpen();
         Path replaced = directory.resolve(StoredState.FILE);
-        Check.that(!disk.isBeingRead() && !inTheMiddle, "the state must not be replaced amid an entry");
+        Check.that(!disk.isBeingRead() && !inTheMiddle, "cannot replace the state while applying an entry");
         Check.that(lastIncluded.index() > lastApplied, "the state goes back from %d to %s", lastApplied, lastIncluded);
         disk.waitNoMore();
         if (!closeDisk(flush == null || await(flush, CLOSE_MILLIS_MAX) != null)) {
-            throw new StorageException(replaced + ": a checkpoint does not end, so no snapshot can be installed");
+            throw new StorageException(replaced + ": cannot install a snapshot because a checkpoint has not finished");
         }
         try {
             Files.move(file, replaced, StandardCopyOption.ATOMIC_MOVE);

@@ -112,7 +112,7 @@ public final class Segment {
         valueBytes = 0;
         int size = bytes.limit();
         if (size < HEADER_BYTES) {
-            throw Corruption.found(file, "segment " + number, "it has " + size + " bytes");
+            throw Corruption.found(file, "segment " + number, "invalid size of " + size + " bytes");
         }
         int checksum = headerChecksum(number, size, crc);
         if (bytes.getInt(0) != checksum) {

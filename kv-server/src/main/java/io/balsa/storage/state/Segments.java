@@ -71,7 +71,7 @@ final class Segments {
         keys -= dbi.get(txn, tables.installedKey()) == null ? 0 : 1;
         if (keys != index.keys()) {
             throw Corruption.found(
-                    tables.file(), "the state", keys + " keys are in it, and records of " + index.keys());
+                    tables.file(), "the state", "it lists " + keys + " keys but has records for " + index.keys());
         }
         return new Contents(index, first, next, bytes);
     }

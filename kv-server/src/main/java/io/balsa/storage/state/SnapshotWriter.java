@@ -85,7 +85,7 @@ public final class SnapshotWriter implements AutoCloseable {
             decoder.add(chunk.data());
             bytes += chunk.data().remaining();
             if (decoder.whole() != chunk.done()) {
-                throw new SnapshotDecoder.RefusedException("it ends elsewhere than its last chunk");
+                throw new SnapshotDecoder.RefusedException("the end marker does not match the last chunk");
             }
             if (decoder.whole()) {
                 finish();
@@ -110,7 +110,8 @@ public final class SnapshotWriter implements AutoCloseable {
             byte[] ownKey = StateLayout.keyOf(storedKey);
             tables.writeKey(dbi.reserve(begun(), storedKey, StateLayout.CHECKSUM_BYTES, PutFlags.MDB_APPEND), ownKey);
         } else {
-            throw new StorageException("a snapshot must hold the state only, not what is its sender's alone");
+            throw new StorageException(
+                    "a snapshot must contain only replicated state, not the sender's local metadata");
         }
         uncommittedBytes += key.length + value.length;
     }

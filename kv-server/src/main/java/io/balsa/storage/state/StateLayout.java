@@ -88,7 +88,7 @@ public final class StateLayout {
     /** The number in a segment's key. */
     public long segmentOf(ByteBuffer storedKey) {
         if (!isSegment(storedKey) || storedKey.remaining() != 1 + Long.BYTES) {
-            throw Corruption.found(file, "a key", "it is of no table that there is");
+            throw Corruption.found(file, "a key", "it belongs to an unknown table");
         }
         return storedKey.order(ByteOrder.BIG_ENDIAN).getLong(1);
     }
@@ -130,7 +130,8 @@ public final class StateLayout {
     /** Checks what stands beside a key in the order of keys. */
     public void verifyKey(ByteBuffer storedKey, ByteBuffer stored) {
         if (stored.remaining() != CHECKSUM_BYTES) {
-            throw Corruption.found(file, named(keyOf(storedKey)), stored.remaining() + " bytes stand beside it");
+            throw Corruption.found(
+                    file, named(keyOf(storedKey)), "its checksum field has " + stored.remaining() + " bytes");
         }
         crc.reset();
         crc.update(storedKey.slice());
@@ -153,7 +154,7 @@ public final class StateLayout {
 
     public long readApplied(ByteBuffer stored) {
         if (stored.remaining() != APPLIED_BYTES) {
-            throw Corruption.found(file, "the checkpoint's index", "it has " + stored.remaining() + " bytes");
+            throw Corruption.found(file, "the checkpoint's index", "invalid size of " + stored.remaining() + " bytes");
         }
         ByteBuffer value = ownValue(NO_BYTES, stored);
         return value.getLong(1);
@@ -175,7 +176,8 @@ public final class StateLayout {
 
     public EntryId readInstalled(ByteBuffer stored) {
         if (stored.remaining() != INSTALLED_BYTES) {
-            throw Corruption.found(file, "the installed snapshot's end", "it has " + stored.remaining() + " bytes");
+            throw Corruption.found(
+                    file, "the installed snapshot's position", "invalid size of " + stored.remaining() + " bytes");
         }
         ByteBuffer value = ownValue(INSTALLED, stored);
         return new EntryId(value.getLong(1), value.getLong(1 + Long.BYTES));

@@ -86,7 +86,7 @@ public final class StoredState {
             return new StoredState(env, tables, known, options);
         } catch (LmdbException failure) {
             env.close();
-            throw Environments.failed(tables.file(), "opening it", failure);
+            throw Environments.failed(tables.file(), "opening the file", failure);
         } catch (RuntimeException failure) {
             env.close();
             throw failure;
@@ -103,7 +103,7 @@ public final class StoredState {
         try {
             return MappedSegments.kept(segments.get(readTxn, number), pageBytes);
         } catch (LmdbException failure) {
-            throw Environments.failed(tables.file(), "reading it", failure);
+            throw Environments.failed(tables.file(), "reading the file", failure);
         } finally {
             endRead();
         }
@@ -120,7 +120,7 @@ public final class StoredState {
         try (Cursor<ByteBuffer> cursor = dbi.openCursor(readTxn)) {
             scan.over(new DiskEntries(tables, cursor, this::listed, start, end, reverse));
         } catch (LmdbException failure) {
-            throw Environments.failed(tables.file(), "reading it", failure);
+            throw Environments.failed(tables.file(), "reading the file", failure);
         } finally {
             endRead();
         }

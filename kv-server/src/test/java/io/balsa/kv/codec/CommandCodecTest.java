@@ -170,7 +170,7 @@ class CommandCodecTest {
             assertThatThrownBy(() ->
                             CommandCodec.decode(ByteBuffer.wrap(HexFormat.of().parseHex(mixed))))
                     .isInstanceOf(MalformedCommandException.class)
-                    .hasMessageContaining("no command of version");
+                    .hasMessageContaining("the command is marked as version");
         }
     }
 

@@ -110,7 +110,7 @@ class OperatorTokenTest {
         for (String bad : new String[] {"", "too short", "two words that are long enough to be a token"}) {
             assertThatThrownBy(() -> token(file(bad, StandardCharsets.UTF_8), false))
                     .isInstanceOf(IOException.class)
-                    .hasMessageContaining("holds no token")
+                    .hasMessageContaining("does not contain a valid token")
                     .hasMessageNotContaining("words that");
         }
         Path open = file(GIVEN, StandardCharsets.UTF_8);

@@ -74,13 +74,13 @@ final class QuarantineTest {
     void theServerBeginsAnewBesideItsOldStore() throws IOException {
         String id = write(3);
         try (DataDirectory directory = DataDirectory.open(parent, "kon-tiki", N1)) {
-            directory.setAside("entry 17 is damaged", NOW);
+            directory.setAside("entry 17 is corrupt", NOW);
             assertBegunAnew(directory, id);
         }
         try (DataDirectory directory = DataDirectory.open(parent, "kon-tiki", N1)) {
             assertBegunAnew(directory, id);
         }
-        assertThat(parent.resolve(NAME).resolve("reason.txt")).content().contains("entry 17 is damaged", id, "n1");
+        assertThat(parent.resolve(NAME).resolve("reason.txt")).content().contains("entry 17 is corrupt", id, "n1");
     }
 
     private void assertBegunAnew(DataDirectory directory, String oldId) {
@@ -207,7 +207,7 @@ final class QuarantineTest {
             }
             assertThat(directory.setAsides()).hasSize(Quarantine.STORES_MAX);
             String id = directory.id();
-            assertThatThrownBy(() -> directory.setAside("damage", NOW)).hasMessageContaining("should be replaced");
+            assertThatThrownBy(() -> directory.setAside("damage", NOW)).hasMessageContaining("Replace the disk");
             assertThat(directory.id()).isEqualTo(id);
         }
     }

@@ -84,7 +84,7 @@ final class MetaPagesTest {
                 assertThatThrownBy(() -> MetaPages.verify(file), "commit %d, page %d, bit %d", commit, page, bit)
                         .isInstanceOf(CorruptStoreException.class)
                         .hasMessageContaining(file.toString())
-                        .hasMessageContaining("a meta page is damaged");
+                        .hasMessageContaining("a meta page is corrupt");
                 flip(file, page * PAGE + TXN_AT + bit / 8, bit % 8);
             }
         }

@@ -40,25 +40,25 @@ final class LogScanTest {
     @Test
     void aTermThatGoesBackWithinABlockIsRefused() {
         write(List.of(entry(1, 2), entry(2, 1)));
-        isRefused("entry 2 is damaged: its term 1 follows 2");
+        isRefused("entry 2 is corrupt: its term 1 follows 2");
     }
 
     @Test
     void aTermThatGoesBackBetweenBlocksIsRefused() {
         write(List.of(entry(1, 2)), List.of(entry(2, 1)));
-        isRefused("entry 1 is damaged: its term 2 is followed by 1");
+        isRefused("entry 1 is corrupt: its term 2 is followed by 1");
     }
 
     @Test
     void aGapIsRefused() {
         write(List.of(entry(1, 1)), List.of(entry(3, 1)));
-        isRefused("the log after entry 1 is damaged: the next block begins with entry 3");
+        isRefused("the log after entry 1 is corrupt: the next block begins with entry 3");
     }
 
     @Test
     void aFirstBlockThatIsMissingIsRefused() {
         write(List.of(entry(5, 1)));
-        isRefused("it begins with entry 5 but was cut after");
+        isRefused("it begins with entry 5 but was compacted up to");
     }
 
     /** Not damage: that would set the store aside. */
@@ -81,7 +81,7 @@ final class LogScanTest {
         assertThatThrownBy(() -> open().close())
                 .isInstanceOf(StorageException.class)
                 .isNotInstanceOf(CorruptStoreException.class)
-                .hasMessageContaining("was written in format " + format + ", this program knows format 4");
+                .hasMessageContaining("was written in format " + format + ", but this build supports format 4");
     }
 
     private void put(long index, ByteBuffer value) {

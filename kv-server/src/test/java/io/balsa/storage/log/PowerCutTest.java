@@ -166,7 +166,7 @@ final class PowerCutTest {
                     assertThatThrownBy(() -> LmdbLog.open(directory, MAP_BYTES, OPTIONS, CommitObserver.NONE))
                             .as(where)
                             .isInstanceOf(CorruptStoreException.class)
-                            .hasMessageContaining("entry " + (block + 1) + " is damaged")
+                            .hasMessageContaining("entry " + (block + 1) + " is corrupt")
                             .hasMessageContaining("tail");
                 }
             }
@@ -305,7 +305,7 @@ final class PowerCutTest {
         reader.open(1, second);
         assertThatThrownBy(reader::verifyAll)
                 .isInstanceOf(CorruptStoreException.class)
-                .hasMessageContaining("the block of entries from 1 on is damaged");
+                .hasMessageContaining("the block starting at entry 1 is corrupt");
     }
 
     private static ByteBuffer block(EntryCodec codec, long term, String command) {

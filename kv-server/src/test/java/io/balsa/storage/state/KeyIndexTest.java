@@ -98,7 +98,7 @@ final class KeyIndexTest {
         try (BufferedReader lines = ChildJvm.lines(child)) {
             assertThat(lines.readLine())
                     .matches(
-                            "the index of \\d+ keys finds no more memory .*-XX:MaxDirectMemorySize; a key takes up to 40.*");
+                            "out of off-heap memory for the index of \\d+ keys .*-XX:MaxDirectMemorySize, allowing 40.*");
         }
         assertThat(child.waitFor()).isZero();
     }

@@ -365,7 +365,7 @@ final class LmdbStateTest {
         }
         assertThatThrownBy(() -> open(LARGE))
                 .isInstanceOf(CorruptStoreException.class)
-                .hasMessageContaining("2 keys are in it, and records of 1");
+                .hasMessageContaining("it lists 2 keys but has records for 1");
     }
 
     @Test

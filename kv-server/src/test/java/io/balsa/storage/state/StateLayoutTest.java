@@ -23,10 +23,10 @@ final class StateLayoutTest {
         byte[] other = "key 2".getBytes(StandardCharsets.UTF_8);
         assertThatThrownBy(() -> tables.verifyKey(tables.key(other), stored))
                 .isInstanceOf(CorruptStoreException.class)
-                .hasMessageContaining("key 0x6b65792032 is damaged");
+                .hasMessageContaining("key 0x6b65792032 is corrupt");
         assertThatThrownBy(() -> tables.verifyKey(tables.key(key), ByteBuffer.allocate(5)))
                 .isInstanceOf(CorruptStoreException.class)
-                .hasMessageContaining("5 bytes stand beside it");
+                .hasMessageContaining("its checksum field has 5 bytes");
     }
 
     @Test
@@ -42,7 +42,7 @@ final class StateLayoutTest {
         own.putInt(0, (int) first.getValue());
         assertThatThrownBy(() -> tables.readApplied(own))
                 .isNotInstanceOf(CorruptStoreException.class)
-                .hasMessageStartingWith("data.mdb was written in format 1, this program knows format 3")
-                .hasMessageEndingWith("begin with an empty data directory, which the other servers fill.");
+                .hasMessageStartingWith("data.mdb was written in format 1, but this build supports format 3")
+                .hasMessageEndingWith("start with an empty data directory to resync from the other servers.");
     }
 }
