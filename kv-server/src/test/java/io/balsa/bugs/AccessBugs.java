@@ -16,13 +16,13 @@ final class AccessBugs {
         return List.of(
                 simulated("a restart forgets what roles allow", "71", "OutcomesFollowTheLog", "RightsAreObeyed")
                         .by(TABLE, "roles.put(text(name), role(text(name), record));", "role(text(name), record);"),
-                simulated("a read is served to whoever asks", "72", "RightsAreObeyed")
+                simulated("reads are not authorized", "72", "RightsAreObeyed")
                         .by(
                                 "kv/machine/Queries.java",
                                 "if (now.isOn()) {",
                                 "if (now.isOn() && by.query() instanceof Query.May) {"),
                 tested(
-                                "a user who is removed leaves his tokens behind",
+                                "a deleted user's tokens remain",
                                 "72",
                                 "kv.machine.AccessTest.aUserHasFewTokensAndLosesAllWithHisName",
                                 MODEL)
@@ -34,7 +34,7 @@ final class AccessBugs {
                                 "api.auth.AccessContractTest.aRangeThatReachesBeyondAPrefixIsRefusedAsAWhole")
                         .by("kv/KeyRange.java", "Arrays.compareUnsigned(other.end, end) <= 0", "other.end.length > 0"),
                 tested(
-                                "whoever knows a lease's number may end it",
+                                "any user can revoke a lease by its ID",
                                 "73",
                                 MODEL,
                                 "kv.machine.AccessTest.aLeaseIsOfWhoHasMadeIt")
@@ -43,7 +43,7 @@ final class AccessBugs {
                                 "owner == null || owner.equals(user)",
                                 "owner == null || !owner.isEmpty()"),
                 tested(
-                                "an idempotency key tells its outcome to whoever asks",
+                                "an idempotency key reveals its outcome to other users",
                                 "73",
                                 "kv.machine.AccessTest.nobodyIsToldWhatSomebodyElsesRequestHasDone")
                         .by(
@@ -51,7 +51,7 @@ final class AccessBugs {
                                 "if (denial(by) != null) {\n                    return",
                                 "if (by.command().version() > 3) {\n                    return"),
                 tested(
-                                "a watch goes on when its right is gone",
+                                "a watch continues after its permission is revoked",
                                 "74",
                                 "api.auth.AccessContractTest.aWatchEndsWithTheRightToIt")
                         .by("watch/WatchLoop.java", "isDenied(watch, access);\n", "access.isOn();\n"));

@@ -67,13 +67,17 @@ public final class BugZoo {
                                 "raft/Raft.java",
                                 "hardState.equals(writtenHardState) ? null : hardState,",
                                 "hardState.equals(writtenHardState) ? null : new HardState(currentTerm(), null),"),
-                simulated("a hand-over without an election", "9", "ElectionSafety", "NothingLeavesBeforeItIsDurable")
+                simulated(
+                                "a leadership transfer skips the election",
+                                "9",
+                                "ElectionSafety",
+                                "NothingLeavesBeforeItIsDurable")
                         .by(
                                 "raft/Follower.java",
                                 "raft.campaign(Transition.Trigger.LEADER_TRANSFER);",
                                 "raft.becomeLeader();"),
                 simulated(
-                                "one vote too few elects",
+                                "a candidate wins with one vote too few",
                                 "§5.2",
                                 "ElectionSafety",
                                 "CommittedIsOnAMajority",
@@ -87,12 +91,12 @@ public final class BugZoo {
 
     private static List<Bug> promises() {
         return List.of(
-                simulated("promises leave before the write", "2", "NothingLeavesBeforeItIsDurable")
+                simulated("votes and acknowledgements are sent before the write", "2", "NothingLeavesBeforeItIsDurable")
                         .by(
                                 "node/RaftLoop.java",
                                 "        write(ready);\n        transport.send(ready.promises());",
                                 "        transport.send(ready.promises());\n        write(ready);"),
-                simulated("one server alone answers before it has written", "21", "CommittedIsOnAMajority")
+                simulated("a single server responds before writing", "21", "CommittedIsOnAMajority")
                         .by(
                                 new Patch(
                                         "raft/Leader.java",
@@ -110,7 +114,7 @@ public final class BugZoo {
                                 "raft/Progress.java",
                                 "        nextIndex = lastIndex + 1;",
                                 "        nextIndex = lastIndex + 1;\n        matchIndex = lastIndex;"),
-                simulated("a restart skips what its checkpoint lacks", "1", "Check", "EqualStates")
+                simulated("a restart does not replay entries after the checkpoint", "1", "Check", "EqualStates")
                         .by(
                                 "raft/Raft.java",
                                 "this.lastApplied = lastApplied;",
@@ -175,7 +179,7 @@ public final class BugZoo {
                                 "raft/RaftLog.java",
                                 "        firstCachedIndex += drop;",
                                 "        firstCachedIndex += drop == 0 ? 0 : drop - 1;"),
-                simulated("a probe is repeated at every turn", "multiplied messages", "WindowsAreBounded")
+                simulated("a probe is resent in every loop iteration", "multiplied messages", "WindowsAreBounded")
                         .by("raft/Leader.java", "if (progress.probeSent) {", "if (false) {"));
     }
 
@@ -207,7 +211,7 @@ public final class BugZoo {
     private static List<Bug> reads() {
         return List.of(
                 simulated(
-                                "a read is confirmed before a commit in the own term",
+                                "a read is confirmed before a commit in the current term",
                                 "7",
                                 "ReadsAreFresh",
                                 "ReadIndexIsFresh")
@@ -224,7 +228,10 @@ public final class BugZoo {
                         .within(300)
                         .from(95)
                         .by("raft/PendingReads.java", "new Waiting(read, round + 1)", "new Waiting(read, round)"),
-                scripted("a refusal in a new term confirms a round of an old one", "8", "10-round-of-an-older-term.txt")
+                scripted(
+                                "a rejection in a new term confirms a read from an old term",
+                                "8",
+                                "10-round-of-an-older-term.txt")
                         .by(
                                 new Patch(
                                         "raft/Raft.java",
@@ -234,7 +241,7 @@ public final class BugZoo {
                                         "raft/Raft.java",
                                         "AppendEntriesReply(currentTerm(), false, 0, 0, EntryId.NONE, 0)",
                                         "AppendEntriesReply(currentTerm(), false, 0, 0, EntryId.NONE, request.round())")),
-                simulated("the same, as it was found", "8", "ReadsAreFresh")
+                simulated("the same, reproduced in the simulation", "8", "ReadsAreFresh")
                         .at(470)
                         .by(
                                 new Patch(
@@ -246,10 +253,10 @@ public final class BugZoo {
                                         "AppendEntriesReply(currentTerm(), false, 0, 0, EntryId.NONE, 0)",
                                         "AppendEntriesReply(currentTerm(), false, 0, request.prevLog().index(),"
                                                 + " EntryId.NONE, request.round())")),
-                simulated("ids of reads begin anew at each start", "8", "ReadIndexIsFresh", "ReadsAreFresh")
+                simulated("read IDs are reused after a restart", "8", "ReadIndexIsFresh", "ReadsAreFresh")
                         .within(500)
                         .by("node/RaftLoop.java", ", firstReadId);", ", 1);"),
-                simulated("the answer to another read is taken", "8", "ReadsAreFresh")
+                simulated("a read accepts the response to another read", "8", "ReadsAreFresh")
                         .within(300)
                         .by(
                                 "node/WaitingReads.java",
@@ -270,13 +277,13 @@ public final class BugZoo {
                                 "node/WaitingReads.java",
                                 "batch.ids.contains(id)",
                                 "batch.ids.get(batch.ids.size() - 1) == id"),
-                scripted("a poll raises the term", "14", "06-pre-vote-of-a-partitioned-server.txt")
+                scripted("a pre-vote increments the term", "14", "06-pre-vote-of-a-partitioned-server.txt")
                         .by(
                                 "raft/Raft.java",
                                 "        PreCandidate preCandidate = new PreCandidate(this, trigger == Trigger.CONNECTION_CLOSED);",
                                 "        hardState = new HardState(currentTerm() + 1, null);\n"
                                         + "        PreCandidate preCandidate = new PreCandidate(this, trigger == Trigger.CONNECTION_CLOSED);"),
-                scripted("a leader of the past is not told so", "14", "11-a-term-of-its-own.txt")
+                scripted("a stale leader is not informed of the new term", "14", "11-a-term-of-its-own.txt")
                         .by(
                                 "raft/Raft.java",
                                 "if (message instanceof Message.AppendEntries) {\n            promise",
@@ -293,28 +300,25 @@ public final class BugZoo {
                                 "raft/Leader.java",
                                 "if (ticksSinceMajorityContact() >= raft.config().electionTicksMin()) {",
                                 "if (false) {"),
-                scripted("a lost hand-over blocks proposals for ever", "9", "05-transfer.txt")
+                scripted("a failed leadership transfer blocks proposals forever", "9", "05-transfer.txt")
                         .by("raft/LeadershipTransfer.java", "--ticksUntilItFails > 0", "--ticksUntilItFails > -1_000"),
                 scripted("a candidate gives up at the first refusal", "14", "13-a-late-vote.txt")
                         .by(
                                 "raft/Candidate.java",
                                 "if (!refusals.isEmpty() && mayStillVote < raft.membership().majority()) {",
                                 "if (!refusals.isEmpty()) {"),
-                scripted("an heir does not wait for the one that asked first", "14", "14-two-heirs.txt")
+                scripted("a follower does not yield to an earlier candidate", "14", "14-two-heirs.txt")
                         .by("raft/Follower.java", "if (leaderLost && !deferred", "if (false && !deferred"),
-                scripted("of two heirs that ask at once none yields", "14", "14-two-heirs.txt")
+                scripted("neither of two simultaneous candidates yields", "14", "14-two-heirs.txt")
                         .by("raft/PreCandidate.java", "if (mayYield && ", "if (false && "),
                 scripted(
                                 "a candidate waits for the vote of a dead server",
                                 "14",
                                 "15-a-split-vote-and-a-dead-leader.txt")
                         .by("raft/Candidate.java", "|| raft.isSilent(voter)", "|| false"),
-                scripted(
-                                "a leader that was replaced though it lived is replaced as soon again",
-                                "14",
-                                "32-patience.txt")
+                scripted("the election timeout does not back off after a false alarm", "14", "32-patience.txt")
                         .by("raft/AdaptiveElectionTimeout.java", "ticksSinceAlarm < calmTicks", "false"),
-                scripted("how long a leader was silent is forgotten", "14", "33-a-gap.txt")
+                scripted("the election timeout ignores past heartbeat gaps", "14", "33-a-gap.txt")
                         .by(
                                 "raft/AdaptiveElectionTimeout.java",
                                 "int gap = Math.max(longestGap, longestGapBefore);",
@@ -330,16 +334,16 @@ public final class BugZoo {
 
     private static List<Bug> limits() {
         return List.of(
-                simulated("applied bytes are not given back", "22", "Progress", "UnappliedIsBounded")
+                simulated("applied entries still count towards the backlog", "22", "Progress", "UnappliedIsBounded")
                         .by("raft/Leader.java", "unappliedBytes -= entry.sizeBytes();", ""),
-                simulated("a full leader goes on taking proposals", "22", "UnappliedIsBounded")
+                simulated("an overloaded leader keeps accepting proposals", "22", "UnappliedIsBounded")
                         .by("raft/Leader.java", "if (unappliedBytes >= limit) {", "if (false) {"),
-                simulated("messages without a limit", "22", "MessagesAreBounded")
+                simulated("message size is unbounded", "22", "MessagesAreBounded")
                         .by(
                                 "raft/RaftLog.java",
                                 "&& (to == from || bytes + cached.get(to).sizeBytes() <= bytesMax)",
                                 ""),
-                simulated("a window without a limit", "22", "WindowsAreBounded")
+                simulated("the replication window is unbounded", "22", "WindowsAreBounded")
                         .by(
                                 "raft/Progress.java",
                                 "return !probing && window.size() < config.windowMessagesMax() && windowBytes <"
@@ -371,11 +375,7 @@ public final class BugZoo {
                                 "node/HeldWrites.java",
                                 "write.patienceTick() <= tick && over.add(write)",
                                 "write.patienceTick() <= tick && over.add(write) && false"),
-                simulated(
-                                "writes that wait for a leader are forgotten when it is another one",
-                                "35",
-                                "AnsweredOnce",
-                                "Progress")
+                simulated("held writes are dropped when another server is elected", "35", "AnsweredOnce", "Progress")
                         .by(
                                 "node/HeldWrites.java",
                                 "            decided.accept(held.removeFirst(), proposal);",
@@ -420,7 +420,7 @@ public final class BugZoo {
                                 "last = stored == null ? 0 : Tables.number(stored, 0);",
                                 "last = 0;"),
                 simulated(
-                                "a server's state depends on what it was asked",
+                                "reads modify a server's state",
                                 "23",
                                 "ReadsAreCommitted",
                                 "EqualStates",
@@ -450,7 +450,7 @@ public final class BugZoo {
                                 "node/WaitingReads.java",
                                 "batch.confirmed() && batch.readIndex <= lastApplied",
                                 "batch.confirmed()"),
-                seenByClients("(seen by clients) a read is confirmed before a commit in the own term", "7")
+                seenByClients("(seen by clients) a read is confirmed before a commit in the current term", "7")
                         .within(300)
                         .by("raft/Leader.java", "if (!hasCommittedInItsTerm()) {", "if (false) {"),
                 seenByClients("(seen by clients) a write is answered for another entry at its index", "17")
@@ -469,7 +469,7 @@ public final class BugZoo {
                                 "kv/machine/KvStateMachine.java",
                                 "return idempotency.once(once, bytes, user, this);",
                                 "return once.command().giveTo(this);"),
-                seenByClients("(seen by clients) a repetition that comes too late is applied again", "22")
+                seenByClients("(seen by clients) a late retry is applied again", "22")
                         .within(500)
                         .from(185)
                         .by(

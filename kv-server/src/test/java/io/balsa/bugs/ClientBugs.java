@@ -14,11 +14,11 @@ final class ClientBugs {
     static List<Bug> all() {
         return List.of(
                 tested(
-                                "a renewal that fails is the last one",
+                                "renewal stops after the first failure",
                                 "64",
                                 "client.LeaseTest.renewalGoesOnAfterFailuresOfEveryKind")
                         .by(LEASE, " && refused.code().equals(\"lease_not_found\")", ""),
-                tested("a lost lease comes back with the connection", "61", "client.LeaseTest.lostIsFinalAndTellsWhy")
+                tested("a lost lease becomes valid after reconnecting", "61", "client.LeaseTest.lostIsFinalAndTellsWhy")
                         .by(
                                 new Bug.Patch(
                                         LEASE, "if (over == null) {\n            disarm", "{\n            disarm"),
@@ -49,14 +49,14 @@ final class ClientBugs {
                                 "client.LockTest.whoGivesUpLeavesTheQueue")
                         .by("client/LockAcquisition.java", "leave(); // Cancelled, or out of time.", ""),
                 tested(
-                                "a barrier is opened without another look at who is there",
+                                "a barrier opens without rechecking its parties",
                                 "70",
                                 "client.BarrierTest.itStaysClosedWhenAPartyLeavesAtTheLastMoment")
                         .by(
                                 "client/BarrierParty.java",
                                 "present.forEach(party -> all.add(Txn.present(party.key())));",
                                 ""),
-                tested("only the shell of a command is ended", "68", COMMAND_TEST + "commandIsGoneWithTheLock")
+                tested("only a command's shell is terminated", "68", COMMAND_TEST + "commandIsGoneWithTheLock")
                         .by(
                                 new Bug.Patch(
                                         "cli/supervisor/PosixJob.java",
@@ -73,7 +73,7 @@ final class ClientBugs {
                                 new Bug.Patch(
                                         "cli/supervisor/PosixJob.java", "groups.signal(SIGKILL, withDaemons);", "")),
                 tested(
-                                "a command starts though its wait was ended by a signal",
+                                "a command starts after a signal cancelled its wait",
                                 "68",
                                 COMMAND_TEST + "whoIsToldToEndWhileItWaitsLeavesTheQueue")
                         .by(

@@ -12,11 +12,7 @@ final class DigestBugs {
 
     static List<Bug> all() {
         return List.of(
-                simulated(
-                                "the hash forgets nothing of a record that is removed",
-                                "1",
-                                "HashIsTheStates",
-                                "NoDivergence")
+                simulated("the state hash still includes a deleted record", "1", "HashIsTheStates", "NoDivergence")
                         .by(
                                 "kv/machine/Records.java",
                                 "        forget(key, before);\n        state.remove(key);",
@@ -26,11 +22,7 @@ final class DigestBugs {
                                 "kv/machine/Records.java",
                                 "        state.put(Tables.STATE_HASH, Tables.numbers(index, hash));\n",
                                 ""),
-                simulated(
-                                "the hash forgets nothing of a record that is replaced",
-                                "1",
-                                "HashIsTheStates",
-                                "NoDivergence")
+                simulated("the state hash still includes an overwritten record", "1", "HashIsTheStates", "NoDivergence")
                         .by(
                                 "kv/machine/Records.java",
                                 "        forget(key, before);\n        hash +=",
@@ -40,31 +32,31 @@ final class DigestBugs {
                                 "kv/machine/KvStateMachine.java",
                                 "        records.reload();\n",
                                 "        if (revision.last() == 0) records.reload();\n"),
-                simulated("the leader compares states behind different entries", "41", "NoDivergence")
+                simulated("the leader compares states at different indexes", "41", "NoDivergence")
                         .by(
                                 "raft/StateComparisons.java",
                                 "if (askedIndex > 0 && digest.index() == askedIndex) {",
                                 "if (askedIndex > 0 && digest.index() > 0) {"),
-                simulated("a server answers for another entry than it was asked for", "41", "NoDivergence")
+                simulated("a server reports its hash for the wrong index", "41", "NoDivergence")
                         .by("raft/Digests.java", "            if (index == lastIndex) {", "            {"),
-                simulated("the leader is right, whatever the majority says", "1", "NoDivergence")
+                simulated("the leader's hash overrides the majority", "1", "NoDivergence")
                         .within(300)
                         .by(
                                 "raft/StateComparisons.java",
                                 "Long majority = majority();",
                                 "Long majority = answers.get(raft.self());"),
-                simulated("a leader that is wrong stays", "1", "DivergedAreFound")
+                simulated("a diverged leader keeps running", "1", "DivergedAreFound")
                         .within(300)
                         .by(
                                 "raft/StateComparisons.java",
                                 "            raft.digests().agreed(raft.self(), agreed);\n",
                                 ""),
-                simulated("a server judges itself by what it said of another entry", "1", "NoDivergence")
+                simulated("a server compares its hash from the wrong index", "1", "NoDivergence")
                         .by(
                                 "raft/Digests.java",
                                 "majority.index() == 0 || majority.index() != answer.index() ||",
                                 "majority.index() == 0 || answer.index() == 0 ||"),
-                foundByServers("(found by the servers) a server's state depends on what it was asked", "23")
+                foundByServers("(found by the servers) reads modify a server's state", "23")
                         .by(
                                 new Patch("kv/machine/Revision.java", "private long last;", "long last;"),
                                 new Patch(

@@ -15,29 +15,26 @@ final class LeaseBugs {
 
     static List<Bug> all() {
         return List.of(
-                simulated("a lease begins when the answer comes in", "9, 26", "LeaseIsExclusive", "ReadsAreFresh")
+                simulated("a read lease starts when the response arrives", "9, 26", "LeaseIsExclusive", "ReadsAreFresh")
                         .within(300)
                         .from(205)
                         .by(LEASE, "sent + config.leaseNanos(pledgeNanos)", "now() + config.leaseNanos(pledgeNanos)"),
-                simulated("a lease trusts that clocks do not drift", "26", "LeaseIsExclusive", "ReadsAreFresh")
+                simulated("a read lease ignores clock drift", "26", "LeaseIsExclusive", "ReadsAreFresh")
                         .within(1_000)
                         .from(305)
                         .by(
                                 "raft/ReadLeaseConfig.java",
                                 "counted / (100 + clockDriftPercent) * (100 - clockDriftPercent)",
                                 "counted"),
-                scripted("the same, of a clock that is slow and others that are fast", "26", "30-a-slow-clock.txt")
+                scripted("the same, with one slow clock and several fast ones", "26", "30-a-slow-clock.txt")
                         .by(
                                 "raft/ReadLeaseConfig.java",
                                 "counted / (100 + clockDriftPercent) * (100 - clockDriftPercent)",
                                 "counted"),
-                simulated("a lease outlives a hand-over", "9", "LeaseIsExclusive", "ReadsAreFresh")
+                simulated("a read lease survives a leadership transfer", "9", "LeaseIsExclusive", "ReadsAreFresh")
                         .from(300)
                         .by("raft/LeadershipTransfer.java", "            leader.readLease().giveUp();\n", ""),
-                scripted(
-                                "a lease comes back when a hand-over seems to have failed",
-                                "9",
-                                "27-a-lease-and-a-hand-over.txt")
+                scripted("read leases resume after a transfer times out", "9", "27-a-lease-and-a-hand-over.txt")
                         .by(
                                 new Patch(
                                         "raft/LeadershipTransfer.java",
@@ -55,7 +52,7 @@ final class LeaseBugs {
                                 "Math.max(nowNanos, Math.min(clockNanos - originNanos, nowNanos + 10_000_000));"),
                 scripted("a server that was restarted votes at once", "5", "28-a-lease-and-a-restart.txt")
                         .by(LEASES, "Math.max(pledgedUntilNanos, config.formerPledgeNanos());", "0;"),
-                simulated("a closed connection ends a pledge", "26", "LeaseIsExclusive", "ReadsAreFresh")
+                simulated("a closed connection cancels a read lease grant", "26", "LeaseIsExclusive", "ReadsAreFresh")
                         .within(300)
                         .by(
                                 new Patch(
@@ -67,26 +64,26 @@ final class LeaseBugs {
                                         "    /** Since the first call of",
                                         "    void endPledge() { pledgedUntilNanos = 0; }\n"
                                                 + "    /** Since the first call of")),
-                simulated("an answer counts that pledges nothing, or less", "26", "LeaseIsExclusive", "ReadsAreFresh")
+                simulated("the leader ignores the granted lease duration", "26", "LeaseIsExclusive", "ReadsAreFresh")
                         .within(500)
                         .from(110)
                         .by(LEASE, "config.leaseNanos(pledgeNanos)", "config.leaseNanos(config.pledgeNanos())"),
-                scripted("one pledge is enough", "thesis §6.4.1", "29-pledges-of-some.txt")
+                scripted("one grant is enough for a read lease", "thesis §6.4.1", "29-pledges-of-some.txt")
                         .by(
                                 LEASE,
                                 "leader.majorityReached(Long.MAX_VALUE, follower -> follower.pledgedUntilNanos)",
                                 "raft.peers().stream().mapToLong(peer -> leader.progressOf(peer).pledgedUntilNanos)"
                                         + ".max().orElse(Long.MAX_VALUE)"),
-                simulated("a read by lease before a commit in the own term", "7", "ReadsAreFresh")
+                simulated("a lease read is served before a commit in the current term", "7", "ReadsAreFresh")
                         .within(300)
                         .by(LEASE, "                && leader.hasCommittedInItsTerm()\n", ""),
-                simulated("a read by lease does not wait until its index is applied", "§8", "ReadsAreFresh")
+                simulated("a lease read does not wait until its index is applied", "§8", "ReadsAreFresh")
                         .within(300)
                         .by(
                                 "node/WaitingReads.java",
                                 "batch.readIndex = readIndex;\n            batches",
                                 "batch.readIndex = 0;\n            batches"),
-                scripted("a pledge forbids the pre-vote only", "15", "31-a-vote-asked-for-too-late.txt")
+                scripted("a read lease grant blocks only pre-votes", "15", "31-a-vote-asked-for-too-late.txt")
                         .by(
                                 new Patch(
                                         "raft/Raft.java",
@@ -96,7 +93,7 @@ final class LeaseBugs {
                                         "raft/Raft.java",
                                         "!vote.leaderTransfer() && hasLiveLeader()",
                                         "!vote.leaderTransfer() && role.hasLiveLeader()")),
-                scripted("a server that is bound calls an election", "15", "26-leases.txt")
+                scripted("a server starts an election before its grant expires", "15", "26-leases.txt")
                         .by(
                                 "raft/Follower.java",
                                 "boolean pledged = raft.readLeases().isPledged();",

@@ -22,30 +22,26 @@ final class LockBugs {
                                 "OutcomesFollowTheLog",
                                 "FencedWritesAreTheHolders")
                         .by(MACHINE, "if (holder == fenced.fence())", "if (holder >= fenced.fence())"),
-                simulated("whoever waits for a lock is told that he holds it", "61", "OneHolder")
+                simulated("a waiter is told that it holds the lock", "61", "OneHolder")
                         .by(
                                 "kv/QueryResult.java",
                                 "return holder != null && holder.fence() == lease;",
                                 "return holder != null;"),
                 simulated(
-                                "whoever gets a lock keeps the deadline of his wait",
+                                "a new lock holder keeps its wait deadline",
                                 "62",
                                 "OutcomesFollowTheLog",
                                 "ReadsAreCommitted")
                         .by("kv/machine/LockTable.java", "holds ? moved.until(deadline) : moved", "moved"),
                 tested(
-                                "whoever died while he waited holds the lock for a whole ttl",
+                                "a crashed waiter holds the lock for a full TTL",
                                 "62",
                                 "kv.machine.LocksTest.whoIsGoneDoesNotHoldTheLockForLongerThanHisOwnTime")
                         .by(
                                 "kv/machine/LockTable.java",
                                 "Math.min(next.deadline(), leases.deadline(next.ttlMillis()))",
                                 "leases.deadline(next.ttlMillis())"),
-                simulated(
-                                "whoever comes too late for a lock gets it all the same",
-                                "66",
-                                "OutcomesFollowTheLog",
-                                "ReadsAreCommitted")
+                simulated("an expired waiter acquires the lock", "66", "OutcomesFollowTheLog", "ReadsAreCommitted")
                         .by(
                                 new Patch(
                                         "kv/machine/LockTable.java",
@@ -56,7 +52,7 @@ final class LockBugs {
                                         "Math.min(next.deadline(), leases.deadline(next.ttlMillis()))",
                                         "leases.deadline(next.ttlMillis())")),
                 seenByClients(
-                                "(seen by clients) a fence is checked before the write is in the log",
+                                "(seen by clients) a fencing token is checked before the write is in the log",
                                 "61",
                                 "FencedWritesAreTheHolders")
                         .from(1400)
@@ -78,24 +74,27 @@ final class LockBugs {
                                         } catch (io.balsa.kv.MalformedCommandException impossible) {}
                                         int version = CommandCodec.version(command);
                                         """)),
-                tested("a fence that is still to come counts", "61", CONTRACT + "whoWaitsMayWriteNothingYet")
+                tested("a waiter's fencing token is accepted", "61", CONTRACT + "whoWaitsMayWriteNothingYet")
                         .by(MACHINE, "if (holder == fenced.fence())", "if (holder <= fenced.fence())"),
-                tested("a lock is given up by its name", "67", CONTRACT + "aWriteWithALostFenceChangesNothing")
+                tested(
+                                "a lock is released without checking the fencing token",
+                                "67",
+                                CONTRACT + "aWriteWithALostFenceChangesNothing")
                         .by(
                                 MACHINE,
                                 "long holder = locks.holder(fenced.name());",
                                 "long holder = locks.holder(fenced.name());\n"
                                         + "if (fenced.command() instanceof LeaseCommand.End) { return new LeaseCommand.End(holder).giveTo(leases); }"),
-                tested(
-                                "a repeated request for a lock queues once more",
-                                "65",
-                                CONTRACT + "aRepetitionGoesOnWaitingWhereItWas")
+                tested("a retried lock request is queued twice", "65", CONTRACT + "aRepetitionGoesOnWaitingWhereItWas")
                         .by(
                                 MACHINE,
                                 "return idempotency.once(once, bytes, user, this);",
                                 "return once.command() instanceof LeaseCommand.Acquire ? once.command().giveTo(this)"
                                         + " : idempotency.once(once, bytes, user, this);"),
-                tested("the fences of a free lock begin anew", "61", CONTRACT + "whoWaitsHoldsTheLockAsSoonAsItIsFree")
+                tested(
+                                "fencing tokens restart when a lock becomes free",
+                                "61",
+                                CONTRACT + "whoWaitsHoldsTheLockAsSoonAsItIsFree")
                         .by(
                                 "kv/machine/Leases.java",
                                 "long id = revision.ofChange();\n        long ttl = acquire",

@@ -14,11 +14,14 @@ final class MembershipBugs {
 
     static List<Bug> changes() {
         return List.of(
-                scripted("a change before a commit in the own term", "10", "18-an-add-and-a-remove.txt")
+                scripted(
+                                "a membership change precedes a commit in the current term",
+                                "10",
+                                "18-an-add-and-a-remove.txt")
                         .by(CHANGES, "if (raft.commitIndex() < firstIndex) {", "if (false) {"),
-                simulated("two changes at once", "10", "OneChangeAtATime")
+                simulated("two membership changes run concurrently", "10", "OneChangeAtATime")
                         .by(CHANGES, "if (raft.commitIndex() < raft.membership().revision()) {", "if (false) {"),
-                simulated("a learner counts", "thesis §4.2.1", "CommittedIsOnAMajority")
+                simulated("a learner counts towards the quorum", "thesis §4.2.1", "CommittedIsOnAMajority")
                         .within(300)
                         .by("raft/Leader.java", "        return raft.membership().majorityReached(reached);", """
                                         for (var peer : peers.entrySet()) {
@@ -37,10 +40,14 @@ final class MembershipBugs {
                                             reached[0] = Math.max(reached[0], own);
                                         }
                                         return raft.membership().majorityReached(reached);"""),
-                simulated("a change is not undone with its entry", "11", "MembershipIsTheLogs", "Check")
+                simulated(
+                                "a membership change survives the truncation of its entry",
+                                "11",
+                                "MembershipIsTheLogs",
+                                "Check")
                         .within(300)
                         .by("raft/RaftLog.java", "        memberships.truncatedFrom(index);\n", ""),
-                simulated("a change takes effect only when it is committed", "11", "MembershipIsTheLogs", "Check")
+                simulated("a membership change takes effect only when committed", "11", "MembershipIsTheLogs", "Check")
                         .by(
                                 new Patch(
                                         "raft/Raft.java",
@@ -61,7 +68,7 @@ final class MembershipBugs {
                                 ""),
                 scripted("the membership's revision is not compared", "11", "17-one-change-at-a-time.txt")
                         .by(CHANGES, "expectedRevision != now.revision()", "false"),
-                scripted("a change may cost the quorum", "11", "17-one-change-at-a-time.txt")
+                scripted("a membership change may lose the quorum", "11", "17-one-change-at-a-time.txt")
                         .by(CHANGES, "return living >= next.majority()", "return living >= 0"),
                 scripted("a learner is promoted before it has caught up", "11", "17-one-change-at-a-time.txt")
                         .by(CHANGES, "progress.caughtUpTicks == 0", "false"),
@@ -74,7 +81,10 @@ final class MembershipBugs {
                         .by("raft/Follower.java", "electionsLeftToOthers >= LEARNER_PATIENCE && isLearner()", "false"),
                 scripted("a leader that was removed stays", "thesis §4.2.2", "16-membership.txt")
                         .by("raft/Leader.java", "!transfer.isUnderWay() && isRemoved()", "false"),
-                scripted("who removed itself does not see to it", "thesis §4.2.2", "23-the-last-vote-for-a-removal.txt")
+                scripted(
+                                "a server does not complete its own removal",
+                                "thesis §4.2.2",
+                                "23-the-last-vote-for-a-removal.txt")
                         .by("raft/Memberships.java", "if (membership.revision() <= commitIndex) {", "if (true) {"));
     }
 
@@ -103,12 +113,9 @@ final class MembershipBugs {
                                 "Check")
                         .from(19)
                         .by("raft/Raft.java", "if (isFromUnknownDisk(envelope)) {", "if (false) {"),
-                scripted("a server on a wiped disk is never taken in again", "18", "22-a-wiped-disk.txt")
+                scripted("a server with a wiped disk never rejoins", "18", "22-a-wiped-disk.txt")
                         .by(CHANGES, "if (directoryId != null\n", "if (false\n"),
-                scripted(
-                                "the last words of a disk of the past make a voter a learner",
-                                "18",
-                                "35-the-last-words-of-a-disk.txt")
+                scripted("a late message from a replaced disk demotes a voter", "18", "35-the-last-words-of-a-disk.txt")
                         .by(CHANGES, "                && reply.round() >= other.round()", ""));
     }
 }

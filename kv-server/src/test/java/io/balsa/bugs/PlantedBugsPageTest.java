@@ -30,7 +30,8 @@ class PlantedBugsPageTest {
         return BugZoo.all().stream()
                 .map(bug -> String.join(" | ", bug.name(), bug.rows(), catchers(bug), seeds(bug)))
                 .map(row -> "| " + row + " |\n")
-                .collect(Collectors.joining("", "| planted bug | like | caught by | seeds |\n|---|---|---|---|\n", ""));
+                .collect(Collectors.joining(
+                        "", "| planted bug | category | caught by | seeds |\n|---|---|---|---|\n", ""));
     }
 
     private static String catchers(Bug bug) {

@@ -27,7 +27,7 @@ final class SnapshotBugs {
                                 "raft/RaftLog.java",
                                 "        last = lastIncluded;",
                                 "        last = new EntryId(lastIncluded.index(), last.term());"),
-                simulated("the leader takes its own term for the snapshot's", "28", "LogMatching")
+                simulated("a snapshot is labeled with the leader's current term", "28", "LogMatching")
                         .by(
                                 "raft/SnapshotTransfers.java",
                                 "transfer.read(chunk, raft.log().idAt(chunk.index()));",
@@ -41,7 +41,7 @@ final class SnapshotBugs {
                                         "if (!raft.log().last().equals(lastIncluded)) {"),
                                 new Patch("raft/Raft.java", "whole.lastIncluded.index() > commitIndex,", "true,")),
                 scripted(
-                                "what follows a snapshot is dropped though it matches",
+                                "matching entries after a snapshot are discarded",
                                 "16, 17",
                                 "37-entries-behind-a-snapshot.txt")
                         .by(
@@ -73,7 +73,7 @@ final class SnapshotBugs {
                                 ANY_PLACE,
                                 ANY_COUNT),
                 simulated(
-                                "a chunk that is missing is not missed",
+                                "a missing chunk is not detected",
                                 "30",
                                 "SnapshotContract",
                                 "EqualStates",
@@ -88,18 +88,18 @@ final class SnapshotBugs {
                                 NO_CHECKSUM,
                                 ANY_PLACE,
                                 ANY_COUNT),
-                simulated("a part of a snapshot is taken for all of it", "30", "SnapshotContract")
+                simulated("a partial snapshot is treated as complete", "30", "SnapshotContract")
                         .by(
                                 "raft/SnapshotResults.java",
                                 "follower.snapshotStored(stored, whole);",
                                 "follower.snapshotStored(stored, true);"),
-                simulated("a snapshot is acknowledged before it is whole", "2, 30", "NothingLeavesBeforeItIsDurable")
+                simulated("a snapshot is acknowledged before it is complete", "2, 30", "NothingLeavesBeforeItIsDurable")
                         .by(
                                 "raft/Follower.java",
                                 "        if (!whole) {\n            replyTo(reception.id, true, reception.storedOffset(), 0);",
                                 "        if (!whole) {\n            replyTo(reception.id, true, reception.storedOffset(),"
                                         + " reception.lastIncluded.index());"),
-                simulated("the log is cut beyond the checkpoint", "28", "NoHoleInTheLog", "Check")
+                simulated("the log is compacted beyond the checkpoint", "28", "NoHoleInTheLog", "Check")
                         .by(
                                 "node/Compaction.java",
                                 "Math.min(log.lastIndex() - tail, log.checkpointIndex());",
@@ -128,7 +128,7 @@ final class SnapshotBugs {
                                 "Check")
                         .by("node/RaftLoop.java", "        stateMachine.reload();\n", ""),
                 simulated(
-                                "old entries stay in memory behind a snapshot",
+                                "old entries stay in memory after a snapshot",
                                 "29",
                                 "Check",
                                 "MemoryIsTheDisk",
@@ -136,14 +136,14 @@ final class SnapshotBugs {
                                 "StoredLogContract",
                                 "NoHoleInTheLog")
                         .by("raft/RaftLog.java", "        cached.clear();\n        cachedBytes = 0;\n", ""),
-                simulated("a crash between state and log is not mended", "28, 31", "Check")
+                simulated("a crash during snapshot installation is not repaired", "28, 31", "Check")
                         .within(300)
                         .by(
                                 "node/Storage.java",
                                 "if (installed.index() > anchor().index()) {",
                                 "if (installed.index() < 0) {"),
                 simulated(
-                                "the log begins anew before the state is there",
+                                "the log is reset before the snapshot is installed",
                                 "28, 31",
                                 "Check",
                                 "NoHoleInTheLog",
@@ -158,7 +158,7 @@ final class SnapshotBugs {
                         .within(300)
                         .by("raft/Raft.java", "            leading.snapshots().endAll();\n", ""),
                 tested(
-                                "half a backup gets the name of a whole one",
+                                "a truncated backup is saved as complete",
                                 "75",
                                 "cli.admin.BackupCommandTest.whatWasCutOffLeavesNothingBehind")
                         .by("cli/admin/BackupCommand.java", "records = check(part);", "records = 0;"));

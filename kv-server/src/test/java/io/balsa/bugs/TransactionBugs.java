@@ -15,25 +15,22 @@ final class TransactionBugs {
     static List<Bug> all() {
         return List.of(
                 seenByClients(
-                                "(seen by clients) a refused increment leaves what was done before it",
-                                "half a transaction",
+                                "(seen by clients) a failed increment does not roll back earlier operations",
+                                "atomicity",
                                 "TransfersAreWhole")
                         .by(
                                 TRANSACTIONS,
                                 "return Objects.requireNonNull(draft.refusal);",
                                 "keys.setAll(draft.changed); return Objects.requireNonNull(draft.refusal);"),
-                seenByClients(
-                                "(seen by clients) an append that is repeated too late is done twice",
-                                "22",
-                                "AppendedOnce")
+                seenByClients("(seen by clients) a late retry of an append is applied twice", "22", "AppendedOnce")
                         .from(600)
                         .by(
                                 "kv/machine/IdempotencyTable.java",
                                 "new Attempt(oldest).outcome().revision();",
                                 "Long.MIN_VALUE;"),
                 simulated(
-                                "a condition sees what the transaction does first",
-                                "half a transaction",
+                                "a condition sees its own transaction's writes",
+                                "atomicity",
                                 "OutcomesFollowTheLog",
                                 "WatchesTellTheLog")
                         .by(
@@ -45,7 +42,11 @@ final class TransactionBugs {
                                         TRANSACTIONS,
                                         "keys.satisfies(condition)",
                                         "condition.holds(early.find(condition.key()))")),
-                simulated("both branches are done", "half a transaction", "OutcomesFollowTheLog", "WatchesTellTheLog")
+                simulated(
+                                "both branches of a transaction are executed",
+                                "atomicity",
+                                "OutcomesFollowTheLog",
+                                "WatchesTellTheLog")
                         .by(
                                 TRANSACTIONS,
                                 "        for (TxnOperation operation : succeeded ? txn.then() : txn.otherwise()) {",
@@ -55,7 +56,7 @@ final class TransactionBugs {
                                         for (TxnOperation operation : both) {"""),
                 simulated(
                                 "an operation does not see those before it",
-                                "half a transaction",
+                                "atomicity",
                                 "OutcomesFollowTheLog",
                                 "WatchesTellTheLog")
                         .by(
@@ -64,7 +65,7 @@ final class TransactionBugs {
                                 "return keys.find(key);"),
                 simulated(
                                 "each change of a transaction has a revision of its own",
-                                "half a transaction",
+                                "atomicity",
                                 "OutcomesFollowTheLog",
                                 "ReadsAreCommitted",
                                 "ReadsAreFresh",

@@ -20,17 +20,17 @@ final class TtlBugs {
                                 "        leads = true;\n",
                                 "        untoldNanos += leads || lastTurnNanos == 0 ? 0 : nowNanos - lastTurnNanos;\n leads = true;\n"),
                 tested(
-                                "a leader counts the time in which it stood still",
+                                "lease time includes a leader's pause",
                                 "63",
                                 "node.LeaseClockTest.aStalledLeaderEndsNoLeaseThatIsBeingRenewed")
                         .by(TIME, "Math.min(nowNanos - lastTurnNanos, TURN_NANOS_MAX)", "nowNanos - lastTurnNanos"),
-                simulated("a new leader tells first what it had counted before others led", "57", "LeasesLastTheirTtl")
+                simulated("a new leader commits lease time from its earlier term", "57", "LeasesLastTheirTtl")
                         .from(590)
                         .by(TIME, "            untoldNanos = 0;\n            toldIndex", "            toldIndex"),
-                simulated("keys with a ttl end only while others are written", "58", "LeasesEnd")
+                simulated("keys with a TTL expire only during other writes", "58", "LeasesEnd")
                         .by(TIME, "if (stateMachine.lastApplied() >= toldIndex", "if (stateMachine.lastApplied() < 0"),
                 simulated(
-                                "a restart forgets which keys are to end",
+                                "a restart forgets which keys expire",
                                 "59",
                                 "EqualStates",
                                 "OutcomesFollowTheLog",
@@ -39,13 +39,13 @@ final class TtlBugs {
                                 TABLE,
                                 "deadlines.add(lease.deadline(), lease.id());\n                return true;",
                                 "return true;"),
-                simulated(
-                                "a lease that was renewed ends all the same",
-                                "57",
-                                "OutcomesFollowTheLog",
-                                "ReadsAreCommitted")
+                simulated("a renewed lease still expires", "57", "OutcomesFollowTheLog", "ReadsAreCommitted")
                         .by(TABLE, "first != null && first.deadline() == deadlines.firstDeadline()", "first != null"),
-                simulated("a key ends with a lease that it has no more", "60", "WatchesTellTheLog", "ReadsFollowTheLog")
+                simulated(
+                                "a key expires with a lease that it was detached from",
+                                "60",
+                                "WatchesTellTheLog",
+                                "ReadsFollowTheLog")
                         .by(TABLE, "records.remove(Tables.keyOfLeaseRecord(lease, key));", ""));
     }
 }

@@ -18,16 +18,16 @@ final class WatchBugs {
 
     static List<Bug> all() {
         return List.of(
-                simulated("a watch goes on behind what its client did not take", "50", WATCHES_TELL_THE_LOG)
+                simulated("a watch skips events that its client did not accept", "50", WATCHES_TELL_THE_LOG)
                         .by(
                                 WATCH,
                                 "            standAt(change.revision() - 1, change.position);\n            return false;",
                                 "            return true;"),
-                simulated("a client is told more than it takes", "50", WATCHES_TELL_THE_LOG)
+                simulated("a watch ignores backpressure", "50", WATCHES_TELL_THE_LOG)
                         .by(WATCH, "if (!watcher.isReady()) {", "if (false) {"),
-                simulated("a slow watch is not read for when its client takes more", "50", "WatchesCatchUp")
+                simulated("a slow watch does not resume when its client reads again", "50", "WatchesCatchUp")
                         .by(LOOP, "            catchingUp.add(watch);\n", ""),
-                simulated("progress is the store's, not the watch's", "51", WATCHES_TELL_THE_LOG)
+                simulated("progress reports the store's revision instead of the watch's", "51", WATCHES_TELL_THE_LOG)
                         .by(
                                 new Patch(
                                         LOOP,
@@ -37,31 +37,31 @@ final class WatchBugs {
                                         REMINDERS,
                                         "watch.announce(watch.loop.liveRevision());",
                                         "watch.announce(node.status().state().revision());")),
-                simulated("a watch goes on from what the log has forgotten", "52", WATCHES_TELL_THE_LOG)
+                simulated("a watch resumes from a compacted revision", "52", WATCHES_TELL_THE_LOG)
                         .by(
                                 "kv/machine/ChangeReader.java",
                                 "while (revision >= log.forgottenRevision()) {",
                                 "while (revision >= 0) {\n            if (revision < log.forgottenRevision()) {\n"
                                         + "                moveTo(log.near(revision));\n                return true;\n            }"),
-                simulated("who has read everything does not notice another state", "52", WATCHES_TELL_THE_LOG)
+                simulated("an up-to-date watch misses a snapshot installation", "52", WATCHES_TELL_THE_LOG)
                         .by("kv/machine/ChangeLog.java", "written = ((written >> blockShift) + 1) << blockShift;", ""),
-                simulated("changes are told from the last page of keys on", "53", WATCHES_TELL_THE_LOG)
+                simulated("changes during the initial listing are skipped", "53", WATCHES_TELL_THE_LOG)
                         .by(LISTINGS, "if (watch.revision < 0) {", "if (true) {"),
                 tested(
-                                "a watch is whole before the newest key that it was told",
+                                "a watch reports that it is synchronized too early",
                                 "53",
                                 "watch.WatchLoopTest.watchesTellTheLog")
                         .by(LISTINGS, "watch.wholeFrom = page.revision();", "watch.wholeFrom = 0;"),
                 simulated("a client may go on amid a revision", "54", WATCHES_TELL_THE_LOG)
                         .by(WATCH, "before.revision() == next.revision()", "false"),
-                simulated("a client may go on amid the present keys", "54", WATCHES_TELL_THE_LOG)
+                simulated("a watch can resume in the middle of the initial listing", "54", WATCHES_TELL_THE_LOG)
                         .by(WATCH, "more || wholeFrom >= 0", "more"),
-                simulated("another prefix ends a wait", "56", WATCHES_TELL_THE_LOG)
+                simulated("a change to another prefix ends a long poll", "56", WATCHES_TELL_THE_LOG)
                         .by(
                                 "watch/Selection.java",
                                 "&& Arrays.equals(source, from, from + bytes.length, bytes, 0, bytes.length)",
                                 ""),
-                simulated("a watch at a server without a leader is told nothing", "55", "NoLeaderIsSaid")
+                simulated("a watch is not notified that its server has no leader", "55", "NoLeaderIsSaid")
                         .by(
                                 REMINDERS,
                                 "isLeaderless = nowMillis - leaderSeenMillis >= leaderlessMillis;",
