@@ -4,13 +4,14 @@ import io.balsa.benchmarks.cluster.Cluster;
 import io.balsa.benchmarks.cluster.Tuning;
 import io.balsa.benchmarks.driver.DriverKind.Route;
 import io.balsa.benchmarks.driver.Reader;
-import io.balsa.benchmarks.load.ClosedLoop;
 import io.balsa.benchmarks.load.Driver;
+import io.balsa.benchmarks.load.DriverLoad;
 import io.balsa.benchmarks.load.Load;
 import io.balsa.benchmarks.load.Values;
 import io.balsa.benchmarks.load.Workload;
 import io.balsa.benchmarks.report.Outage;
 import io.balsa.benchmarks.report.Results;
+import io.balsa.cli.load.LoadEngine;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.time.Duration;
@@ -115,15 +116,14 @@ final class FailOvers {
     private Gap breakUnderLoad(MeasuredSystem system, Fault fault, Cluster cluster, Ledger ledger)
             throws IOException, InterruptedException {
         AckTimes acks = new AckTimes(CLIENTS);
-        ClosedLoop loop = new ClosedLoop(ledger, load(), acks);
-        loop.start();
+        LoadEngine engine = new DriverLoad(ledger, load(), 0, acks).startEngine();
         try {
             awaitSteady(acks);
             Gap gap = breakOnce(system, fault, cluster, acks);
             Thread.sleep(HEALED_MILLIS);
             return gap;
         } finally {
-            loop.stop();
+            engine.stop(DriverLoad.DRAIN);
         }
     }
 

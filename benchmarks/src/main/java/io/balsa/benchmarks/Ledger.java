@@ -1,9 +1,9 @@
 package io.balsa.benchmarks;
 
 import io.balsa.benchmarks.driver.Reader;
-import io.balsa.benchmarks.load.Completion;
 import io.balsa.benchmarks.load.Driver;
 import io.balsa.benchmarks.load.Kind;
+import io.balsa.cli.load.Completion;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.BitSet;

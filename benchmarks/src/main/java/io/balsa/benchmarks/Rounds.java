@@ -4,12 +4,11 @@ import io.balsa.benchmarks.cluster.Cluster;
 import io.balsa.benchmarks.cluster.Tuning;
 import io.balsa.benchmarks.driver.DriverKind.Route;
 import io.balsa.benchmarks.load.Acks;
-import io.balsa.benchmarks.load.ClosedLoop;
 import io.balsa.benchmarks.load.Driver;
+import io.balsa.benchmarks.load.DriverLoad;
 import io.balsa.benchmarks.load.Load;
 import io.balsa.benchmarks.load.LoadGenerator;
 import io.balsa.benchmarks.load.LoadResult;
-import io.balsa.benchmarks.load.OpenLoop;
 import io.balsa.benchmarks.load.Preload;
 import io.balsa.benchmarks.load.Values;
 import io.balsa.benchmarks.load.Workload;
@@ -212,8 +211,7 @@ final class Rounds {
                     results.note(system.name() + " does not support the workload " + workload.name());
                     return false;
                 }
-                LoadGenerator generator =
-                        rate > 0 ? new OpenLoop(driver, load, rate) : new ClosedLoop(driver, load, Acks.IGNORED);
+                LoadGenerator generator = new DriverLoad(driver, load, rate, Acks.IGNORED);
                 result = generator.run(probe);
             }
         }

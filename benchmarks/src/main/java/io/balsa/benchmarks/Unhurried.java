@@ -1,8 +1,8 @@
 package io.balsa.benchmarks;
 
-import io.balsa.benchmarks.load.Completion;
 import io.balsa.benchmarks.load.Driver;
 import io.balsa.benchmarks.load.Kind;
+import io.balsa.cli.load.Completion;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;

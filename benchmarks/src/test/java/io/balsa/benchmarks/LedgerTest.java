@@ -3,10 +3,10 @@ package io.balsa.benchmarks;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.benchmarks.driver.Reader;
-import io.balsa.benchmarks.load.Completion;
 import io.balsa.benchmarks.load.Driver;
 import io.balsa.benchmarks.load.Kind;
 import io.balsa.benchmarks.load.Values;
+import io.balsa.cli.load.Completion;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;

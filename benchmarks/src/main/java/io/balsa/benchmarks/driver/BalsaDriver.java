@@ -1,10 +1,10 @@
 package io.balsa.benchmarks.driver;
 
-import io.balsa.benchmarks.load.Completion;
 import io.balsa.benchmarks.load.Driver;
 import io.balsa.benchmarks.load.Keys;
 import io.balsa.benchmarks.load.Kind;
 import io.balsa.benchmarks.load.Values;
+import io.balsa.cli.load.Completion;
 import io.balsa.client.BalsaClient;
 import io.balsa.client.CallOption;
 import io.balsa.client.ClientBuilder;

@@ -1,7 +1,7 @@
 package io.balsa.benchmarks.driver;
 
-import io.balsa.benchmarks.load.Completion;
 import io.balsa.benchmarks.load.Kind;
+import io.balsa.cli.load.Completion;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.StandardSocketOptions;

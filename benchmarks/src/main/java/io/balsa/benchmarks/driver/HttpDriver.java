@@ -1,8 +1,8 @@
 package io.balsa.benchmarks.driver;
 
-import io.balsa.benchmarks.load.Completion;
 import io.balsa.benchmarks.load.Driver;
 import io.balsa.benchmarks.load.Kind;
+import io.balsa.cli.load.Completion;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;

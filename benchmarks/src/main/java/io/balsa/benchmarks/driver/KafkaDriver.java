@@ -2,11 +2,11 @@ package io.balsa.benchmarks.driver;
 
 import io.balsa.benchmarks.cluster.Address;
 import io.balsa.benchmarks.cluster.KafkaServers;
-import io.balsa.benchmarks.load.Completion;
 import io.balsa.benchmarks.load.Driver;
 import io.balsa.benchmarks.load.Keys;
 import io.balsa.benchmarks.load.Kind;
 import io.balsa.benchmarks.load.Values;
+import io.balsa.cli.load.Completion;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

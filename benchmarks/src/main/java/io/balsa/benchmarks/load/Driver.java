@@ -1,5 +1,7 @@
 package io.balsa.benchmarks.load;
 
+import io.balsa.cli.load.Completion;
+
 /**
  * Speaks one system's protocol. A numbered client has one operation in flight at most; starting another for the same
  * client abandons the earlier one, whose completion is then ignored. Callable from any thread.

@@ -1,5 +1,6 @@
 package io.balsa.benchmarks.load;
 
+import io.balsa.cli.load.Completion;
 import java.io.IOException;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.net.httpserver.HttpServer;
 import io.balsa.benchmarks.load.Acks;
-import io.balsa.benchmarks.load.ClosedLoop;
+import io.balsa.benchmarks.load.DriverLoad;
 import io.balsa.benchmarks.load.Kind;
 import io.balsa.benchmarks.load.Load;
 import io.balsa.benchmarks.load.LoadResult;
@@ -71,7 +71,7 @@ final class HttpDriverTest {
                     Duration.ofSeconds(1), // A busy machine takes its time for the first answer.
                     Duration.ofSeconds(1),
                     Duration.ofSeconds(5));
-            return new ClosedLoop(driver, load, Acks.IGNORED).run(Window.IGNORED);
+            return new DriverLoad(driver, load, 0, Acks.IGNORED).run(Window.IGNORED);
         }
     }
 

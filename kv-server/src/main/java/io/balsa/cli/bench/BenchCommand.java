@@ -1,10 +1,11 @@
 package io.balsa.cli.bench;
 
 import com.sun.management.OperatingSystemMXBean;
-import io.balsa.cli.load.ScratchKeyspace;
 import io.balsa.cli.support.ClientOptions;
 import io.balsa.cli.support.ExitCodes;
 import io.balsa.cli.support.Interruption;
+import io.balsa.cli.load.ScratchKeyspace;
+import io.balsa.cli.load.LoadEngine;
 import io.balsa.client.BalsaClient;
 import io.balsa.client.BalsaException;
 import io.balsa.client.ClusterStatus;
@@ -26,17 +27,18 @@ import picocli.CommandLine.Spec;
         name = "bench",
         mixinStandardHelpOptions = true,
         description = {
-            "Measure how fast the cluster is, from here.",
-            "Its keys are its own, below balsa-bench/, and are removed at the end, also after Ctrl-C. A cluster that holds anything else is left alone without --yes, since the load slows others down."
+            "Measure the throughput and latency of the cluster from this machine.",
+            "The benchmark writes only keys under balsa-bench/ and deletes them when it ends, even after Ctrl-C. Because the load slows down other clients, a cluster that contains other keys or locks requires --yes."
         },
         footerHeading = "%nExample:%n",
         footer = {
             "  balsa bench",
             "  balsa bench puts --clients 64 --value-bytes 1000 --seconds 30",
-            "  balsa bench gets --rate 2000       # how long each takes at 2,000 a second"
+            "  balsa bench gets --rate 2000       # latency at 2,000 operations/s"
         })
 public final class BenchCommand implements Callable<Integer> {
     private static final Duration WARM_UP = Duration.ofSeconds(2);
+    private static final Duration FAILURE_PAUSE = Duration.ofMillis(5);
     private static final int CLIENTS_UNASKED = 64;
     private static final int CLIENTS_MAX = 4_096;
     private static final int SECONDS_UNASKED = 60;
@@ -55,14 +57,14 @@ public final class BenchCommand implements Callable<Integer> {
             arity = "0..1",
             defaultValue = "mix",
             description =
-                    "What the clients do; gets are linearizable. Of ten in a mix, five are gets, four are puts and one takes a lock.")
+                    "Workload to run. Gets are linearizable. The default, mix, is 50%% gets, 40%% puts and 10%% lock acquisitions.")
     private Workload workload = Workload.MIX;
 
     @Option(
             names = "--clients",
             paramLabel = "N",
             defaultValue = "16",
-            description = "Operations under way at a time; more than 64 need --yes. Default: ${DEFAULT-VALUE}")
+            description = "Number of concurrent operations. Values above 64 require --yes. Default: ${DEFAULT-VALUE}")
     private int clients = 16;
 
     @Option(
@@ -70,36 +72,41 @@ public final class BenchCommand implements Callable<Integer> {
             paramLabel = "S",
             defaultValue = "10",
             description =
-                    "How long to measure, after two seconds to warm up; more than 60 need --yes. Default: ${DEFAULT-VALUE}")
+                    "Duration of the measurement, which follows a 2-second warm-up. Values above 60 require --yes. Default: ${DEFAULT-VALUE}")
     private int seconds = 10;
 
     @Option(
             names = "--value-bytes",
             paramLabel = "N",
             defaultValue = "256",
-            description = "Size of each value. Default: ${DEFAULT-VALUE}")
+            description = "Size of each value in bytes. Default: ${DEFAULT-VALUE}")
     private int valueBytes = 256;
 
     @Option(
             names = "--rate",
             paramLabel = "N",
-            description =
-                    "So many operations a second, whatever becomes of those before: each is timed from when it should have begun."
-                            + " Default: each client begins one when its last has ended")
+            description = "Schedule N operations per second, and measure the latency of each from its scheduled start."
+                    + " By default, each client starts an operation as soon as its previous one completes.")
     private int rate;
 
-    @Option(names = "--yes", description = "Also beside other data, and with any load.")
+    @Option(
+            names = "--yes",
+            description = "Run even if the cluster contains other data, and allow more than 64 clients or 60 seconds.")
     private boolean sure;
 
-    @Option(names = "--json", description = "The same as --output json.")
+    @Option(names = "--json", description = "Same as --output json.")
     private boolean json;
 
     @Override
     public Integer call() throws IOException, InterruptedException {
-        within("--clients", clients, 1, sure ? CLIENTS_MAX : CLIENTS_UNASKED);
-        within("--seconds", seconds, 1, sure ? SECONDS_MAX : SECONDS_UNASKED);
+        within("--clients", clients, 1, CLIENTS_MAX);
+        within("--seconds", seconds, 1, SECONDS_MAX);
         within("--value-bytes", valueBytes, 1, VALUE_BYTES_MAX);
         within("--rate", rate, 0, RATE_MAX);
+        if (!sure && (clients > CLIENTS_UNASKED || seconds > SECONDS_UNASKED)) {
+            throw new IllegalArgumentException("pass --yes to run with more than " + CLIENTS_UNASKED
+                    + " clients or for more than " + SECONDS_UNASKED + " seconds");
+        }
         Interruption interruption = Interruption.listen();
         try (BalsaClient client = options.open()) {
             ScratchKeyspace keyspace = ScratchKeyspace.take(client, "balsa-bench", sure);
@@ -118,10 +125,10 @@ public final class BenchCommand implements Callable<Integer> {
         }
     }
 
-    private void within(String option, int value, int min, int max) {
+    private static void within(String option, int value, int min, int max) {
         if (value < min || value > max) {
             throw new IllegalArgumentException(
-                    option + " takes " + min + " to " + max + (sure ? "" : " without --yes") + ", not " + value);
+                    option + " must be between " + min + " and " + max + ", but was " + value);
         }
     }
 
@@ -131,21 +138,32 @@ public final class BenchCommand implements Callable<Integer> {
             throws InterruptedException {
         ClusterStatus cluster = cluster(client);
         traffic.fill();
-        try (Load load = new Load(traffic, clients, rate)) {
-            load.run(WARM_UP, interruption::await);
-            if (interruption.hasCome()) {
-                return null;
-            }
-            traffic.forget();
-            OperatingSystemMXBean machine = ManagementFactory.getPlatformMXBean(OperatingSystemMXBean.class);
-            machine.getCpuLoad(); // The next answer is about the time from here on.
-            long nanos = load.run(Duration.ofSeconds(seconds), interruption::await);
-            double cpu = machine.getCpuLoad();
-            Steps alone = interruption.hasCome()
-                    ? null
-                    : Steps.measure(options.builder(), cluster, keyspace.name("alone"), traffic.value());
-            return new Report(workload, clients, valueBytes, rate, nanos, traffic.tallies(), cluster, alone, cpu);
+        run(traffic, WARM_UP, interruption);
+        if (interruption.hasCome()) {
+            return null;
         }
+        traffic.endInterval();
+        OperatingSystemMXBean machine = ManagementFactory.getPlatformMXBean(OperatingSystemMXBean.class);
+        machine.getCpuLoad(); // The next answer is about the time from here on.
+        long nanos = run(traffic, Duration.ofSeconds(seconds), interruption);
+        double cpu = machine.getCpuLoad();
+        Steps alone = interruption.hasCome()
+                ? null
+                : Steps.measure(options.builder(), cluster, keyspace.name("alone"), traffic.value());
+        return new Report(workload, clients, valueBytes, rate, nanos, traffic.endInterval(), cluster, alone, cpu);
+    }
+
+    /** Returns the elapsed nanoseconds. The engine needs no timeout, because every client call has a deadline. */
+    private long run(Traffic traffic, Duration length, Interruption interruption) throws InterruptedException {
+        var schedule = new LoadEngine.Schedule(clients, rate, FAILURE_PAUSE, LoadEngine.UNLIMITED);
+        long start = System.nanoTime();
+        LoadEngine engine = LoadEngine.start(traffic, schedule, length);
+        try {
+            interruption.await(length);
+        } finally {
+            engine.stop(LoadEngine.UNLIMITED);
+        }
+        return System.nanoTime() - start;
     }
 
     /** Null when this client may not see it. */

@@ -3,14 +3,14 @@ package io.balsa.cli.bench;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
-/** What keeps the cluster from doing more, if that can be told. */
+/** The bottleneck that limited throughput. */
 enum Limit {
-    RATE("the rate that was asked for, which the cluster kept"),
-    THIS_MACHINE("this machine: its processors were busy, with this client or with what else runs here"),
-    LEADER("the leader: operations wait there for each other. More clients will not get more done"),
-    FLUSH("the disks: a put waits most for their flush. More clients share each flush, and get more done"),
-    NETWORK("the network: operations wait most for messages. More clients get more done"),
-    UNKNOWN("cannot be told");
+    RATE("none. The cluster sustained the requested rate"),
+    THIS_MACHINE("the CPU of this machine, which was saturated by the benchmark or by other processes"),
+    LEADER("the leader, where operations are queuing. More clients would not increase throughput"),
+    FLUSH("disk flushes. More clients would share each flush and increase throughput"),
+    NETWORK("network latency. More clients would increase throughput"),
+    UNKNOWN("could not be determined");
 
     /** Of the whole machine's processors: with more in use, whatever is measured here waits for its turn. */
     private static final double BUSY = 0.9;

@@ -3,13 +3,13 @@ package io.balsa.cli.bench;
 import com.fasterxml.jackson.core.JsonGenerator;
 import io.balsa.cli.support.Json;
 import io.balsa.cli.support.Table;
+import io.balsa.cli.load.Tally;
 import io.balsa.client.ClusterStatus;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.LongAdder;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,7 +27,7 @@ record Report(
         int valueBytes,
         int rate,
         long nanos,
-        Map<Workload.Kind, Tally> tallies,
+        Map<Workload.Kind, Tally.Summary> tallies,
         @Nullable ClusterStatus cluster,
         @Nullable Steps alone,
         double cpu) {
@@ -35,7 +35,7 @@ record Report(
 
     /** Whether anything did. */
     boolean worked() {
-        return tallies.values().stream().anyMatch(tally -> tally.latencies.count() > 0);
+        return tallies.values().stream().anyMatch(tally -> tally.done() > 0);
     }
 
     private double perSecond(long operations) {
@@ -43,19 +43,12 @@ record Report(
     }
 
     private Limit limit() {
-        long done = tallies.values().stream()
-                .mapToLong(tally -> tally.latencies.count())
-                .sum();
+        long done = tallies.values().stream().mapToLong(Tally.Summary::done).sum();
         // Of a mix, that of the puts: they take the longest way.
-        Tally slowest = tallies.getOrDefault(
+        Tally.Summary slowest = tallies.getOrDefault(
                 Workload.Kind.PUT, tallies.values().iterator().next());
         return worked()
-                ? Limit.of(
-                        workload,
-                        alone,
-                        cpu,
-                        rate == 0 ? 0 : perSecond(done) / rate,
-                        slowest.latencies.percentileNanos(50))
+                ? Limit.of(workload, alone, cpu, rate == 0 ? 0 : perSecond(done) / rate, slowest.percentileNanos(50))
                 : Limit.UNKNOWN;
     }
 
@@ -85,11 +78,11 @@ record Report(
         tallies.forEach((kind, tally) -> {
             String[] row = new String[PERCENTILES.length + 4];
             row[0] = kind.toString();
-            row[1] = String.format(Locale.ROOT, "%,.0f", perSecond(tally.latencies.count()));
+            row[1] = String.format(Locale.ROOT, "%,.0f", perSecond(tally.done()));
             for (int i = 0; i < PERCENTILES.length; i++) {
-                row[i + 2] = millis(tally.latencies.percentileNanos(PERCENTILES[i]));
+                row[i + 2] = millis(tally.percentileNanos(PERCENTILES[i]));
             }
-            row[PERCENTILES.length + 2] = millis(tally.latencies.maxNanos());
+            row[PERCENTILES.length + 2] = millis(tally.percentileNanos(100));
             row[PERCENTILES.length + 3] = Long.toString(tally.failed());
             table.row(row);
         });
@@ -100,13 +93,13 @@ record Report(
         if (alone != null) {
             out.printf(
                     Locale.ROOT,
-                    "A put alone takes %s: %s to the leader and back, %s between the servers, %s for the disks.%n",
+                    "Put latency without load: %s (%s round trip to the leader, %s replication, %s disk flush).%n",
                     millis(alone.put()),
                     millis(alone.toLeader()),
                     millis(alone.betweenServers()),
                     millis(alone.flush()));
         }
-        out.println("What limits: " + limit().meaning + ".");
+        out.println("Bottleneck: " + limit().meaning + ".");
     }
 
     private static String millis(long nanos) {
@@ -121,19 +114,19 @@ record Report(
         json.writeNumberField("rate", rate);
         json.writeNumberField("seconds", nanos / 1e9);
         json.writeObjectFieldStart("operations");
-        for (Map.Entry<Workload.Kind, Tally> each : tallies.entrySet()) {
-            Tally tally = each.getValue();
+        for (Map.Entry<Workload.Kind, Tally.Summary> each : tallies.entrySet()) {
+            Tally.Summary tally = each.getValue();
             json.writeObjectFieldStart(each.getKey().toString());
-            json.writeNumberField("ok", tally.latencies.count());
-            json.writeNumberField("perSecond", perSecond(tally.latencies.count()));
+            json.writeNumberField("ok", tally.done());
+            json.writeNumberField("perSecond", perSecond(tally.done()));
             for (double percentile : PERCENTILES) {
                 String name = "p" + String.valueOf(percentile).replaceAll("\\.0$|\\.", "");
-                json.writeNumberField(name + "Micros", tally.latencies.percentileNanos(percentile) / 1_000);
+                json.writeNumberField(name + "Micros", tally.percentileNanos(percentile) / 1_000);
             }
-            json.writeNumberField("maxMicros", tally.latencies.maxNanos() / 1_000);
+            json.writeNumberField("maxMicros", tally.percentileNanos(100) / 1_000);
             json.writeObjectFieldStart("failed");
-            for (Map.Entry<String, LongAdder> failure : tally.failures().entrySet()) {
-                json.writeNumberField(failure.getKey(), failure.getValue().sum());
+            for (Map.Entry<String, Long> failure : tally.failures().entrySet()) {
+                json.writeNumberField(failure.getKey(), failure.getValue());
             }
             json.writeEndObject();
             json.writeEndObject();

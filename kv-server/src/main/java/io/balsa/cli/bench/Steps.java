@@ -1,5 +1,6 @@
 package io.balsa.cli.bench;
 
+import io.balsa.cli.load.Tally;
 import io.balsa.client.BalsaClient;
 import io.balsa.client.BalsaException;
 import io.balsa.client.ClientBuilder;
@@ -24,9 +25,9 @@ record Steps(long status, long get, long put) {
             return null;
         }
         try (BalsaClient client = builder.endpoints(leader).batching(false).build()) {
-            Latencies statuses = new Latencies();
-            Latencies gets = new Latencies();
-            Latencies puts = new Latencies();
+            Tally statuses = new Tally();
+            Tally gets = new Tally();
+            Tally puts = new Tally();
             for (int i = 0;
                     i < ROUNDS;
                     i++) { // In turns, so that whatever else happens meanwhile happens to all of them.
@@ -34,16 +35,19 @@ record Steps(long status, long get, long put) {
                 time(gets, () -> client.get(key));
                 time(puts, () -> client.put(key, value));
             }
-            return new Steps(statuses.percentileNanos(50), gets.percentileNanos(50), puts.percentileNanos(50));
+            return new Steps(
+                    statuses.endInterval().percentileNanos(50),
+                    gets.endInterval().percentileNanos(50),
+                    puts.endInterval().percentileNanos(50));
         } catch (BalsaException notTold) {
             return null;
         }
     }
 
-    private static void time(Latencies latencies, Runnable operation) {
+    private static void time(Tally latencies, Runnable operation) {
         long start = System.nanoTime();
         operation.run();
-        latencies.add(System.nanoTime() - start);
+        latencies.done(System.nanoTime() - start);
     }
 
     /** From here to the leader and back, with what both have to do for that. */

@@ -1,9 +1,14 @@
 package io.balsa.cli.bench;
 
-import io.balsa.cli.load.ScratchKeyspace;
 import io.balsa.cli.support.ClientOptions;
+import io.balsa.cli.load.Completion;
+import io.balsa.cli.load.ScratchKeyspace;
+import io.balsa.cli.load.LoadEngine;
+import io.balsa.cli.load.Tally;
 import io.balsa.client.BalsaClient;
+import io.balsa.client.BalsaException;
 import io.balsa.client.Held;
+import io.balsa.client.UnknownOutcomeException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumMap;
@@ -12,10 +17,11 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.ThreadLocalRandom;
 
 /** Begins the operations of a workload, and counts them by kind. */
-final class Traffic implements Load.Operations, AutoCloseable {
+final class Traffic implements LoadEngine.Operations, AutoCloseable {
     private static final int KEYS = 1_000;
     private static final int KEYS_BYTES_MAX = 64 << 20;
     private static final Duration LOCK_WAIT = Duration.ofSeconds(10);
@@ -25,7 +31,7 @@ final class Traffic implements Load.Operations, AutoCloseable {
     private final Workload workload;
     private final String[] keys;
     private final String value;
-    private volatile Map<Workload.Kind, Tally> tallies = Map.of();
+    private final Map<Workload.Kind, Tally> tallies = new EnumMap<>(Workload.Kind.class);
     private volatile boolean hasUnknown;
 
     Traffic(ClientOptions options, ScratchKeyspace keyspace, Workload workload, int valueBytes, int clients) {
@@ -41,7 +47,11 @@ final class Traffic implements Load.Operations, AutoCloseable {
             keys[i] = keyspace.name("k" + i);
         }
         this.value = printable(valueBytes);
-        forget();
+        for (Workload.Kind kind : Workload.Kind.values()) {
+            if (workload.has(kind)) {
+                tallies.put(kind, new Tally());
+            }
+        }
     }
 
     /** Needs no escapes in JSON, and does not compress. */
@@ -71,20 +81,15 @@ final class Traffic implements Load.Operations, AutoCloseable {
         underWay.forEach(CompletableFuture::join);
     }
 
-    /** Counts anew. */
-    void forget() {
-        hasUnknown |= tallies.values().stream().anyMatch(Tally::hasUnknown);
-        Map<Workload.Kind, Tally> fresh = new EnumMap<>(Workload.Kind.class);
-        for (Workload.Kind kind : Workload.Kind.values()) {
-            if (workload.has(kind)) {
-                fresh.put(kind, new Tally());
-            }
-        }
-        tallies = fresh;
+    /** Returns the results since the previous call. */
+    Map<Workload.Kind, Tally.Summary> endInterval() {
+        Map<Workload.Kind, Tally.Summary> results = new EnumMap<>(Workload.Kind.class);
+        tallies.forEach((kind, tally) -> results.put(kind, tally.endInterval()));
+        return results;
     }
 
     @Override
-    public Load.Begun begin(int number) {
+    public void start(LoadEngine.Client caller) {
         ThreadLocalRandom random = ThreadLocalRandom.current();
         Workload.Kind kind = workload.next(random);
         String key = keys[random.nextInt(keys.length)];
@@ -92,24 +97,41 @@ final class Traffic implements Load.Operations, AutoCloseable {
             case PUT -> client.putAsync(key, value);
             case GET -> client.getAsync(key);
             case LOCK ->
-                client.lock(keyspace.name("lock" + number))
+                client.lock(keyspace.name("lock" + caller.number()))
                         .acquireAsync(LOCK_WAIT)
                         .thenAccept(Held::close);
         };
-        return new Load.Begun(end, Objects.requireNonNull(tallies.get(kind)));
+        Completion completion = caller.completion(Objects.requireNonNull(tallies.get(kind)));
+        var unused = end.whenComplete((response, failure) -> {
+            if (failure == null) {
+                completion.done();
+            } else {
+                String reason = reason(failure);
+                if (reason.startsWith("unknown")) {
+                    hasUnknown = true;
+                }
+                completion.failed(reason);
+            }
+        });
+    }
+
+    /** Returns the outcome and error code, such as {@code not_applied busy}. */
+    static String reason(Throwable failure) {
+        Throwable cause =
+                failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
+        String code = cause instanceof BalsaException known
+                ? known.code()
+                : cause.getClass().getSimpleName();
+        return (cause instanceof UnknownOutcomeException ? "unknown " : "not_applied ") + code;
     }
 
     String value() {
         return value;
     }
 
-    Map<Workload.Kind, Tally> tallies() {
-        return tallies;
-    }
-
     /** Whether a write may still be under way. */
     boolean hasUnknown() {
-        return hasUnknown || tallies.values().stream().anyMatch(Tally::hasUnknown);
+        return hasUnknown;
     }
 
     @Override

@@ -1,7 +1,4 @@
-/**
- * {@code balsa bench}: how fast a cluster is, from here. {@link io.balsa.cli.bench.BenchCommand} is the command, {@code Load} keeps operations
- * under way, {@code Tally} counts how they ended, {@code Steps} measures what one operation waits for, and {@code Verdict} says what limits.
- */
+/** {@code balsa bench}: measures the throughput and latency of a cluster, and identifies the bottleneck. */
 @NullMarked
 package io.balsa.cli.bench;
 

@@ -43,8 +43,8 @@ public final class ScratchKeyspace {
     public static ScratchKeyspace take(BalsaClient client, String tool, boolean amongOthers) {
         Optional<Held> held = client.lock(tool).tryAcquire();
         if (held.isEmpty()) {
-            throw new IllegalStateException("another run of " + tool.replace('-', ' ') + " is under way here, or was"
-                    + " killed within the last 15 s");
+            throw new IllegalStateException("another run of " + tool.replace('-', ' ')
+                    + " is in progress on this cluster, or was" + " killed within the last 15 s");
         }
         ScratchKeyspace keyspace = new ScratchKeyspace(client, tool + "/", held.get());
         try {
@@ -69,7 +69,7 @@ public final class ScratchKeyspace {
                     + (keys > 0
                             ? keys + (keys == 1 ? " key" : " keys")
                             : "the lock " + lock.get().name())
-                    + ". With --yes the load goes beside that, below " + prefix);
+                    + ". Pass --yes to run anyway; the command writes only keys under " + prefix);
         }
     }
 
@@ -96,8 +96,8 @@ public final class ScratchKeyspace {
             empty();
             return Optional.empty();
         } catch (BalsaException failure) {
-            return Optional.of(
-                    "keys below " + prefix + " may be left, which the next run removes: " + failure.getMessage());
+            return Optional.of("could not delete the keys under " + prefix + " (the next run will delete them): "
+                    + failure.getMessage());
         } finally {
             held.close();
         }

@@ -1,4 +1,4 @@
-/** What commands have in common that put load on a cluster: {@link io.balsa.cli.load.ScratchKeyspace}, the keys of their own that they leave no trace of. */
+/** Load generation: the engine shared by {@code balsa bench} and the benchmarks module, and temporary keys for test traffic. */
 @NullMarked
 package io.balsa.cli.load;
 

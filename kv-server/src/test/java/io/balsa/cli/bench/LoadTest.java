@@ -1,85 +1,141 @@
 package io.balsa.cli.bench;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
+import io.balsa.cli.load.Completion;
+import io.balsa.cli.load.LoadEngine;
+import io.balsa.cli.load.Tally;
 import java.time.Duration;
+import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 
+@Timeout(120)
 class LoadTest {
     private static final long STALL_MILLIS = 300;
 
     private final Tally tally = new Tally();
     private final AtomicInteger begun = new AtomicInteger();
 
-    @Test
-    void aStallIsFeltByAllThatShouldHaveBegunMeanwhile() throws InterruptedException {
-        // One in a thousand operations is slow, and each of those due behind it had to wait.
-        Load.Operations stallsOnce = client -> new Load.Begun(
-                begun.incrementAndGet() == 100
-                        ? new CompletableFuture<>().completeOnTimeout("", STALL_MILLIS, TimeUnit.MILLISECONDS)
-                        : CompletableFuture.completedFuture(""),
-                tally);
-        try (Load load = new Load(stallsOnce, 1, 1_000)) {
-            load.run(
-                    Duration.ofSeconds(1), time -> new CountDownLatch(1).await(time.toMillis(), TimeUnit.MILLISECONDS));
-        }
-        assertThat(tally.latencies.count()).isBetween(700L, 1_000L);
-        assertThat(tally.latencies.percentileNanos(90))
-                .as("a tenth of them was due while nothing went on")
-                .isGreaterThan(TimeUnit.MILLISECONDS.toNanos(STALL_MILLIS / 3));
-        assertThat(tally.latencies.maxNanos()).isGreaterThanOrEqualTo(TimeUnit.MILLISECONDS.toNanos(STALL_MILLIS));
+    private static LoadEngine start(int clients, double rate, LoadEngine.Operations operations) {
+        return LoadEngine.start(
+                operations,
+                new LoadEngine.Schedule(clients, rate, Duration.ofMillis(5), LoadEngine.UNLIMITED),
+                LoadEngine.UNLIMITED);
+    }
+
+    private void stopAfter(int operations, LoadEngine engine) throws InterruptedException {
+        await().atMost(Duration.ofMinutes(1)).until(() -> begun.get() >= operations);
+        engine.stop(LoadEngine.UNLIMITED);
+    }
+
+    private static void after(long millis, Runnable task) {
+        CompletableFuture.delayedExecutor(millis, TimeUnit.MILLISECONDS).execute(task);
     }
 
     @Test
-    void itEndsWhenItIsToldToAndLeavesNothingUnderWay() throws InterruptedException {
-        AtomicInteger underWay = new AtomicInteger();
-        Load.Operations operations = client -> {
-            underWay.incrementAndGet();
-            return new Load.Begun(
-                    new CompletableFuture<>()
-                            .completeOnTimeout("", 5, TimeUnit.MILLISECONDS)
-                            .thenRun(underWay::decrementAndGet),
-                    tally);
+    void aStallCountsForEveryOperationThatItDelays() throws InterruptedException {
+        Tally surplus = new Tally();
+        long start = System.nanoTime();
+        stopAfter(1_000, start(1, 1_000, client -> {
+            int number = begun.incrementAndGet();
+            Completion completion = client.completion(number <= 1_000 ? tally : surplus);
+            if (number == 100) {
+                after(STALL_MILLIS, completion::done);
+            } else {
+                completion.done();
+            }
+        }));
+        assertThat((long) begun.get())
+                .as("the rate is not exceeded")
+                .isLessThanOrEqualTo(1 + TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - start));
+        Tally.Summary summary = tally.endInterval();
+        assertThat(summary.done()).isEqualTo(1_000);
+        assertThat(summary.percentileNanos(90)).isGreaterThan(TimeUnit.MILLISECONDS.toNanos(STALL_MILLIS / 3));
+        assertThat(summary.percentileNanos(100)).isGreaterThanOrEqualTo(TimeUnit.MILLISECONDS.toNanos(STALL_MILLIS));
+    }
+
+    @Test
+    void stopWaitsForOperationsInFlight() throws InterruptedException {
+        stopAfter(50, start(8, 0, client -> {
+            begun.incrementAndGet();
+            after(5, client.completion(tally)::done);
+        }));
+        assertThat(tally.endInterval().done()).isEqualTo(begun.get());
+    }
+
+    @Test
+    void stopDoesNotWaitForOperationsThatAreNotYetDue() throws InterruptedException {
+        start(8, 0.001, client -> client.completion(tally).done()).stop(LoadEngine.UNLIMITED);
+        assertThat(tally.endInterval().done()).isEqualTo(1);
+    }
+
+    @Test
+    void immediateCompletionsDoNotOverflowTheStack() throws InterruptedException {
+        stopAfter(50_000, start(1, 0, client -> {
+            begun.incrementAndGet();
+            client.completion(tally).done();
+        }));
+        assertThat(tally.endInterval().done()).isEqualTo(begun.get());
+    }
+
+    @Test
+    void aResponseAfterTheTimeoutIsReportedButNotCountedAgain() throws InterruptedException {
+        BlockingQueue<Completion> pending = new LinkedBlockingQueue<>();
+        AtomicInteger successes = new AtomicInteger();
+        LoadEngine.Operations operations = new LoadEngine.Operations() {
+            @Override
+            public void start(LoadEngine.Client client) {
+                pending.add(client.completion(tally));
+            }
+
+            @Override
+            public void succeeded(int client, long nanoTime) {
+                successes.incrementAndGet();
+            }
         };
-        try (Load load = new Load(operations, 8, 0)) {
-            long nanos = load.run(Duration.ofHours(1), time -> !new CountDownLatch(1).await(50, TimeUnit.MILLISECONDS));
-            int left = underWay.get();
-            assertThat(left).isZero();
-            assertThat(nanos).isLessThan(TimeUnit.MINUTES.toNanos(1));
-        }
-        assertThat(tally.latencies.count()).isGreaterThanOrEqualTo(8);
+        var schedule = new LoadEngine.Schedule(1, 0, Duration.ZERO, Duration.ofMillis(1));
+        LoadEngine.start(operations, schedule, LoadEngine.UNLIMITED).stop(LoadEngine.UNLIMITED);
+        pending.take().done();
+        Tally.Summary summary = tally.endInterval();
+        assertThat(successes).hasValue(1);
+        assertThat(summary.done()).isZero();
+        assertThat(summary.failures()).containsOnlyKeys("no response within 1 ms");
     }
 
     @Test
     void failuresAreCountedByOutcomeAndNotAsLatencies() throws InterruptedException {
-        Load.Operations fail =
-                client -> new Load.Begun(CompletableFuture.failedFuture(new IllegalStateException("no")), tally);
-        try (Load load = new Load(fail, 1, 0)) {
-            load.run(
-                    Duration.ofMillis(50), time -> new CountDownLatch(1).await(time.toMillis(), TimeUnit.MILLISECONDS));
-        }
-        assertThat(tally.failures()).containsOnlyKeys("not_applied IllegalStateException");
-        assertThat(tally.failed()).isBetween(1L, 50L);
-        assertThat(tally.latencies.count()).isZero();
+        long start = System.nanoTime();
+        stopAfter(3, start(1, 0, client -> {
+            begun.incrementAndGet();
+            client.completion(tally).failed(Traffic.reason(new IllegalStateException("no")));
+        }));
+        Tally.Summary summary = tally.endInterval();
+        assertThat(summary.failures()).containsOnlyKeys("not_applied IllegalStateException");
+        assertThat(summary.failed())
+                .as("a pause follows each failure")
+                .isBetween(3L, 1 + TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - start) / 5);
+        assertThat(summary.latencies().getTotalCount()).isZero();
     }
 
     @Test
     void percentilesAreWithinTwoPercent() {
-        Latencies latencies = new Latencies();
         for (long micros = 1; micros <= 10_000; micros++) {
-            latencies.add(micros * 1_000);
+            tally.done(micros * 1_000);
         }
+        Tally.Summary latencies = tally.endInterval();
         for (double percent : new double[] {1, 50, 90, 99, 99.9, 100}) {
             double exact = percent / 100 * 10_000_000;
             assertThat((double) latencies.percentileNanos(percent))
                     .as("%s %%", percent)
                     .isBetween(exact, exact * 1.02);
         }
-        assertThat(new Latencies().percentileNanos(50)).isZero();
+        assertThat(tally.endInterval().percentileNanos(50)).isZero();
     }
 
     @Test

@@ -2,6 +2,7 @@ package io.balsa.benchmarks.load;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.cli.load.Completion;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -9,7 +10,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.HdrHistogram.Histogram;
 import org.junit.jupiter.api.Test;
 
-final class ClosedLoopTest {
+final class DriverLoadTest {
     private static Load load(int clients, Duration operationTimeout) {
         return new Load(
                 Workload.named("put"), clients, 100, Duration.ofMillis(50), Duration.ofMillis(300), operationTimeout);
@@ -49,7 +50,7 @@ final class ClosedLoopTest {
     @Test
     void eachClientHasOneOperationInFlight() throws InterruptedException {
         SlowDriver driver = new SlowDriver(5);
-        LoadResult result = new ClosedLoop(driver, load(7, Duration.ofSeconds(5)), Acks.IGNORED).run(Window.IGNORED);
+        LoadResult result = new DriverLoad(driver, load(7, Duration.ofSeconds(5)), 0, Acks.IGNORED).run(Window.IGNORED);
         assertThat(driver.most.get()).isEqualTo(7);
         assertThat(result.done()).isPositive();
         assertThat(result.failed()).isZero();
@@ -71,7 +72,7 @@ final class ClosedLoopTest {
             public void close() {}
         };
         // Those in flight at the end are never answered, so the loop stops after its grace; a clock ends them here too.
-        LoadResult result = new ClosedLoop(silent, load(3, Duration.ofMillis(40)), Acks.IGNORED).run(Window.IGNORED);
+        LoadResult result = new DriverLoad(silent, load(3, Duration.ofMillis(40)), 0, Acks.IGNORED).run(Window.IGNORED);
         assertThat(result.done()).isZero();
         assertThat(result.failed()).isGreaterThan(3);
         assertThat(result.latencies().rawP50()).isGreaterThanOrEqualTo(39);
@@ -93,7 +94,8 @@ final class ClosedLoopTest {
             @Override
             public void close() {}
         };
-        LoadResult result = new ClosedLoop(refusing, load(2, Duration.ofSeconds(5)), Acks.IGNORED).run(Window.IGNORED);
+        LoadResult result =
+                new DriverLoad(refusing, load(2, Duration.ofSeconds(5)), 0, Acks.IGNORED).run(Window.IGNORED);
         assertThat(result.failures()).containsOnlyKeys("refused");
         assertThat(result.latencies().p50()).isNaN();
     }
@@ -110,10 +112,11 @@ final class ClosedLoopTest {
     }
 
     @Test
-    void anOpenLoopTimesFromWhenAnOperationWasDue() {
+    void anOpenLoopTimesFromWhenAnOperationWasDue() throws InterruptedException {
         // One client and 20 ms an operation: 50 a second are done, 500 a second are due, so the wait grows.
         SlowDriver driver = new SlowDriver(20);
-        LoadResult result = new OpenLoop(driver, load(1, Duration.ofSeconds(5)), 500).run(Window.IGNORED);
+        LoadResult result =
+                new DriverLoad(driver, load(1, Duration.ofSeconds(5)), 500, Acks.IGNORED).run(Window.IGNORED);
         assertThat(driver.most.get()).isEqualTo(1);
         assertThat(result.latencies().p50()).isGreaterThan(100);
     }
