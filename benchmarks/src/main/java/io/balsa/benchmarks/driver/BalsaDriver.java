@@ -58,12 +58,12 @@ final class BalsaDriver implements Driver, Reader {
     @Override
     public void start(int clientNumber, Kind kind, long key, Completion completion) {
         switch (kind) {
-            case PUT -> end(client.putAsync(key(key), values.next()), completion);
-            case GET -> end(client.getAsync(key(key)), completion);
-            case LEASE_GET -> end(client.getAsync(key(key), LEASE), completion);
-            case STALE_GET -> end(client.getAsync(key(key), STALE), completion);
+            case PUT -> Outcomes.report(client.putAsync(key(key), values.next()), completion);
+            case GET -> Outcomes.report(client.getAsync(key(key)), completion);
+            case LEASE_GET -> Outcomes.report(client.getAsync(key(key), LEASE), completion);
+            case STALE_GET -> Outcomes.report(client.getAsync(key(key), STALE), completion);
             case RANGE ->
-                end(
+                Outcomes.report(
                         client.listPageAsync(
                                 ListQuery.range(key(key), Key.of(Keys.END)).withPageSize(Keys.PAGE)),
                         completion);
@@ -85,7 +85,7 @@ final class BalsaDriver implements Driver, Reader {
                 hotRevision.accumulateAndGet(lost.modRevision(), Math::max);
                 completion.conflict();
             } else {
-                completion.failed(EtcdDriver.reason(failure));
+                completion.failed(Outcomes.reason(failure));
             }
         });
     }
@@ -95,22 +95,11 @@ final class BalsaDriver implements Driver, Reader {
         Txn txn = Txn.when(Txn.present(first)).then(Txn.put(first, values.next()), Txn.put(second, values.next()));
         client.commitAsync(txn).whenComplete((answer, failure) -> {
             if (failure != null) {
-                completion.failed(EtcdDriver.reason(failure));
+                completion.failed(Outcomes.reason(failure));
             } else if (answer.succeeded()) {
                 completion.done();
             } else {
                 completion.conflict();
-            }
-        });
-    }
-
-    @SuppressWarnings("FutureReturnValueIgnored") // The completion is told.
-    private static void end(CompletableFuture<?> future, Completion completion) {
-        future.whenComplete((answer, failure) -> {
-            if (failure == null) {
-                completion.done();
-            } else {
-                completion.failed(EtcdDriver.reason(failure));
             }
         });
     }

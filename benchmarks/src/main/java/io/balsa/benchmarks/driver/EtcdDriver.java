@@ -69,11 +69,11 @@ final class EtcdDriver implements Driver, Reader {
     @Override
     public void start(int clientNumber, Kind kind, long key, Completion completion) {
         switch (kind) {
-            case PUT -> end(kv.put(key(key), value()), completion);
-            case GET -> end(kv.get(key(key), LINEARIZABLE), completion);
+            case PUT -> Outcomes.report(kv.put(key(key), value()), completion);
+            case GET -> Outcomes.report(kv.get(key(key), LINEARIZABLE), completion);
             case LEASE_GET -> completion.failed("not supported");
-            case STALE_GET -> end(kv.get(key(key), STALE), completion);
-            case RANGE -> end(kv.get(key(key), PAGE), completion);
+            case STALE_GET -> Outcomes.report(kv.get(key(key), STALE), completion);
+            case RANGE -> Outcomes.report(kv.get(key(key), PAGE), completion);
             case CAS -> compareAndSet(completion);
             case TXN -> transact(key(key), key(Keys.neighbour(key)), completion);
         }
@@ -88,7 +88,7 @@ final class EtcdDriver implements Driver, Reader {
                 .commit()
                 .whenComplete((answer, failure) -> {
                     if (failure != null) {
-                        completion.failed(reason(failure));
+                        completion.failed(Outcomes.reason(failure));
                     } else if (answer.isSucceeded()) {
                         hotRevision.accumulateAndGet(answer.getHeader().getRevision(), Math::max);
                         completion.done();
@@ -107,7 +107,7 @@ final class EtcdDriver implements Driver, Reader {
                 .commit()
                 .whenComplete((answer, failure) -> {
                     if (failure != null) {
-                        completion.failed(reason(failure));
+                        completion.failed(Outcomes.reason(failure));
                     } else if (answer.isSucceeded()) {
                         completion.done();
                     } else {
@@ -121,31 +121,12 @@ final class EtcdDriver implements Driver, Reader {
         return read.getKvs().isEmpty() ? 0 : read.getKvs().get(0).getModRevision();
     }
 
-    @SuppressWarnings("FutureReturnValueIgnored") // The completion is told.
-    private static void end(CompletableFuture<?> future, Completion completion) {
-        future.whenComplete((answer, failure) -> {
-            if (failure == null) {
-                completion.done();
-            } else {
-                completion.failed(reason(failure));
-            }
-        });
-    }
-
     @Override
     public CompletableFuture<String> read(long key) {
         return kv.get(key(key), LINEARIZABLE)
                 .thenApply(answer -> answer.getKvs().isEmpty()
                         ? ""
                         : answer.getKvs().get(0).getValue().toString(StandardCharsets.US_ASCII));
-    }
-
-    static String reason(@Nullable Throwable failure) {
-        Throwable root = failure;
-        while (root != null && root.getCause() != null) {
-            root = root.getCause();
-        }
-        return root == null ? "unknown" : root.getClass().getSimpleName() + ": " + root.getMessage();
     }
 
     private static ByteSequence key(long key) {

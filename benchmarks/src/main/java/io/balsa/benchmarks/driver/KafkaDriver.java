@@ -34,16 +34,10 @@ final class KafkaDriver implements Driver, Reader {
     }
 
     @Override
-    @SuppressWarnings("FutureReturnValueIgnored") // The completion is told.
     public void start(int client, Kind kind, long key, Completion completion) {
         String value = new String(values.next(), StandardCharsets.US_ASCII);
-        KafkaServers.put(clients.get(client), Keys.text(key), value).whenComplete((nothing, failure) -> {
-            if (failure == null) {
-                completion.done();
-            } else {
-                completion.failed(EtcdDriver.reason(failure));
-            }
-        });
+        Outcomes.report(
+                KafkaServers.put(clients.get(client), Keys.text(key), value).toCompletionStage(), completion);
     }
 
     @Override

@@ -13,7 +13,6 @@ import io.lettuce.core.codec.ByteArrayCodec;
 import java.nio.charset.StandardCharsets;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import org.jspecify.annotations.Nullable;
 
 /** One Redis through Lettuce: all clients share a connection, on which their commands follow each other without waiting. */
 final class LettuceDriver implements Driver, Reader {
@@ -37,15 +36,7 @@ final class LettuceDriver implements Driver, Reader {
         CompletionStage<?> answer = kind == Kind.PUT
                 ? connection.async().set(bytes(key), values.next())
                 : connection.async().get(bytes(key));
-        var unused = answer.whenComplete((result, failure) -> end(failure, completion));
-    }
-
-    private static void end(@Nullable Throwable failure, Completion completion) {
-        if (failure == null) {
-            completion.done();
-        } else {
-            completion.failed(EtcdDriver.reason(failure));
-        }
+        Outcomes.report(answer, completion);
     }
 
     @Override

@@ -61,7 +61,7 @@ final class RedisDriver implements Driver, Reader {
             try {
                 client.set(Keys.text(key), value);
             } catch (JedisException e) {
-                completion.failed(EtcdDriver.reason(e));
+                completion.failed(Outcomes.reason(e));
                 return;
             }
             completion.done();

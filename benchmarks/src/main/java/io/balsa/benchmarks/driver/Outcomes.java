@@ -1,0 +1,25 @@
+package io.balsa.benchmarks.driver;
+
+import io.balsa.cli.load.Completion;
+import java.util.concurrent.CompletionStage;
+
+/** Reports the results of asynchronous client calls to the load engine. */
+final class Outcomes {
+    private Outcomes() {}
+
+    static void report(CompletionStage<?> call, Completion completion) {
+        var unused = call.whenComplete((response, failure) -> {
+            if (failure == null) {
+                completion.done();
+            } else {
+                completion.failed(reason(failure));
+            }
+        });
+    }
+
+    /** Describes the root cause. */
+    static String reason(Throwable failure) {
+        Throwable cause = failure.getCause();
+        return cause == null ? failure.getClass().getSimpleName() + ": " + failure.getMessage() : reason(cause);
+    }
+}
