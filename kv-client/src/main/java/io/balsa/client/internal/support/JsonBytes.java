@@ -51,7 +51,7 @@ public final class JsonBytes {
             if (b >= ' ' && b != '"' && b != '\\') {
                 at++;
             } else if (b < 0) {
-                int size = Utf8.sequence(utf8, at);
+                int size = Utf8.sequence(utf8, at, utf8.length);
                 if (size == 0) {
                     length = begin;
                     return false;

@@ -1,10 +1,43 @@
 package io.balsa.client.internal.support;
 
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.nio.CharBuffer;
+import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
+import org.jspecify.annotations.Nullable;
 
-/** Validates and encodes UTF-8 (Unicode, table 3-7). */
+/** Strict UTF-8 for client and server (Unicode, table 3-7): no overlong forms, surrogates or code points above U+10FFFF. */
 public final class Utf8 {
+    private static final VarHandle LONGS = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.nativeOrder());
+    private static final long NOT_ASCII = 0x8080_8080_8080_8080L;
+
     private Utf8() {}
+
+    public static boolean isValid(byte[] bytes) {
+        return isValid(bytes, 0, bytes.length);
+    }
+
+    public static boolean isValid(byte[] bytes, int from, int end) {
+        int at = from;
+        while (at < end) {
+            while (at + Long.BYTES <= end && ((long) LONGS.get(bytes, at) & NOT_ASCII) == 0) {
+                at += Long.BYTES;
+            }
+            if (at == end || bytes[at] >= 0) {
+                at++;
+                continue;
+            }
+            int size = sequence(bytes, at, end);
+            if (size == 0) {
+                return false;
+            }
+            at += size;
+        }
+        return true;
+    }
 
     /** Throws IllegalArgumentException where {@code String.getBytes} would put a question mark. */
     public static byte[] encode(String text, String what) {
@@ -23,27 +56,38 @@ public final class Utf8 {
         return text.getBytes(StandardCharsets.UTF_8);
     }
 
-    public static boolean isValid(byte[] bytes) {
+    /** The bytes of {@code length} characters; null when half of a surrogate pair is missing. */
+    public static byte @Nullable [] encode(char[] chars, int from, int length) {
+        byte[] bytes = new byte[length];
         int at = 0;
-        while (at < bytes.length) {
-            int size = bytes[at] >= 0 ? 1 : sequence(bytes, at);
-            if (size == 0) {
-                return false;
-            }
-            at += size;
+        while (at < length && chars[from + at] < 0x80) {
+            bytes[at] = (byte) chars[from + at];
+            at++;
         }
-        return true;
+        if (at == length) {
+            return bytes;
+        }
+        try {
+            ByteBuffer encoded = StandardCharsets.UTF_8.newEncoder().encode(CharBuffer.wrap(chars, from, length));
+            bytes = new byte[encoded.remaining()];
+            encoded.get(bytes);
+            return bytes;
+        } catch (CharacterCodingException loneSurrogate) {
+            return null;
+        }
     }
 
     /** The length of the sequence of several bytes that begins at {@code at}; 0 when it is not well-formed. */
-    static int sequence(byte[] bytes, int at) {
+    public static int sequence(byte[] bytes, int at, int end) {
         int first = bytes[at] & 0xff;
-        int size = first < 0xc2 || first > 0xf4 ? 0 : first < 0xe0 ? 2 : first < 0xf0 ? 3 : 4;
-        if (size == 0 || at + size > bytes.length) {
+        if (first < 0xc2 || first > 0xf4) {
+            return 0;
+        }
+        int size = first < 0xe0 ? 2 : first < 0xf0 ? 3 : 4;
+        if (at + size > end) {
             return 0;
         }
         int second = bytes[at + 1] & 0xff;
-        // No overlong forms, no surrogates, nothing beyond U+10FFFF.
         int secondMin = first == 0xe0 ? 0xa0 : first == 0xf0 ? 0x90 : 0x80;
         int secondMax = first == 0xed ? 0x9f : first == 0xf4 ? 0x8f : 0xbf;
         if (second < secondMin || second > secondMax) {
