@@ -1,9 +1,9 @@
 package io.balsa.cli.bench;
 
 import com.fasterxml.jackson.core.JsonGenerator;
+import io.balsa.cli.load.Tally;
 import io.balsa.cli.support.Json;
 import io.balsa.cli.support.Table;
-import io.balsa.cli.load.Tally;
 import io.balsa.client.ClusterStatus;
 import java.io.IOException;
 import java.io.PrintWriter;

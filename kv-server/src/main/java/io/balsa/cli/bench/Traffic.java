@@ -1,10 +1,10 @@
 package io.balsa.cli.bench;
 
-import io.balsa.cli.support.ClientOptions;
 import io.balsa.cli.load.Completion;
-import io.balsa.cli.load.ScratchKeyspace;
 import io.balsa.cli.load.LoadEngine;
+import io.balsa.cli.load.ScratchKeyspace;
 import io.balsa.cli.load.Tally;
+import io.balsa.cli.support.ClientOptions;
 import io.balsa.client.BalsaClient;
 import io.balsa.client.BalsaException;
 import io.balsa.client.Held;
