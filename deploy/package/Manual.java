@@ -58,7 +58,9 @@ public final class Manual {
                 return "[" + link.group(1) + "](" + "../".repeat(page.getNameCount() - 1) + path + link.group(3) + ")";
             }
         }
-        return link.group(1) + " (`" + target + "` in the source repository)";
+        String location = "`" + target + "` in the source repository";
+        boolean textIsFileName = ("/" + target).endsWith("/" + link.group(1).replace("`", ""));
+        return textIsFileName ? location : link.group(1) + " (" + location + ")";
     }
 
     private static List<Path> childrenFirst(Path root) throws IOException {
