@@ -84,13 +84,16 @@ class MovingConnectionTest {
     }
 
     private void raftWaitsFor(CountDownLatch disk) {
+        CompletableFuture<Boolean> blocked = new CompletableFuture<>();
         loop.runOnContext(nothing -> {
+            blocked.complete(true);
             try {
                 assertThat(disk.await(20, TimeUnit.SECONDS)).isTrue();
             } catch (InterruptedException ended) {
                 Thread.currentThread().interrupt();
             }
         });
+        blocked.join();
     }
 
     private void awaitNoConnection() {
