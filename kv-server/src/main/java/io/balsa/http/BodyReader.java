@@ -88,7 +88,7 @@ final class BodyReader {
         exchange.bodyComplete = true;
         long announced = exchange.head().contentLength();
         if (announced >= 0 && length != announced) {
-            exchange.send(Problem.badRequest("the body has " + length + " bytes, not " + announced));
+            exchange.send(Problem.badRequest("the body has " + length + " bytes, but Content-Length is " + announced));
             return;
         }
         ByteBuffer whole = ByteBuffer.wrap(body, 0, length);

@@ -41,7 +41,7 @@ final class ClientLimiter {
         return new Refused(
                 Problem.of(
                                 Problem.BUSY,
-                                "a client may have " + limit + " " + what + " a second here; " + address + " had more")
+                                "client " + address + " exceeded the rate limit of " + limit + " " + what + " per second")
                         .thatMayPass()
                         .with("limit", limit),
                 true);

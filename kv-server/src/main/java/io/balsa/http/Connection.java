@@ -145,7 +145,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
         try {
             ((ChannelInboundHandler) socket.handler()).channelInactive(socket);
         } catch (Exception failure) {
-            throw new IllegalStateException("Vert.x cannot take the end of a connection", failure);
+            throw new IllegalStateException("Vert.x failed to handle a closed connection", failure);
         }
         var unused = channel.deregister()
                 .addListener(left -> VertxInternals.register(other.context, channel)

@@ -23,8 +23,7 @@ final class CrossSiteGuard {
         if (!same) {
             throw new Refused(Problem.of(
                     Problem.CROSS_SITE,
-                    "a page of " + shown(origin) + " may change nothing here. If it is yours, have it send"
-                            + " Content-Type: application/json, and serve it and this API at one address"));
+                    "cross-site write from " + shown(origin) + " rejected; if this is your page, send" + " Content-Type: application/json and serve the page and this API from the same origin"));
         }
     }
 

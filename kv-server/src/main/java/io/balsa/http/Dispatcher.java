@@ -200,7 +200,7 @@ final class Dispatcher {
     private static void checkVersion(HttpVersion version) {
         if (version.majorVersion() != 1 || !version.protocolName().equals("HTTP")) {
             throw new Refused(Problem.of(
-                    Problem.VERSION_NOT_SUPPORTED, "this server speaks HTTP/1.1 and HTTP/1.0, not " + version));
+                    Problem.VERSION_NOT_SUPPORTED, "this server supports HTTP/1.1 and HTTP/1.0, not " + version));
         }
     }
 
@@ -222,19 +222,19 @@ final class Dispatcher {
         if (cause instanceof TooLongHttpLineException) {
             problem = Problem.of(
                             Problem.URI_TOO_LONG,
-                            "the request line has at most " + Limits.REQUEST_LINE_BYTES_MAX + " bytes")
+                            "the request line exceeds the limit of " + Limits.REQUEST_LINE_BYTES_MAX + " bytes")
                     .with("limit", Limits.REQUEST_LINE_BYTES_MAX);
         } else if (cause instanceof TooLongFrameException) {
             problem = Problem.of(
                             Problem.HEADERS_TOO_LARGE,
-                            "a request's header has at most " + Limits.HEADER_BYTES_MAX + " bytes")
+                            "the request headers exceed the limit of " + Limits.HEADER_BYTES_MAX + " bytes")
                     .with("limit", Limits.HEADER_BYTES_MAX);
         } else if (cause instanceof WrongScheme wrong) {
             server.log.warn(exchange.connection.peerHost(), exchange.connection.peerHost() + wrong.told());
             problem = Problem.badRequest(String.valueOf(wrong.getMessage()));
         } else {
             problem =
-                    Problem.badRequest("this is not an HTTP/1.1 request: " + (cause == null ? "" : cause.getMessage()));
+                    Problem.badRequest("malformed HTTP/1.1 request: " + (cause == null ? "" : cause.getMessage()));
         }
         exchange.send(problem);
     }

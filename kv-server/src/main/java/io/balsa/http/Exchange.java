@@ -94,11 +94,11 @@ public final class Exchange {
         RequestHead read = RequestHead.of(request);
         head = read;
         if (target.isEmpty() || target.charAt(0) != '/') {
-            throw new Refused(Problem.badRequest("the request target is a path that begins with a slash"));
+            throw new Refused(Problem.badRequest("the request target must be a path that begins with a slash"));
         }
         if (resource == null) {
             throw new Refused(Problem.of(
-                    Problem.NOT_FOUND, "there is nothing at this path; see /openapi.yaml, or /ui/ in a browser"));
+                    Problem.NOT_FOUND, "unknown path; see /openapi.yaml for the API, or open /ui/ in a browser"));
         }
         Parameters given = Parameters.of(target, pathEnd == target.length() ? -1 : pathEnd, routes);
         parameters = given;
@@ -110,7 +110,7 @@ public final class Exchange {
             header(Headers.ALLOW, allowed);
             throw new Refused(Problem.of(
                     Problem.METHOD_NOT_ALLOWED,
-                    asked.template + " understands " + allowed + ", not " + request.method()));
+                    asked.template + " supports " + allowed + ", not " + request.method()));
         }
         route = found;
         found.check(given, read);
@@ -390,7 +390,7 @@ public final class Exchange {
      */
     public void stream(int status, CharSequence contentType, ResponseStream.Source source) {
         if (answered) {
-            throw new IllegalStateException("the request has its answer");
+            throw new IllegalStateException("a response was already sent");
         }
         delegate(); // The connection is not idle, however long no piece comes.
         holdBackOthers();
@@ -490,6 +490,6 @@ public final class Exchange {
 
     /** Like {@code GET /v1/kv/{key}}. */
     public String routeName() {
-        return route == null ? "nothing that is served" : route.toString();
+        return route == null ? "unknown route" : route.toString();
     }
 }

@@ -128,9 +128,7 @@ public final class HttpServer {
         return vertx.deployVerticle(() -> new Opening(address), new DeploymentOptions().setInstances(instances))
                 .map(id -> port)
                 .recover(failure -> Future.failedFuture(new IOException(
-                        "cannot listen for clients on " + config.host() + ":" + port + ": "
-                                + SocketFailure.reason(failure)
-                                + "; is another server running there, or is the address not of this machine?",
+                        "cannot listen for clients on " + config.host() + ":" + port + ": " + SocketFailure.reason(failure) + "; check that the port is free and that the address belongs to this host",
                         failure)));
     }
 

@@ -49,9 +49,9 @@ public final class JsonBody {
         try (JsonParser parser = JsonText.parser(JSON, body)) {
             read.object(parser, List.of(known));
         } catch (JsonProcessingException notJson) {
-            throw new Refused(Problem.badRequest("the body is not JSON: " + SyntaxErrors.describe(notJson)));
+            throw new Refused(Problem.badRequest("the body is not valid JSON: " + SyntaxErrors.describe(notJson)));
         } catch (CharConversionException notText) {
-            throw new Refused(Problem.badRequest("the body is not UTF-8"));
+            throw new Refused(Problem.badRequest("the body is not valid UTF-8"));
         } catch (IOException impossible) {
             throw new IllegalStateException(impossible);
         }
@@ -67,7 +67,7 @@ public final class JsonBody {
             if (!known.contains(name)) {
                 String shown = name.substring(0, Math.min(name.length(), SHOWN_MAX));
                 throw new Refused(Problem.badRequest(
-                        "the field '" + shown + "' is not known; known are: " + String.join(", ", known)));
+                        "unknown field '" + shown + "'; supported fields: " + String.join(", ", known)));
             }
             members.put(name, value(parser));
         }
@@ -126,6 +126,6 @@ public final class JsonBody {
 
     /** The refusal of a body whose members do not fit, for its reader to throw. */
     public Refused bad() {
-        return new Refused(Problem.badRequest("the body is " + hint));
+        return new Refused(Problem.badRequest("the body must be " + hint));
     }
 }

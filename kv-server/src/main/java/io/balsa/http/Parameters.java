@@ -56,7 +56,7 @@ public final class Parameters {
             return;
         }
         if (++count > COUNT_MAX) {
-            throw bad("a request has at most " + COUNT_MAX + " parameters");
+            throw bad("a request can have at most " + COUNT_MAX + " parameters");
         }
         refuseDoubtfulPlus(raw, nameEnd, to, parameter);
         byte[] value = nameEnd == to
@@ -77,8 +77,7 @@ public final class Parameters {
         }
         int blank = raw.indexOf("%20", from);
         if (blank < 0 || blank >= to) {
-            throw bad("the parameter '" + parameter.name()
-                    + "' has a +, by which some mean a blank and some a plus: write %20 for a blank, %2B for a plus");
+            throw bad("the parameter '" + parameter.name() + "' contains an ambiguous '+': use %20 for a space or %2B for a plus sign");
         }
     }
 
@@ -128,7 +127,7 @@ public final class Parameters {
             return -1;
         }
         if (text.length() > 18 || !isDigits(text)) {
-            throw bad("the parameter '" + parameter.name() + "' is a revision, a number, not '" + text + "'");
+            throw bad("the parameter '" + parameter.name() + "' must be a revision number, not '" + text + "'");
         }
         return Long.parseLong(text);
     }
@@ -165,7 +164,7 @@ public final class Parameters {
         if (text.equals("false")) {
             return false;
         }
-        throw bad("the parameter '" + parameter.name() + "' is true or false, not '" + text + "'");
+        throw bad("the parameter '" + parameter.name() + "' must be true or false, not '" + text + "'");
     }
 
     /** A number from 1 to {@code max}. */
@@ -176,7 +175,7 @@ public final class Parameters {
         }
         int number = text.length() <= 9 && isDigits(text) ? Integer.parseInt(text) : -1;
         if (number < 1 || number > max) {
-            throw bad("the parameter '" + parameter.name() + "' is a number from 1 to " + max + ", not '" + text + "'");
+            throw bad("the parameter '" + parameter.name() + "' must be a number from 1 to " + max + ", not '" + text + "'");
         }
         return number;
     }
@@ -194,7 +193,7 @@ public final class Parameters {
         long millis =
                 !digits.isEmpty() && digits.length() <= 9 && isDigits(digits) ? Long.parseLong(digits) * unit : -1;
         if (millis < 1 || millis > max) {
-            throw bad("the parameter '" + parameter.name() + "' is a time like 500ms or 2s, up to " + max / 1000
+            throw bad("the parameter '" + parameter.name() + "' must be a duration such as 500ms or 2s, up to " + max / 1000
                     + "s, not '" + text + "'");
         }
         return millis;

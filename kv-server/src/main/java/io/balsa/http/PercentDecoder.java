@@ -28,18 +28,18 @@ public final class PercentDecoder {
                 value = at + 2 < to ? hex(raw.charAt(at + 1)) << 4 | hex(raw.charAt(at + 2)) : -1;
                 if (value < 0) {
                     throw new Refused(Problem.badRequest(
-                            what + " has a percent sign that is not followed by two hexadecimal digits; write %25"));
+                            what + " contains a percent sign that is not followed by two hexadecimal digits; use %25 for a literal percent sign"));
                 }
                 at += 2;
             } else if (c <= ' ' || c == 0x7f || c > 0xff) {
-                throw new Refused(Problem.badRequest(what + " has a character that must be percent-encoded"));
+                throw new Refused(Problem.badRequest(what + " contains a character that must be percent-encoded"));
             }
             bytes[length++] = (byte) value;
             ascii &= value < 0x80;
         }
         byte[] decoded = length == bytes.length ? bytes : Arrays.copyOf(bytes, length);
         if (!ascii && !Utf8.isValid(decoded)) {
-            throw new Refused(Problem.badRequest(what + " is not UTF-8"));
+            throw new Refused(Problem.badRequest(what + " is not valid UTF-8"));
         }
         return decoded;
     }

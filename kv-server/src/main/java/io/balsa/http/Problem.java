@@ -12,23 +12,23 @@ import org.jspecify.annotations.Nullable;
  * @param members further members of the document, in their order
  */
 public record Problem(Code code, String detail, boolean retryable, List<Member> members) {
-    public static final Code BAD_REQUEST = new Code(400, "bad_request", "The request is not valid");
-    public static final Code CROSS_SITE = new Code(403, "cross_site", "A page of another site sent this");
-    public static final Code NOT_FOUND = new Code(404, "not_found", "There is nothing at this path");
-    public static final Code TOO_LARGE = new Code(413, "too_large", "A limit is exceeded");
-    public static final Code BUSY = new Code(429, "busy", "The server has too much to do").afterAWhile();
+    public static final Code BAD_REQUEST = new Code(400, "bad_request", "Invalid request");
+    public static final Code CROSS_SITE = new Code(403, "cross_site", "Cross-site request rejected");
+    public static final Code NOT_FOUND = new Code(404, "not_found", "Not found");
+    public static final Code TOO_LARGE = new Code(413, "too_large", "Limit exceeded");
+    public static final Code BUSY = new Code(429, "busy", "The server is overloaded").afterAWhile();
     public static final Code STOPPING = new Code(503, "stopping", "The server is shutting down").afterAWhile();
 
-    static final Code METHOD_NOT_ALLOWED = new Code(405, "method_not_allowed", "The method does not fit the path");
+    static final Code METHOD_NOT_ALLOWED = new Code(405, "method_not_allowed", "Method not allowed");
     static final Code URI_TOO_LONG = new Code(414, "uri_too_long", "The request line is too long");
-    static final Code HEADERS_TOO_LARGE = new Code(431, "headers_too_large", "The request's header is too large");
+    static final Code HEADERS_TOO_LARGE = new Code(431, "headers_too_large", "The request headers are too large");
     static final Code VERSION_NOT_SUPPORTED =
-            new Code(505, "version_not_supported", "This version of HTTP is not spoken here");
+            new Code(505, "version_not_supported", "HTTP version not supported");
 
-    static final Code RESPONSE_DROPPED = new Code(503, "response_dropped", "There was no memory for the response")
+    static final Code RESPONSE_DROPPED = new Code(503, "response_dropped", "Insufficient memory for the response")
             .withOutcome(Outcome.UNKNOWN)
             .afterAWhile();
-    private static final Code INTERNAL = new Code(500, "internal", "The server failed");
+    private static final Code INTERNAL = new Code(500, "internal", "Internal server error");
     private static final Code INTERNAL_UNKNOWN = INTERNAL.withOutcome(Outcome.UNKNOWN);
 
     /** What became of the write that the request asked for. */
@@ -84,8 +84,8 @@ public record Problem(Code code, String detail, boolean retryable, List<Member> 
      * @param actual the size that was sent; negative: not known
      */
     public static Problem tooLarge(String what, long limit, long actual) {
-        String sent = actual < 0 ? "more was sent" : "this one has " + actual;
-        Problem problem = of(TOO_LARGE, what + " has at most " + limit + " bytes; " + sent)
+        String sent = actual < 0 ? "" : " (actual size: " + actual + ")";
+        Problem problem = of(TOO_LARGE, what + " exceeds the limit of " + limit + " bytes" + sent)
                 .with("limit", limit);
         return actual < 0 ? problem : problem.with("actual", actual);
     }
@@ -95,14 +95,14 @@ public record Problem(Code code, String detail, boolean retryable, List<Member> 
     }
 
     public static Problem stopping() {
-        return of(STOPPING, "this server is shutting down; ask another one").thatMayPass();
+        return of(STOPPING, "this server is shutting down; try another server").thatMayPass();
     }
 
     /** The server failed at something it should not have; {@code id} is in its log. */
     static Problem internal(String id, boolean mayBeApplied) {
         return of(
                 mayBeApplied ? INTERNAL_UNKNOWN : INTERNAL,
-                "the server failed unexpectedly; its log has the cause under " + id);
+                "unexpected server error; search the server log for " + id);
     }
 
     /** Says that the same request may succeed later, and that sending it again is safe. */

@@ -39,13 +39,13 @@ public final class RequestHead {
         if (count > Limits.HEADERS_MAX) {
             throw new Refused(Problem.of(
                             Problem.HEADERS_TOO_LARGE,
-                            "a request has at most " + Limits.HEADERS_MAX + " headers; this one has " + count)
+                            "a request can have at most " + Limits.HEADERS_MAX + " headers, not " + count)
                     .with("limit", Limits.HEADERS_MAX)
                     .with("actual", count));
         }
         boolean old = request.protocolVersion().equals(HttpVersion.HTTP_1_0);
         if (head.hosts > 1 || (head.hosts == 0 && !old)) {
-            throw bad("a request has one Host header; this one has " + head.hosts);
+            throw bad("a request must have exactly one Host header, not " + head.hosts);
         }
         head.expectsContinue &= !old; // Its client does not know the answer 100 (RFC 9110, 10.1.1).
         return head;
@@ -173,7 +173,7 @@ public final class RequestHead {
             case 15 -> {
                 if (name.equalsIgnoreCase("Idempotency-Key")) {
                     if (idempotencyKey != null) {
-                        throw bad("the Idempotency-Key header is there twice");
+                        throw bad("duplicate Idempotency-Key header");
                     }
                     idempotencyKey = value;
                 }
@@ -194,7 +194,7 @@ public final class RequestHead {
         for (int i = 0; i < host.length(); i++) {
             char c = host.charAt(i);
             if (c <= ' ' || c == '/' || c == '?' || c == '#' || c == '@' || c == '\\') {
-                throw bad("the Host header is a name or an address, with or without a port");
+                throw bad("the Host header must be a host name or an IP address, with an optional port");
             }
         }
     }
@@ -215,7 +215,7 @@ public final class RequestHead {
             ifNoneMatch = ifNoneMatch == null ? value : ifNoneMatch + "," + value;
         } else if (name.equalsIgnoreCase("Authorization")) {
             if (authorization != null) {
-                throw bad("the Authorization header is there twice");
+                throw bad("duplicate Authorization header");
             }
             authorization = value;
         } else if (name.equalsIgnoreCase("Content-Range")) {
@@ -230,7 +230,7 @@ public final class RequestHead {
             ifMatch = ifMatch == null ? value : ifMatch + "," + value;
         } else if (name.equalsIgnoreCase("If-Fence")) {
             if (ifFence != null) {
-                throw bad("the If-Fence header is there twice; a write has one fence");
+                throw bad("duplicate If-Fence header; a write accepts only one fencing token");
             }
             ifFence = value;
         }
@@ -238,14 +238,14 @@ public final class RequestHead {
 
     private void expect(String value) {
         if (!value.equalsIgnoreCase("100-continue")) {
-            throw bad("the only expectation that is known is 100-continue");
+            throw bad("the Expect header supports only 100-continue");
         }
         expectsContinue = true;
     }
 
     private void transferEncoding(String value) {
         if (chunked || !value.equalsIgnoreCase("chunked")) {
-            throw bad("the only transfer encoding that is known is chunked, once");
+            throw bad("Transfer-Encoding must be chunked, and may appear only once");
         }
         chunked = true;
     }
@@ -254,13 +254,13 @@ public final class RequestHead {
         try {
             return Long.parseLong(value);
         } catch (NumberFormatException notANumber) {
-            throw bad("the Content-Length is not a number");
+            throw bad("Content-Length must be a number");
         }
     }
 
     private static long revision(String value) {
         if (!value.matches("[0-9]{1,18}")) {
-            throw bad("Idempotency-Since is a revision of the store, as Kv-Revision tells it");
+            throw bad("Idempotency-Since must be a revision number, as returned in the Kv-Revision header");
         }
         return Long.parseLong(value);
     }

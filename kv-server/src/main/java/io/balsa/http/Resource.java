@@ -40,7 +40,7 @@ final class Resource {
 
     void add(Route route) {
         if (route(route.method) != null) {
-            throw new IllegalArgumentException(route + " is there twice");
+            throw new IllegalArgumentException(route + " is registered twice");
         }
         routes.add(route);
     }
@@ -75,7 +75,7 @@ final class Resource {
             return this;
         }
         if (named == null) {
-            throw new Refused(Problem.badRequest(variable + " is both in the path and in the query"));
+            throw new Refused(Problem.badRequest(variable + " is specified in both the path and the query"));
         }
         return named;
     }

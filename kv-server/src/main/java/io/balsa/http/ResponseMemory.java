@@ -82,7 +82,7 @@ public final class ResponseMemory {
 
     /** Returns the error for a read whose response does not fit. */
     public Problem busy() {
-        return Problem.of(Problem.BUSY, "the memory for responses is in use (limit responseBytes); retry shortly")
+        return Problem.of(Problem.BUSY, "response memory is exhausted (limit responseBytes); retry shortly")
                 .thatMayPass()
                 .with("limit", unsentBytesMax);
     }
@@ -91,8 +91,7 @@ public final class ResponseMemory {
     Problem dropped() {
         return Problem.of(
                         Problem.RESPONSE_DROPPED,
-                        "the request was executed, but the memory for responses is in use (limit responseBytes);"
-                                + " a retry with the same Idempotency-Key returns its result")
+                        "the request was executed, but response memory is exhausted (limit responseBytes);" + " a retry with the same Idempotency-Key returns its result")
                 .with("limit", unsentBytesMax);
     }
 

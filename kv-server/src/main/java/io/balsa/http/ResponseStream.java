@@ -63,7 +63,7 @@ public final class ResponseStream {
      */
     public void write(ByteBuffer piece) {
         if (!begun) {
-            throw new IllegalStateException("a stream waits for Source.proceed");
+            throw new IllegalStateException("the stream cannot be used before Source.proceed is called");
         }
         if (!over && piece.hasRemaining()) { // An empty chunk would be the last one.
             ByteBuf content = Unpooled.wrappedBuffer(piece);
@@ -80,7 +80,7 @@ public final class ResponseStream {
     /** There are no more pieces. */
     public void end() {
         if (!begun) {
-            throw new IllegalStateException("a stream waits for Source.proceed");
+            throw new IllegalStateException("the stream cannot be used before Source.proceed is called");
         }
         if (!over) {
             connection.write(LastHttpContent.EMPTY_LAST_CONTENT);

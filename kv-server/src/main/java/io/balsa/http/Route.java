@@ -130,17 +130,17 @@ public final class Route {
         String stranger = given.isEmpty() ? null : given.anyBut(parameters, resource.parameter());
         if (stranger != null) {
             throw new Refused(Problem.badRequest(
-                    "the parameter '" + stranger + "' is not known to " + this + "; known are: " + knownParameters()));
+                    "unknown parameter '" + stranger + "' for " + this + "; supported parameters: " + knownParameters()));
         }
         Parameter repeated = given.repeatedBut(repeatable);
         if (repeated != null) {
-            throw new Refused(Problem.badRequest("the parameter '" + repeated.name() + "' is there twice"));
+            throw new Refused(Problem.badRequest("duplicate parameter '" + repeated.name() + "'"));
         }
         if (!takesBody && head.hasBody()) {
-            throw new Refused(Problem.badRequest(this + " takes no body"));
+            throw new Refused(Problem.badRequest(this + " does not accept a body"));
         }
         if (!takesFence && head.ifFence() != null) {
-            throw new Refused(Problem.badRequest(this + " takes no If-Fence: that guards writes of keys"));
+            throw new Refused(Problem.badRequest(this + " does not accept If-Fence, which applies only to key writes"));
         }
     }
 

@@ -66,7 +66,7 @@ final class StrictDecoder extends VertxInternals.RequestDecoder {
             inBody = true;
             if (folded && message.decoderResult().isSuccess()) {
                 message.setDecoderResult(DecoderResult.failure(
-                        new IllegalArgumentException("a header continues on the next line; write it on one")));
+                        new IllegalArgumentException("folded header lines are not supported; put each header on one line")));
             }
             folded = false;
             atLineStart = false;

@@ -25,16 +25,15 @@ final class WrongScheme extends Exception {
     private static WrongScheme plain() {
         return new WrongScheme(
                 "this port speaks HTTPS: use https:// instead of http://",
-                " speaks plain HTTP to a port of HTTPS; it is told to use https://");
+                " sent plain HTTP to an HTTPS port; the client must use https://");
     }
 
     /** What stands for the TLS handshake of a client: its answer is plain text, which TLS libraries know how to name. */
     static HttpRequest request() {
         HttpRequest request = new DefaultFullHttpRequest(HttpVersion.HTTP_1_1, HttpMethod.GET, "/");
         request.setDecoderResult(DecoderResult.failure(new WrongScheme(
-                "this port speaks plain HTTP: use http:// instead of https://",
-                " speaks TLS to a port that has none: let it use http://, or start this server with --tls-cert and"
-                        + " --tls-key")));
+                "this port uses plain HTTP: use http:// instead of https://",
+                " attempted TLS on a plain HTTP port; use http:// in the client, or " + "start this server with --tls-cert and --tls-key")));
         return request;
     }
 

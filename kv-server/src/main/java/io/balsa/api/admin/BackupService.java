@@ -97,7 +97,7 @@ public final class BackupService implements Service {
 
     private void send(Exchange exchange, Backups.@Nullable Reading reading) {
         if (reading == null) {
-            exchange.send(Problem.busy("this server is making another backup", 1, 2));
+            exchange.send(Problem.busy("another backup is already in progress on this server", 1, 2));
             return;
         }
         exchange.concerns("all data at index " + reading.index());

@@ -92,7 +92,7 @@ public final class UiService implements Service {
     private record Found(@Nullable File file) {}
 
     private static Refused notThere() {
-        return new Refused(Problem.of(Problem.NOT_FOUND, "the dashboard has no such file; it begins at /ui/"));
+        return new Refused(Problem.of(Problem.NOT_FOUND, "dashboard file not found; the dashboard is at /ui/"));
     }
 
     private static void send(Exchange exchange, File file) {

@@ -89,8 +89,7 @@ public final class AccessService implements Service {
     private static String name(Exchange exchange) {
         String name = exchange.rawVariable();
         if (!Role.isName(name)) {
-            throw new Refused(Problem.badRequest("a user or role is named by 1 to " + Role.NAME_BYTES_MAX
-                    + " letters, digits, dots, hyphens, underscores and @"));
+            throw new Refused(Problem.badRequest("a user or role name must have 1 to " + Role.NAME_BYTES_MAX + " characters: letters, digits, dots, hyphens, underscores or @"));
         }
         exchange.concerns(name);
         return name;
@@ -99,7 +98,7 @@ public final class AccessService implements Service {
     private static long token(Exchange exchange) {
         String id = exchange.rawVariable();
         if (!id.matches("[0-9a-f]{16}")) {
-            throw new Refused(Problem.badRequest("a token's id has 16 hexadecimal digits, as its user shows it"));
+            throw new Refused(Problem.badRequest("a token id must have 16 hexadecimal digits; list the user's tokens to find it"));
         }
         exchange.concerns(id);
         return HexFormat.fromHexDigitsToLong(id);
@@ -126,8 +125,8 @@ public final class AccessService implements Service {
     }
 
     private void turn(Exchange exchange) {
-        exchange.readBody(Limits.REQUEST_BYTES_MAX, "a request", body -> {
-            JsonBody json = JsonBody.read(body, "like {\"enabled\":true}", "enabled");
+        exchange.readBody(Limits.REQUEST_BYTES_MAX, "the request body", body -> {
+            JsonBody json = JsonBody.read(body, "a JSON object such as {\"enabled\":true}", "enabled");
             if (!json.has("enabled")) {
                 throw json.bad();
             }
@@ -165,7 +164,7 @@ public final class AccessService implements Service {
         String user = name(exchange);
         exchange.readBody(
                 Limits.REQUEST_BYTES_MAX,
-                "a request",
+                "the request body",
                 body -> newToken(exchange, user, TokenJson.read(body, System.currentTimeMillis())));
     }
 
@@ -199,7 +198,7 @@ public final class AccessService implements Service {
 
     private void putRole(Exchange exchange) {
         String name = name(exchange);
-        exchange.readBody(Limits.REQUEST_BYTES_MAX, "a request", body -> {
+        exchange.readBody(Limits.REQUEST_BYTES_MAX, "the request body", body -> {
             Role role = RoleJson.role(name, body);
             write(exchange, new AccessCommand.PutRole(role), result -> send(exchange, status(result), role));
         });
@@ -219,7 +218,7 @@ public final class AccessService implements Service {
 
     private void putUser(Exchange exchange) {
         String name = name(exchange);
-        exchange.readBody(Limits.REQUEST_BYTES_MAX, "a request", body -> {
+        exchange.readBody(Limits.REQUEST_BYTES_MAX, "the request body", body -> {
             List<String> roles = RoleJson.roles(body);
             AccessCommand command;
             try {
@@ -259,7 +258,7 @@ public final class AccessService implements Service {
             AccessCommand fallback,
             Consumer<Outcome.AccessChanged.Result> done) {
         if (exchange.head().idempotencyKey() != null) {
-            throw new Refused(Problem.badRequest("an Idempotency-Key is for writes of keys, leases and locks"));
+            throw new Refused(Problem.badRequest("Idempotency-Key is supported only for writes to keys, leases and locks"));
         }
         authorizer.operates(
                 exchange,

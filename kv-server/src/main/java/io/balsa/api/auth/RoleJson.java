@@ -66,9 +66,9 @@ final class RoleJson {
             }
             return read;
         } catch (JsonProcessingException notJson) {
-            throw new Refused(Problem.badRequest("the body is not JSON: " + SyntaxErrors.describe(notJson)));
+            throw new Refused(Problem.badRequest("the body is not valid JSON: " + SyntaxErrors.describe(notJson)));
         } catch (CharConversionException notText) {
-            throw new Refused(Problem.badRequest("the body is not UTF-8"));
+            throw new Refused(Problem.badRequest("the body is not valid UTF-8"));
         } catch (IllegalArgumentException beyondLimits) {
             throw new Refused(Problem.badRequest(String.valueOf(beyondLimits.getMessage())));
         } catch (IOException impossible) {
@@ -182,7 +182,7 @@ final class RoleJson {
     }
 
     private Refused bad() {
-        return new Refused(Problem.badRequest("the body is like " + like));
+        return new Refused(Problem.badRequest("the body must be a JSON object such as " + like));
     }
 
     /** Writes the members of a role. */

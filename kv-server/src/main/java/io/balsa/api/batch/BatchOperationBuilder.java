@@ -128,19 +128,19 @@ final class BatchOperationBuilder {
         JsonToken token = json.currentToken();
         if (member == Member.IF_MATCH) {
             ifMatch = condition(json);
-            return ifMatch == null ? "is a modRevision (a number) or \"*\"" : null;
+            return ifMatch == null ? "must be a modRevision (a number) or \"*\"" : null;
         }
         if (member == Member.IF_NONE_MATCH) {
             ifNoneMatch = condition(json);
-            return ifNoneMatch == null ? "is a modRevision (a number) or \"*\"" : null;
+            return ifNoneMatch == null ? "must be a modRevision (a number) or \"*\"" : null;
         }
         if (member == Member.LEASE) {
             boolean isNumber = token == JsonToken.VALUE_NUMBER_INT;
             lease = isNumber ? json.getLongValue() : 0;
-            return lease > 0 ? null : "is the number of a lease";
+            return lease > 0 ? null : "must be a lease id";
         }
         if (token != JsonToken.VALUE_STRING) {
-            return "is a string";
+            return "must be a string";
         }
         switch (member) {
             case KEY -> key = text(json);
@@ -150,12 +150,12 @@ final class BatchOperationBuilder {
             case FENCE -> fence = json.getText();
             case ENCODING -> {
                 base64 = json.getText().equals("base64");
-                return base64 || json.getText().equals("utf8") ? null : "is \"utf8\" or \"base64\"";
+                return base64 || json.getText().equals("utf8") ? null : "must be \"utf8\" or \"base64\"";
             }
             default -> {
                 Op named = named(json.getText());
                 op = named == null ? op : named;
-                return named == null ? "is \"put\", \"get\", \"delete\" or \"keepalive\"" : null;
+                return named == null ? "must be \"put\", \"get\", \"delete\" or \"keepalive\"" : null;
             }
         }
         return null;
@@ -191,14 +191,14 @@ final class BatchOperationBuilder {
     String complaint() {
         boolean aboutKey = op != Op.KEEPALIVE;
         if (!seen.contains(Member.OP) || !seen.contains(aboutKey ? Member.KEY : Member.LEASE)) {
-            return aboutKey ? "an operation has 'op' and 'key'" : "a keepalive has a 'lease'";
+            return aboutKey ? "an operation requires 'op' and 'key'" : "a keepalive requires 'lease'";
         }
         if (op == Op.PUT && !seen.contains(Member.VALUE)) {
-            return "a put has a 'value'";
+            return "a put requires 'value'";
         }
         for (Member member : seen) {
             if (!op.members.contains(member)) {
-                return "a " + op.name().toLowerCase(Locale.ROOT) + " has no '" + member.text + "'";
+                return "a " + op.name().toLowerCase(Locale.ROOT) + " does not accept '" + member.text + "'";
             }
         }
         return null;
@@ -219,7 +219,7 @@ final class BatchOperationBuilder {
         }
         Key checked = KeyService.key(unicode(key, "the key"));
         if (impossibleRevision) {
-            throw bad("a modRevision in ifMatch or ifNoneMatch is positive; ifNoneMatch \"*\" of a put creates only");
+            throw bad("a modRevision in ifMatch or ifNoneMatch must be positive; to create a " + "key only if it is absent, use ifNoneMatch \"*\"");
         }
         Precondition condition = ifMatch == null ? Precondition.NONE : ifMatch;
         if (op == Op.GET) {
@@ -238,17 +238,17 @@ final class BatchOperationBuilder {
             return hasLease ? new Command.Attached(lease, 0, put) : put;
         }
         if (hasLease) {
-            throw bad("a key has a ttl of its own or the lease of others, not both");
+            throw bad("'ttl' and 'lease' cannot be combined");
         }
         return new Command.Attached(0, LeaseParameters.ttlMillis(ttl), put);
     }
 
     private Precondition ofCreate() {
         if (ifMatch != null) {
-            throw bad("ifMatch and ifNoneMatch contradict each other; send one of them");
+            throw bad("ifMatch and ifNoneMatch cannot be combined");
         }
         if (ifNoneMatch != Precondition.PRESENT) {
-            throw bad("ifNoneMatch of a write is \"*\" (create only)");
+            throw bad("ifNoneMatch must be \"*\" (create only) for a write");
         }
         return Precondition.ABSENT;
     }
@@ -260,11 +260,11 @@ final class BatchOperationBuilder {
             try {
                 bytes = Base64.getDecoder().decode(text);
             } catch (IllegalArgumentException malformed) {
-                throw bad("the value is not base64: " + malformed.getMessage());
+                throw bad("the value is not valid base64: " + malformed.getMessage());
             }
         }
         if (bytes.length > KeyService.VALUE_BYTES_MAX) {
-            throw new Refused(Problem.tooLarge("a value", KeyService.VALUE_BYTES_MAX, bytes.length));
+            throw new Refused(Problem.tooLarge("the value", KeyService.VALUE_BYTES_MAX, bytes.length));
         }
         return bytes;
     }
@@ -286,7 +286,7 @@ final class BatchOperationBuilder {
 
     private static byte[] unicode(byte @Nullable [] text, String what) {
         if (text == null) {
-            throw bad(what + " is not Unicode: half of a surrogate pair is missing");
+            throw bad(what + " is not valid Unicode: it contains an unpaired surrogate");
         }
         return text;
     }

@@ -43,9 +43,9 @@ public final class BatchReader {
         try (JsonParser json = parser(body)) {
             return new BatchReader(json).document();
         } catch (JsonProcessingException notJson) {
-            throw bad("the body is not JSON: " + SyntaxErrors.describe(notJson));
+            throw bad("the body is not valid JSON: " + SyntaxErrors.describe(notJson));
         } catch (CharConversionException notText) {
-            throw bad("the body is not UTF-8");
+            throw bad("the body is not valid UTF-8");
         } catch (IOException impossible) {
             throw new IllegalStateException(impossible);
         }
@@ -57,30 +57,30 @@ public final class BatchReader {
 
     private List<BatchOperation> document() throws IOException {
         if (json.nextToken() != JsonToken.START_OBJECT) {
-            throw bad("the body is like {\"operations\":[{\"op\":\"get\",\"key\":\"a\"}]}");
+            throw bad("the body must be a JSON object such as {\"operations\":[{\"op\":\"get\",\"key\":\"a\"}]}");
         }
         List<BatchOperation> operations = null;
         while (json.nextToken() == JsonToken.FIELD_NAME) {
             if (!json.currentName().equals("operations")) {
-                throw bad("the member '" + shown(json.currentName()) + "' is not known; known is: operations");
+                throw bad("unknown field '" + shown(json.currentName()) + "'; supported fields: operations");
             }
             if (operations != null) {
-                throw bad("the member 'operations' is there twice");
+                throw bad("duplicate field 'operations'");
             }
             operations = operations();
         }
         if (operations == null) {
-            throw bad("the member 'operations' is missing");
+            throw bad("missing field 'operations'");
         }
         if (json.nextToken() != null) {
-            throw bad("something follows behind the batch");
+            throw bad("unexpected content after the batch");
         }
         return operations;
     }
 
     private List<BatchOperation> operations() throws IOException {
         if (json.nextToken() != JsonToken.START_ARRAY) {
-            throw bad("'operations' is an array");
+            throw bad("'operations' must be an array");
         }
         List<BatchOperation> operations = new ArrayList<>();
         while (json.nextToken() != JsonToken.END_ARRAY) {
@@ -99,17 +99,17 @@ public final class BatchReader {
     /** Reads one operation into the draft; what is wrong with its shape, or null. */
     private @Nullable String operation() throws IOException {
         if (json.currentToken() != JsonToken.START_OBJECT) {
-            return "an operation is an object";
+            return "an operation must be an object";
         }
         draft.clear();
         while (json.nextToken() == JsonToken.FIELD_NAME) {
             String name = json.currentName();
             BatchOperationBuilder.Member member = BatchOperationBuilder.Member.named(name);
             if (member == null) {
-                return "the member '" + shown(name) + "' is not known";
+                return "unknown field '" + shown(name) + "'";
             }
             if (!draft.isNew(member)) {
-                return "the member '" + name + "' is there twice";
+                return "duplicate field '" + name + "'";
             }
             json.nextToken();
             String complaint = draft.read(member, json);

@@ -64,10 +64,9 @@ public final class BatchService implements Service {
         RequestHead head = exchange.head();
         if (head.ifMatch() != null || head.ifNoneMatch() != null || head.idempotencyKey() != null) {
             throw new Refused(Problem.badRequest(
-                    "If-Match, If-None-Match and Idempotency-Key belong to one operation; say ifMatch, ifNoneMatch and"
-                            + " idempotencyKey there"));
+                    "a batch does not accept the If-Match, If-None-Match and Idempotency-Key headers; " + "set ifMatch, ifNoneMatch or idempotencyKey on each operation"));
         }
-        exchange.readBody(BYTES_MAX, "a batch", body -> start(exchange, body));
+        exchange.readBody(BYTES_MAX, "the batch", body -> start(exchange, body));
     }
 
     private void start(Exchange exchange, ByteBuffer body) {

@@ -74,8 +74,7 @@ public final class ElectionService implements Service {
             if (story == null) {
                 throw new Refused(Problem.of(
                         Problem.NOT_FOUND,
-                        "no server that can be reached knows of an election of term " + term
-                                + "; each keeps the last 1,000"));
+                        "no reachable server has a record of an election in term " + term + "; each server keeps the last 1,000 elections"));
             }
             summary(json, story);
             json.beginArray("nodes");
@@ -86,7 +85,7 @@ public final class ElectionService implements Service {
 
     private static long termOf(String term) {
         if (!term.matches("[0-9]{1,18}")) {
-            throw new Refused(Problem.badRequest("a term is a number, not '" + term + "'"));
+            throw new Refused(Problem.badRequest("the term must be a number, not '" + term + "'"));
         }
         return Long.parseLong(term);
     }
@@ -106,7 +105,7 @@ public final class ElectionService implements Service {
             return;
         }
         if (underWay >= AT_ONCE_MAX) {
-            throw new Refused(Problem.busy("too many requests for elections are under way", AT_ONCE_MAX, underWay));
+            throw new Refused(Problem.busy("too many election history requests are in flight", AT_ONCE_MAX, underWay));
         }
         List<NodeId> others = status.members().stream()
                 .map(NodeStatus.Member::id)

@@ -39,7 +39,7 @@ public final class LeaderService implements Service {
     }
 
     private void transfer(Exchange exchange) {
-        exchange.readBody(Limits.REQUEST_BYTES_MAX, "a request", body -> {
+        exchange.readBody(Limits.REQUEST_BYTES_MAX, "the request body", body -> {
             NodeId target = target(body);
             if (target != null) {
                 exchange.concerns(target.toString());
@@ -60,7 +60,7 @@ public final class LeaderService implements Service {
         if (!body.hasRemaining()) {
             return null;
         }
-        String target = JsonBody.read(body, "empty or like {\"target\":\"n2\"}", "target")
+        String target = JsonBody.read(body, "empty or a JSON object such as {\"target\":\"n2\"}", "target")
                 .text("target");
         return target == null ? null : MemberService.nodeId(target);
     }

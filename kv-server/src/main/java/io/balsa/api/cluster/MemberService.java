@@ -154,7 +154,7 @@ public final class MemberService implements Service {
     }
 
     private void add(Exchange exchange) {
-        exchange.readBody(Limits.REQUEST_BYTES_MAX, "a request", body -> add(exchange, body));
+        exchange.readBody(Limits.REQUEST_BYTES_MAX, "the request body", body -> add(exchange, body));
     }
 
     private void add(Exchange exchange, ByteBuffer body) {
@@ -174,7 +174,7 @@ public final class MemberService implements Service {
         }
         if (status.membership().contains(draft.id())) {
             responses.raftHeaders(exchange, status.leader(), status.term());
-            exchange.send(Problem.of(Problems.MEMBER_EXISTS, draft.id() + " is a member already"));
+            exchange.send(Problem.of(Problems.MEMBER_EXISTS, draft.id() + " is already a member"));
             return;
         }
         exchange.delegate();
@@ -264,8 +264,7 @@ public final class MemberService implements Service {
 
     /** What {@code POST /v1/cluster/members} asks for. */
     private record Draft(NodeId id, String address, boolean promote) {
-        private static final String LIKE = "like {\"id\":\"n4\",\"raftAddress\":\"10.0.0.4:9081\"},"
-                + " with \"promote\":false for a server that shall stay a learner";
+        private static final String LIKE = "a JSON object such as {\"id\":\"n4\",\"raftAddress\":\"10.0.0.4:9081\"}; " + "add \"promote\":false to keep the server a learner";
 
         static Draft of(ByteBuffer body) {
             JsonBody json = JsonBody.read(body, LIKE, "id", "raftAddress", "promote");

@@ -38,7 +38,7 @@ public final class ProbeService implements Service {
     private void livez(Exchange exchange) {
         long ageMillis = lastTurnAgeMillis.getAsLong();
         boolean lives = ageMillis <= TURN_AGE_MILLIS_MAX;
-        answer(exchange, lives, lives ? "ok\n" : "stuck: the last turn ended " + ageMillis + " ms ago\n");
+        answer(exchange, lives, lives ? "ok\n" : "stuck: the Raft loop last ran " + ageMillis + " ms ago\n");
     }
 
     private void readyz(Exchange exchange) {
@@ -53,10 +53,10 @@ public final class ProbeService implements Service {
         boolean ready = serves && hasLeader && caughtUp && hasJoined;
         StringBuilder text = new StringBuilder();
         if (verbose) {
-            check(text, serves, "the last turn ended " + ageMillis + " ms ago");
-            check(text, hasLeader, hasLeader ? status.leader() + " leads in term " + status.term() : "no leader");
+            check(text, serves, "the Raft loop last ran " + ageMillis + " ms ago");
+            check(text, hasLeader, hasLeader ? status.leader() + " is the leader in term " + status.term() : "no leader");
             check(text, caughtUp, unapplied + " committed entries are not applied yet");
-            check(text, hasJoined, hasJoined ? "it has joined the cluster" : "it has not finished joining the cluster");
+            check(text, hasJoined, hasJoined ? "this server has joined the cluster" : "this server has not finished joining the cluster");
         }
         text.append(ready ? "ready\n" : "not ready\n");
         answer(exchange, ready, text.toString());

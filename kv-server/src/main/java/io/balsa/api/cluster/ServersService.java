@@ -36,7 +36,7 @@ public final class ServersService implements Service {
 
     private void list(Exchange exchange) {
         if (underWay >= AT_ONCE_MAX) {
-            throw new Refused(Problem.busy("too many requests for all servers are under way", AT_ONCE_MAX, underWay));
+            throw new Refused(Problem.busy("too many server status requests are in flight", AT_ONCE_MAX, underWay));
         }
         NodeStatus status = responses.node.status();
         List<NodeId> asked = status.members().stream()

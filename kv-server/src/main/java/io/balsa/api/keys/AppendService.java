@@ -43,22 +43,22 @@ public final class AppendService implements Service {
     private void begin(Exchange exchange) {
         byte[] prefix = exchange.variable();
         if (prefix.length == 0) {
-            throw new Refused(Problem.badRequest("the prefix is empty; append to one like 'queue/'"));
+            throw new Refused(Problem.badRequest("the prefix is empty; append to a prefix such as 'queue/'"));
         }
         if (prefix.length > Command.Append.PREFIX_BYTES_MAX) {
             throw new Refused(
-                    Problem.tooLarge("the prefix of an append", Command.Append.PREFIX_BYTES_MAX, prefix.length));
+                    Problem.tooLarge("the append prefix", Command.Append.PREFIX_BYTES_MAX, prefix.length));
         }
         RequestHead head = exchange.head();
         if (head.ifMatch() != null || head.ifNoneMatch() != null) {
-            throw new Refused(Problem.badRequest("an append makes a new key: no If-Match or If-None-Match fits it"));
+            throw new Refused(Problem.badRequest("an append always creates a new key, so it does not accept If-Match or If-None-Match"));
         }
         if (head.isPartial()) {
             throw new Refused(
-                    Problem.badRequest("a Content-Range says that this is a part; a value is written as a whole"));
+                    Problem.badRequest("Content-Range is not supported: send the complete value"));
         }
         Key key = Key.of(prefix);
-        exchange.readBody(KeyService.VALUE_BYTES_MAX, "a value", value -> append(exchange, key, value));
+        exchange.readBody(KeyService.VALUE_BYTES_MAX, "the value", value -> append(exchange, key, value));
     }
 
     private void append(Exchange exchange, Key prefix, ByteBuffer value) {

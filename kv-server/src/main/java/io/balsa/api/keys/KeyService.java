@@ -67,24 +67,24 @@ public final class KeyService implements Service {
     /** Throws {@link Refused} when it is too short or too long. */
     public static Key key(byte[] bytes) {
         if (bytes.length == 0) {
-            throw new Refused(Problem.badRequest("the key is empty; to list keys, leave out the last slash"));
+            throw new Refused(Problem.badRequest("the key is empty; to list keys, omit the trailing slash"));
         }
         if (bytes.length > Key.BYTES_MAX) {
-            throw new Refused(Problem.tooLarge("a key", Key.BYTES_MAX, bytes.length));
+            throw new Refused(Problem.tooLarge("the key", Key.BYTES_MAX, bytes.length));
         }
         return Key.of(bytes);
     }
 
     private void put(Exchange exchange) {
         Key key = key(exchange.variable());
-        exchange.readBody(VALUE_BYTES_MAX, "a value", value -> put(exchange, key, value));
+        exchange.readBody(VALUE_BYTES_MAX, "the value", value -> put(exchange, key, value));
     }
 
     private void put(Exchange exchange, Key key, ByteBuffer value) {
         RequestHead head = exchange.head();
         if (head.isPartial()) {
             throw new Refused(
-                    Problem.badRequest("a Content-Range says that this is a part; a value is written as a whole"));
+                    Problem.badRequest("Content-Range is not supported: send the complete value"));
         }
         Precondition condition = Conditions.ofWrite(head, true);
         boolean previous = exchange.parameters().flag(PREV);

@@ -75,7 +75,7 @@ public final class RangeService implements Service {
             for (Parameter parameter : new Parameter[] {CURSOR, LIMIT, KEYS, REVERSE, DELIMITER}) {
                 if (parameters.has(parameter)) {
                     throw new Refused(Problem.badRequest(
-                            "the parameter 'count' does not go together with '" + parameter.name() + "'"));
+                            "the parameter 'count' cannot be combined with '" + parameter.name() + "'"));
                 }
             }
             Read.start(responses, exchange, new Query.Count(range, COUNT_MAX), RangeService::counted);
@@ -105,7 +105,7 @@ public final class RangeService implements Service {
             return null;
         }
         if (delimiter.length > DELIMITER_BYTES_MAX) {
-            throw new Refused(Problem.tooLarge("a delimiter", DELIMITER_BYTES_MAX, delimiter.length));
+            throw new Refused(Problem.tooLarge("the delimiter", DELIMITER_BYTES_MAX, delimiter.length));
         }
         return delimiter;
     }
@@ -139,7 +139,7 @@ public final class RangeService implements Service {
 
     private static void refuseIfMatch(Exchange exchange) {
         if (exchange.head().ifMatch() != null) {
-            throw new Refused(Problem.badRequest("If-Match is about one key, not a range"));
+            throw new Refused(Problem.badRequest("If-Match applies only to a single key, not to a range"));
         }
     }
 
@@ -192,13 +192,13 @@ public final class RangeService implements Service {
         Parameters parameters = exchange.parameters();
         refuseIfMatch(exchange);
         if (exchange.head().ifNoneMatch() != null) {
-            throw new Refused(Problem.badRequest("If-None-Match is about one key, not a range"));
+            throw new Refused(Problem.badRequest("If-None-Match applies only to a single key, not to a range"));
         }
         KeyRange range = range(parameters);
         if (range.start().length == 0 && range.end() == null) {
             throw new Refused(
                     Problem.badRequest(
-                            "this would delete every key; say which ones by 'prefix', or by 'start' and 'end', or one by 'key'"));
+                            "this request would delete every key; select keys with 'prefix', 'start' and 'end', or 'key'"));
         }
         exchange.admit();
         Write.start(responses, exchange, null, new Command.DeleteRange(range, DELETE_KEYS_MAX), Precondition.NONE);

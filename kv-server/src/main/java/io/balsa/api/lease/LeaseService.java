@@ -55,12 +55,12 @@ public final class LeaseService implements Service {
     }
 
     private void grant(Exchange exchange) {
-        exchange.readBody(Limits.REQUEST_BYTES_MAX, "a request", body -> grant(exchange, body));
+        exchange.readBody(Limits.REQUEST_BYTES_MAX, "the request body", body -> grant(exchange, body));
     }
 
     private void grant(Exchange exchange, ByteBuffer body) {
         long ttlMillis = LeaseParameters.ttlMillis(
-                JsonBody.read(body, "like {\"ttl\":\"30s\"}", "ttl").requiredText("ttl"));
+                JsonBody.read(body, "a JSON object such as {\"ttl\":\"30s\"}", "ttl").requiredText("ttl"));
         Write.start(responses, exchange, new LeaseCommand.Grant(ttlMillis), outcome -> granted(exchange, 201, outcome));
     }
 

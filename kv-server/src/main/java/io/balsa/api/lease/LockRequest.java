@@ -42,7 +42,7 @@ final class LockRequest {
         this.queues = parameters.flag(QUEUE);
         if (queues && parameters.has(WAIT)) {
             throw new Refused(Problem.badRequest(
-                    "the parameter 'queue' does not go together with 'wait'; wait with GET and 'place'"));
+                    "the parameter 'queue' cannot be combined with 'wait'; join the queue first, " + "then wait with a GET request and the parameter 'place'"));
         }
         // Whoever queues is there for a ttl, like the holder, unless he keeps his place alive.
         this.waitMillis = queues ? 1 : parameters.millis(WAIT, 0, LeaseCommand.WAIT_MILLIS_MAX);
@@ -50,7 +50,7 @@ final class LockRequest {
 
     /** Asks for the lock as {@code body} says. Throws {@link Refused}. */
     static void start(Responses responses, Exchange exchange, Key name, ByteBuffer body) {
-        JsonBody members = JsonBody.read(body, "like {\"ttl\":\"15s\",\"value\":\"10.0.0.7:80\"}", "ttl", "value");
+        JsonBody members = JsonBody.read(body, "a JSON object such as {\"ttl\":\"15s\",\"value\":\"10.0.0.7:80\"}", "ttl", "value");
         long ttlMillis = LeaseParameters.ttlMillis(members.requiredText("ttl"));
         ByteBuffer value = ByteBuffer.wrap(value(members.text("value"))).asReadOnlyBuffer();
         LockRequest request = new LockRequest(responses, exchange, name);
@@ -65,10 +65,10 @@ final class LockRequest {
         char[] chars = text == null ? new char[0] : text.toCharArray();
         byte[] bytes = Utf8.encode(chars, 0, chars.length);
         if (bytes == null) {
-            throw new Refused(Problem.badRequest("the value is not Unicode: half of a surrogate pair is missing"));
+            throw new Refused(Problem.badRequest("the value is not valid Unicode: it contains an unpaired surrogate"));
         }
         if (bytes.length > LeaseCommand.HOLDER_BYTES_MAX) {
-            throw new Refused(Problem.tooLarge("the value of a lock", LeaseCommand.HOLDER_BYTES_MAX, bytes.length));
+            throw new Refused(Problem.tooLarge("the lock value", LeaseCommand.HOLDER_BYTES_MAX, bytes.length));
         }
         return bytes;
     }

@@ -80,10 +80,10 @@ public final class LockService implements Service {
     /** Throws {@link Refused} when it is too short or too long. */
     public static Key name(byte[] bytes) {
         if (bytes.length == 0) {
-            throw new Refused(Problem.badRequest("the name of the lock is empty"));
+            throw new Refused(Problem.badRequest("the lock name is empty"));
         }
         if (bytes.length > LeaseCommand.LOCK_BYTES_MAX) {
-            throw new Refused(Problem.tooLarge("the name of a lock", LeaseCommand.LOCK_BYTES_MAX, bytes.length));
+            throw new Refused(Problem.tooLarge("the lock name", LeaseCommand.LOCK_BYTES_MAX, bytes.length));
         }
         return Key.of(bytes);
     }
@@ -91,7 +91,7 @@ public final class LockService implements Service {
     private void acquire(Exchange exchange) {
         Key name = name(exchange.variable());
         exchange.readBody(
-                Limits.REQUEST_BYTES_MAX, "a request", body -> LockRequest.start(responses, exchange, name, body));
+                Limits.REQUEST_BYTES_MAX, "the request body", body -> LockRequest.start(responses, exchange, name, body));
     }
 
     private void release(Exchange exchange) {
@@ -100,7 +100,7 @@ public final class LockService implements Service {
         if (fence < 0) {
             throw new Refused(
                     Problem.badRequest(
-                            "say whose lock it is: the parameter 'fence' is the number that its holder was told, and GET tells it"));
+                            "missing parameter 'fence': pass the holder's fencing token, which a GET request for the lock returns"));
         }
         exchange.admit();
         Write.start(
@@ -123,8 +123,8 @@ public final class LockService implements Service {
     }
 
     private void await(Exchange exchange, Key name) {
-        refuse(exchange, CONSISTENCY, "together with 'place': the leader answers");
-        refuse(exchange, LockRequest.QUEUE, "together with 'place'");
+        refuse(exchange, CONSISTENCY, "with 'place', because the leader always serves that request");
+        refuse(exchange, LockRequest.QUEUE, "with 'place'");
         Parameters parameters = exchange.parameters();
         long waitMillis = parameters.millis(LockRequest.WAIT, 0, LeaseCommand.WAIT_MILLIS_MAX);
         long lease = LeaseParameters.id(Objects.requireNonNull(parameters.bytes(PLACE)));
@@ -137,7 +137,7 @@ public final class LockService implements Service {
 
     private static void refuse(Exchange exchange, Parameter parameter, String when) {
         if (exchange.parameters().has(parameter)) {
-            throw new Refused(Problem.badRequest("the parameter '" + parameter.name() + "' means nothing " + when));
+            throw new Refused(Problem.badRequest("the parameter '" + parameter.name() + "' cannot be used " + when));
         }
     }
 

@@ -43,7 +43,7 @@ public final class Authenticator {
         }
         if (!authorization.equals(lastAuthorization)) {
             if (!authorization.toLowerCase(Locale.ROOT).startsWith(SCHEME)) {
-                throw new Refused(Problem.badRequest("the header Authorization is 'Bearer', a space and a token"));
+                throw new Refused(Problem.badRequest("the Authorization header must have the form 'Bearer TOKEN'"));
             }
             lastCredential =
                     Tokens.credential(authorization.substring(SCHEME.length()).strip());

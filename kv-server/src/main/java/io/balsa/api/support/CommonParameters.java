@@ -43,7 +43,7 @@ public final class CommonParameters {
             case "stale" -> Consistency.STALE;
             default ->
                 throw new Refused(Problem.badRequest(
-                        "the parameter 'consistency' is linearizable, lease or stale, not '" + word + "'"));
+                        "the parameter 'consistency' must be linearizable, lease or stale, not '" + word + "'"));
         };
     }
 }

@@ -82,14 +82,14 @@ public final class Conditions {
         String ifMatch = head.ifMatch();
         String ifNoneMatch = head.ifNoneMatch();
         if (ifMatch != null && ifNoneMatch != null) {
-            throw bad("If-Match and If-None-Match contradict each other; send one of them");
+            throw bad("If-Match and If-None-Match cannot be combined");
         }
         if (ifNoneMatch != null) {
             if (!mayCreate) {
-                throw bad("If-None-Match does not fit this method; If-Match does");
+                throw bad("this method supports If-Match, but not If-None-Match");
             }
             if (!ifNoneMatch.equals(ANY)) {
-                throw bad("If-None-Match of a write is * (create only), not '" + ifNoneMatch + "'");
+                throw bad("If-None-Match must be * (create only) for a write, not '" + ifNoneMatch + "'");
             }
             return Precondition.ABSENT;
         }
@@ -101,8 +101,7 @@ public final class Conditions {
         }
         long newest = ifMatch.equals("0") ? 0 : newest(ifMatch);
         if (newest == 0) {
-            throw bad("no key is at revision 0"
-                    + (mayCreate ? "; to write only where there is none, send If-None-Match: *" : ""));
+            throw bad("revision 0 never matches a key" + (mayCreate ? "; to create a key only if it is absent, send If-None-Match: *" : ""));
         }
         return newest == EntityTags.NO_REVISION ? NEVER : new Precondition.ModRevision(newest);
     }
@@ -141,7 +140,7 @@ public final class Conditions {
         long newest = newest(ifMatch);
         if (newest == EntityTags.NO_REVISION) {
             throw new Refused(Problems.preconditionFailed(
-                    "the membership is at revision " + now + ", which If-Match does not name; nothing was changed",
+                    "If-Match does not match the current membership revision " + now + "; nothing was changed",
                     now));
         }
         return names(ifMatch, now) ? now : newest;

@@ -61,7 +61,7 @@ public final class EntityTags {
         if (!separated || to == 0) {
             String shown = text.substring(at, Math.min(text.length(), at + SHOWN_MAX));
             throw new Refused(
-                    Problem.badRequest(header + " is * or a list of tags in quotes like \"57\", not '" + shown + "'"));
+                    Problem.badRequest(header + " must be * or a list of quoted entity tags such as \"57\", not '" + shown + "'"));
         }
         at = to;
         return true;

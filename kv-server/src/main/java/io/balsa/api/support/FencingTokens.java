@@ -27,10 +27,9 @@ public final class FencingTokens {
         Matcher fence = FENCE.matcher(text);
         if (!fence.matches()) {
             throw new Refused(Problem.badRequest(
-                    "a fence is the name of a lock and the number that its holder was told, like job=1234, not '"
-                            + BatchReader.shown(text) + "'"));
+                    "a fence must be a lock name and a fencing token, such as job=1234, not '" + BatchReader.shown(text) + "'"));
         }
-        byte[] name = PercentDecoder.decode(fence.group(1), "the name of the lock in a fence");
+        byte[] name = PercentDecoder.decode(fence.group(1), "the lock name in the fence");
         return new Command.Fenced(LockService.name(name), Long.parseLong(fence.group(2)), command);
     }
 }

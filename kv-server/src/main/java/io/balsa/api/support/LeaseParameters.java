@@ -29,7 +29,7 @@ public final class LeaseParameters {
         String ttl = parameters.word(TTL);
         byte[] lease = parameters.bytes(LEASE);
         if (ttl != null && lease != null) {
-            throw new Refused(Problem.badRequest("a key has a ttl of its own or the lease of others, not both"));
+            throw new Refused(Problem.badRequest("'ttl' and 'lease' cannot be combined"));
         }
         if (ttl != null) {
             return new Command.Attached(0, ttlMillis(ttl), write);
@@ -53,7 +53,7 @@ public final class LeaseParameters {
         long millis = time.matches() ? Long.parseLong(time.group(1)) * unitMillis(time.group(2)) : -1;
         if (millis < LeaseCommand.TTL_MILLIS_MIN || millis > LeaseCommand.TTL_MILLIS_MAX) {
             throw new Refused(Problem.badRequest(
-                    "a ttl is a time like 30s, 15m or 24h, from 1s to 365d, not '" + BatchReader.shown(text) + "'"));
+                    "the ttl must be a duration from 1s to 365d, such as 30s, 15m or 24h, not '" + BatchReader.shown(text) + "'"));
         }
         return millis;
     }
@@ -72,8 +72,7 @@ public final class LeaseParameters {
     public static long id(byte[] text) {
         String digits = new String(text, StandardCharsets.ISO_8859_1);
         if (!digits.matches("[1-9][0-9]{0,17}")) {
-            throw new Refused(Problem.badRequest("a lease is a number, as the answer that made it told it, not '"
-                    + BatchReader.shown(new String(text, StandardCharsets.UTF_8)) + "'"));
+            throw new Refused(Problem.badRequest("a lease id must be a positive integer, not '" + BatchReader.shown(new String(text, StandardCharsets.UTF_8)) + "'"));
         }
         return Long.parseLong(digits);
     }

@@ -75,6 +75,6 @@ public final class PageCursor {
 
     private static Refused foreign() {
         return new Refused(
-                Problem.badRequest("the cursor is damaged or belongs to another query; start again without one"));
+                Problem.badRequest("the cursor is invalid or belongs to another query; restart the listing without a cursor"));
     }
 }

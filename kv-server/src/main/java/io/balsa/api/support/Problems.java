@@ -15,46 +15,46 @@ import org.jspecify.annotations.Nullable;
 
 /** The errors of the store and the cluster, beside those that {@link Problem} has for any request. */
 public final class Problems {
-    static final Code NOT_LEADER = new Code(307, "not_leader", "Another server leads");
+    static final Code NOT_LEADER = new Code(307, "not_leader", "This server is not the leader");
     public static final Code MEMBER_NOT_FOUND = new Code(404, "member_not_found", "The server is not a member");
-    public static final Code MEMBER_EXISTS = new Code(409, "member_exists", "The server is a member already");
+    public static final Code MEMBER_EXISTS = new Code(409, "member_exists", "The server is already a member");
     public static final Code CHANGE_IN_PROGRESS =
-            new Code(409, "change_in_progress", "The membership may not be changed yet");
-    public static final Code QUORUM_AT_RISK = new Code(409, "quorum_at_risk", "The change would cost the quorum");
+            new Code(409, "change_in_progress", "The membership cannot be changed yet");
+    public static final Code QUORUM_AT_RISK = new Code(409, "quorum_at_risk", "The change would cause a loss of quorum");
     public static final Code NOT_CAUGHT_UP = new Code(409, "not_caught_up", "The learner has not caught up");
-    public static final Code TOO_MANY_MEMBERS = new Code(409, "too_many_members", "The cluster is full");
-    public static final Code MEMBER_UNUSABLE = new Code(422, "member_unusable", "The server cannot be taken in");
+    public static final Code TOO_MANY_MEMBERS = new Code(409, "too_many_members", "The cluster has reached its member limit");
+    public static final Code MEMBER_UNUSABLE = new Code(422, "member_unusable", "The server cannot be added");
 
-    private static final Code UNAUTHENTICATED = new Code(401, "unauthenticated", "Nobody is known by this");
-    private static final Code FORBIDDEN = new Code(403, "forbidden", "The right to this is missing");
+    private static final Code UNAUTHENTICATED = new Code(401, "unauthenticated", "Authentication required");
+    private static final Code FORBIDDEN = new Code(403, "forbidden", "Permission denied");
     private static final Code ROLE_NOT_FOUND = new Code(404, "role_not_found", "The role does not exist");
     private static final Code USER_NOT_FOUND = new Code(404, "user_not_found", "The user does not exist");
-    private static final Code ROLE_IN_USE = new Code(409, "role_in_use", "Some user has the role");
-    private static final Code OPERATOR_STAYS = new Code(409, "operator_stays", "Without operators nobody could act");
+    private static final Code ROLE_IN_USE = new Code(409, "role_in_use", "The role is assigned to a user");
+    private static final Code OPERATOR_STAYS = new Code(409, "operator_stays", "The built-in operator is protected");
     private static final Code KEY_NOT_FOUND = new Code(404, "key_not_found", "The key does not exist");
-    private static final Code PRECONDITION_FAILED = new Code(412, "precondition_failed", "The condition does not hold");
-    private static final Code LEASE_NOT_FOUND = new Code(404, "lease_not_found", "The lease is over");
-    private static final Code LOCK_HELD = new Code(409, "lock_held", "Somebody else holds the lock");
-    private static final Code FENCE_LOST = new Code(409, "fence_lost", "The lock is not held with this fence");
-    private static final Code NOT_HELD = new Code(404, "not_held", "Nobody holds the lock");
-    private static final Code NOT_A_NUMBER = new Code(409, "not_a_number", "There is nothing to add to");
+    private static final Code PRECONDITION_FAILED = new Code(412, "precondition_failed", "Precondition failed");
+    private static final Code LEASE_NOT_FOUND = new Code(404, "lease_not_found", "The lease does not exist or has expired");
+    private static final Code LOCK_HELD = new Code(409, "lock_held", "The lock is already held");
+    private static final Code FENCE_LOST = new Code(409, "fence_lost", "The fencing token is not current");
+    private static final Code NOT_HELD = new Code(404, "not_held", "The lock is not held");
+    private static final Code NOT_A_NUMBER = new Code(409, "not_a_number", "The value cannot be incremented");
     private static final Code IDEMPOTENCY_KEY_REUSED =
             new Code(422, "idempotency_key_reused", "The Idempotency-Key was used for another request");
-    private static final Code SPACE_QUOTA = new Code(507, "space_quota", "There is no room for more");
-    private static final Code NO_LEADER = new Code(503, "no_leader", "No leader is known").afterAWhile();
+    private static final Code SPACE_QUOTA = new Code(507, "space_quota", "Insufficient storage");
+    private static final Code NO_LEADER = new Code(503, "no_leader", "No leader is available").afterAWhile();
     private static final Code NOT_KNOWN_TO_ALL =
-            new Code(501, "not_known_to_all", "Not every server of the cluster knows this yet");
-    private static final Code BATCH_FULL = new Code(503, "batch_full", "The batch's answer is full");
+            new Code(501, "not_known_to_all", "Not all servers support this operation");
+    private static final Code BATCH_FULL = new Code(503, "batch_full", "The batch response is too large");
     private static final Code READ_TIMEOUT = new Code(504, "read_timeout", "The read was not confirmed in time");
 
     private static final Code COMMIT_TIMEOUT = unknown(504, "commit_timeout", "The write was not confirmed in time");
     private static final Code LEADER_CHANGED =
             unknown(503, "leader_changed", "Leadership was lost before the write was confirmed");
     private static final Code IDEMPOTENCY_KEY_FORGOTTEN =
-            unknown(409, "idempotency_key_forgotten", "The Idempotency-Key is no longer remembered");
+            unknown(409, "idempotency_key_forgotten", "The Idempotency-Key may have been evicted");
     private static final Code STOPPED = unknown(503, "stopped", "The server shut down before the write was confirmed");
     private static final Code TRANSFER_TIMEOUT =
-            unknown(504, "transfer_timeout", "Leadership was not handed over in time");
+            unknown(504, "transfer_timeout", "The leadership transfer timed out");
 
     private Problems() {}
 
@@ -65,11 +65,10 @@ public final class Problems {
     /** The same, whatever is there and whatever is not. */
     static Problem denied(boolean known) {
         return known
-                ? Problem.of(FORBIDDEN, "no role of this user allows all of this; nothing was changed")
+                ? Problem.of(FORBIDDEN, "the user's roles do not permit this request; nothing was changed")
                 : Problem.of(
                         UNAUTHENTICATED,
-                        "send the header 'Authorization: Bearer TOKEN' with a token that is valid here; many clients drop it"
-                                + " when they follow a redirect, curl keeps it with --location-trusted");
+                        "send a valid token in the header 'Authorization: Bearer TOKEN'; many clients drop " + "this header on a redirect (curl keeps it with --location-trusted)");
     }
 
     /** Expired tokens are deleted, so the server cannot tell these causes apart. */
@@ -84,61 +83,60 @@ public final class Problems {
     }
 
     public static Problem roleNotFound(String name) {
-        return Problem.of(ROLE_NOT_FOUND, "there is no role '" + name + "'");
+        return Problem.of(ROLE_NOT_FOUND, "role '" + name + "' does not exist");
     }
 
     public static Problem userNotFound(String name) {
-        return Problem.of(USER_NOT_FOUND, "there is no user '" + name + "'");
+        return Problem.of(USER_NOT_FOUND, "user '" + name + "' does not exist");
     }
 
     /** Null: it is now as it was to be. */
     public static @Nullable Problem of(Outcome.AccessChanged.Result result) {
         return switch (result) {
             case CREATED, REPLACED, DELETED, NOTHING -> null;
-            case NO_SUCH_USER -> Problem.of(USER_NOT_FOUND, "there is no such user; nothing was changed");
+            case NO_SUCH_USER -> Problem.of(USER_NOT_FOUND, "the user does not exist; nothing was changed");
             case NO_SUCH_ROLE -> Problem.of(ROLE_NOT_FOUND, "one of the roles does not exist; nothing was changed");
-            case IN_USE -> Problem.of(ROLE_IN_USE, "take the role from its users first; nothing was changed");
+            case IN_USE -> Problem.of(ROLE_IN_USE, "remove the role from all users first; nothing was changed");
             case OPERATOR_STAYS ->
                 Problem.of(
                         OPERATOR_STAYS,
-                        "the role 'operator', and the user of that name who has it, are always there; nothing was changed");
+                        "the built-in role 'operator' cannot be changed or deleted, and the user " + "'operator' must exist and keep that role; nothing was changed");
             case REVOKED -> Problem.badRequest("this token was revoked; nothing was changed");
-            case FULL -> Problem.of(Problem.TOO_LARGE, "there are as many as there may be; nothing was changed");
+            case FULL -> Problem.of(Problem.TOO_LARGE, "the maximum number of users, roles or tokens has been reached; nothing was changed");
         };
     }
 
     public static Problem keyNotFound(Key key) {
-        return Problem.of(KEY_NOT_FOUND, "there is no key '" + key + "'");
+        return Problem.of(KEY_NOT_FOUND, "key '" + key + "' does not exist");
     }
 
     public static Problem tooManyOperations(int limit) {
-        return Problem.of(Problem.TOO_LARGE, "a batch has at most " + limit + " operations")
+        return Problem.of(Problem.TOO_LARGE, "a batch can contain at most " + limit + " operations")
                 .with("limit", limit);
     }
 
     public static Problem tooManyEntries(String list, int limit) {
-        return Problem.of(Problem.TOO_LARGE, "'" + list + "' of a transaction has at most " + limit + " entries")
+        return Problem.of(Problem.TOO_LARGE, "the '" + list + "' list of a transaction can contain at most " + limit + " entries")
                 .with("limit", limit);
     }
 
     public static Problem batchFull(int limit) {
         return Problem.of(
                         BATCH_FULL,
-                        "the reads of a batch answer with at most " + limit + " bytes; ask for this key again")
+                        "the reads of a batch can return at most " + limit + " bytes; read this key in another request")
                 .thatMayPass()
                 .with("limit", limit);
     }
 
     /** @param shortage null: there is room again */
     static Problem spaceQuota(@Nullable SpaceShortage shortage) {
-        String reads = "; reads and deletes are served, and writes again once there is room";
+        String reads = "; reads and deletes still work, and writes resume when space is available";
         if (shortage == null) {
-            return Problem.of(SPACE_QUOTA, "a disk of the cluster had no room for more" + reads);
+            return Problem.of(SPACE_QUOTA, "a server in the cluster was low on disk space" + reads);
         }
         String detail = shortage.kind() == SpaceShortage.Kind.QUOTA
-                ? "the state takes " + shortage.actual() + " bytes, its quota is " + shortage.limit()
-                : "a disk of the cluster has room for " + shortage.actual() + " bytes, fewer than the "
-                        + shortage.limit() + " that are kept free";
+                ? "the stored data uses " + shortage.actual() + " bytes, and the quota is " + shortage.limit()
+                : "a server in the cluster has " + shortage.actual() + " bytes of free disk space, less than the required " + shortage.limit() + " bytes";
         return Problem.of(SPACE_QUOTA, detail + reads)
                 .with("limit", shortage.limit())
                 .with("actual", shortage.actual());
@@ -156,8 +154,7 @@ public final class Problems {
     /** A weak tag of the current revision looks as if it should do. */
     static Problem weakTag(long modRevision) {
         return preconditionFailed(
-                "If-Match has the tag of the current revision, but a weak one (W/), as proxies that compress make it; send \""
-                        + modRevision + "\"; nothing was changed",
+                "If-Match contains a weak entity tag (W/) for the current revision, " + "possibly from a compressing proxy; send the strong tag \"" + modRevision + "\" instead; nothing was changed",
                 modRevision);
     }
 
@@ -174,38 +171,37 @@ public final class Problems {
         return switch (refusal) {
             case NOT_LEADER ->
                 leader != null && leaderUrl != null
-                        ? passing(NOT_LEADER, leader + " leads; ask it at " + leaderUrl, leader)
+                        ? passing(NOT_LEADER, leader + " is the leader; send the request to " + leaderUrl, leader)
                         : passing(
-                                NO_LEADER, "this server does not lead and does not know how to reach who does", leader);
+                                NO_LEADER, "this server is not the leader and does not know the leader's address", leader);
             case NO_LEADER ->
-                passing(NO_LEADER, "no leader is known at the moment; an election may be under way", leader);
-            case TRANSFERRING -> passing(NO_LEADER, "the leader is handing over; try again in a moment", leader);
+                passing(NO_LEADER, "no leader is known; an election may be in progress", leader);
+            case TRANSFERRING -> passing(NO_LEADER, "a leadership transfer is in progress; retry shortly", leader);
             case BUSY ->
                 passing(
                         Problem.BUSY,
-                        "too many requests, or too many bytes, wait for their commit or to be read",
+                        "too many requests or bytes are waiting to be committed or read; retry shortly",
                         leader);
             case TIMEOUT ->
-                passing(READ_TIMEOUT, "no majority confirmed the read in time, or this server is behind", leader);
+                passing(READ_TIMEOUT, "a majority did not confirm the read in time, or this server is lagging", leader);
             case SPACE_QUOTA -> spaceQuota(null);
             case NOT_KNOWN_TO_ALL ->
                 Problem.of(
                         NOT_KNOWN_TO_ALL,
-                        "a server of the cluster runs an older version, which does not know this; it works once all of them are"
-                                + " replaced");
+                        "a server in the cluster runs an older version that does not " + "support this operation; upgrade all servers first");
             case STOPPING -> leading(Problem.stopping(), leader);
         };
     }
 
     public static Problem notDurable() {
         return Problem.of(
-                        READ_TIMEOUT, "the disk of this server is too slow to hold all of it in time; ask another one")
+                        READ_TIMEOUT, "this server did not finish a checkpoint for the backup in time; try another server")
                 .thatMayPass();
     }
 
     /** This server has no leader and never will. */
     static Problem removed(NodeId by) {
-        return passing(NO_LEADER, "this server was removed from the cluster, says " + by + "; ask another one", null);
+        return passing(NO_LEADER, by + " reports that this server was removed from the cluster; use another server", null);
     }
 
     /**
@@ -215,18 +211,17 @@ public final class Problems {
      */
     public static Problem of(Uncertainty uncertainty, @Nullable NodeId leader, boolean repeatable) {
         String advice = repeatable
-                ? "; it is safe to send the same request again"
-                : "; read before writing again, or send an Idempotency-Key or a condition next time";
+                ? "; it is safe to retry the request"
+                : "; read the current state before retrying, or use an " + "Idempotency-Key or a precondition to make retries safe";
         Problem problem = switch (uncertainty) {
             case COMMIT_TIMEOUT ->
-                Problem.of(COMMIT_TIMEOUT, "no majority confirmed the write in time: it may still be applied" + advice);
+                Problem.of(COMMIT_TIMEOUT, "a majority did not confirm the write in time: it may still be applied" + advice);
             case LEADER_CHANGED ->
                 Problem.of(LEADER_CHANGED, "this server lost leadership: the write may or may not be applied" + advice);
             case KEY_FORGOTTEN ->
                 Problem.of(
                         IDEMPOTENCY_KEY_FORGOTTEN,
-                        "so many keys were used since that nobody remembers whether an earlier attempt was applied;"
-                                + " read before writing again");
+                        "the record of this Idempotency-Key may have been evicted, so it is unknown whether an " + "earlier attempt was applied; read the current state before retrying");
             case STOPPED -> Problem.of(STOPPED, "this server shut down: the write may or may not be applied" + advice);
         };
         boolean again = repeatable && uncertainty != Uncertainty.KEY_FORGOTTEN;
@@ -244,7 +239,7 @@ public final class Problems {
         if (outcome instanceof Outcome.RangeTooLarge range) {
             return Problem.of(
                             Problem.TOO_LARGE,
-                            "the range holds more than " + range.keysMax() + " keys; nothing was deleted")
+                            "the range contains more than " + range.keysMax() + " keys; nothing was deleted")
                     .with("limit", range.keysMax());
         }
         if (outcome instanceof Outcome.NotANumber number) {
@@ -252,15 +247,14 @@ public final class Problems {
                     NOT_A_NUMBER,
                     "the value of '" + number.key()
                             + (number.overflows()
-                                    ? "' would no longer fit into 64 bits"
-                                    : "' is not a whole number in decimal digits that fits into 64 bits")
+                                    ? "' would overflow a 64-bit integer"
+                                    : "' is not a decimal 64-bit integer")
                             + "; nothing was changed");
         }
         if (outcome instanceof Outcome.AnswerTooLarge answer) {
             return Problem.of(
                             Problem.TOO_LARGE,
-                            "a transaction reads at most " + answer.bytesMax()
-                                    + " bytes of keys and values; nothing was changed")
+                            "a transaction can read at most " + answer.bytesMax() + " bytes of keys and values; nothing was changed")
                     .with("limit", answer.bytesMax());
         }
         if (outcome instanceof Outcome.LeaseNotFound notFound) {
@@ -271,22 +265,22 @@ public final class Problems {
         }
         if (outcome instanceof Outcome.FenceLost lost) {
             String holder =
-                    lost.holder() == 0 ? "nobody holds the lock" : "the lock is another's, with fence " + lost.holder();
+                    lost.holder() == 0 ? "the lock is not held" : "the lock has another holder, with fencing token " + lost.holder();
             return Problem.of(FENCE_LOST, holder + "; nothing was changed").with("holder", lost.holder());
         }
         if (outcome instanceof Outcome.LeasesFull full) {
             return Problem.of(
                             Problem.TOO_LARGE,
                             (full.ofKeys()
-                                            ? "a lease has at most " + full.max() + " keys"
-                                            : "there are at most " + full.max() + " leases")
+                                            ? "a lease can have at most " + full.max() + " keys"
+                                            : "the cluster can have at most " + full.max() + " leases")
                                     + "; nothing was changed")
                     .with("limit", full.max());
         }
         if (outcome instanceof Outcome.IdempotencyKeyReused) {
             return Problem.of(
                     IDEMPOTENCY_KEY_REUSED,
-                    "this Idempotency-Key was used for a request that asked for something else; nothing was changed");
+                    "this Idempotency-Key was already used for a different request; nothing was changed");
         }
         if (outcome instanceof Outcome.Invalid invalid) {
             return Problem.badRequest(invalid.reason());
@@ -296,29 +290,29 @@ public final class Problems {
 
     public static Problem leaseNotFound(long lease) {
         return Problem.of(
-                LEASE_NOT_FOUND, "there is no lease " + lease + ": it has ended, with all its keys, or never was");
+                LEASE_NOT_FOUND, "lease " + lease + " does not exist; if it expired or was revoked, its keys were deleted");
     }
 
     /** Reports a held lock. {@code holder} is null if the first queue entry is about to be removed. */
     public static Problem lockHeld(Key name, @Nullable Holder holder) {
         return holder == null
-                ? Problem.of(LOCK_HELD, "others wait for the lock '" + name + "', too, and were first")
+                ? Problem.of(LOCK_HELD, "other clients are ahead in the queue for lock '" + name + "'")
                 : lockHeld(holder.fence(), holder.value());
     }
 
     private static Problem lockHeld(long fence, ByteBuffer value) {
-        return Problem.of(LOCK_HELD, "the lock is held with fence " + fence)
+        return Problem.of(LOCK_HELD, "the lock is held with fencing token " + fence)
                 .with("holder", fence)
                 .with("value", StandardCharsets.UTF_8.decode(value.duplicate()).toString());
     }
 
     public static Problem notHeld(Key name) {
-        return Problem.of(NOT_HELD, "nobody holds the lock '" + name + "'");
+        return Problem.of(NOT_HELD, "lock '" + name + "' is not held");
     }
 
     /** A transfer of leadership was tried; nobody is known to lead instead. */
     public static Problem transferTimedOut(@Nullable NodeId leader) {
-        return passing(TRANSFER_TIMEOUT, "no other leader was seen in time; it may still come", leader);
+        return passing(TRANSFER_TIMEOUT, "no new leader was observed before the timeout; the transfer may still complete", leader);
     }
 
     private static Problem passing(Code code, String detail, @Nullable NodeId leader) {

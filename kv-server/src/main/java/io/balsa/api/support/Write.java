@@ -91,7 +91,7 @@ public final class Write implements Consumer<WriteResult>, Runnable {
             Function<Precondition, Command> underAnother,
             Precondition first) {
         if (exchange.head().idempotencyKey() != null) {
-            throw new Refused(Problem.badRequest("with an Idempotency-Key, If-Match names one revision"));
+            throw new Refused(Problem.badRequest("If-Match must contain a single revision when it is combined with an Idempotency-Key"));
         }
         exchange.holdBackOthers();
         start(responses, exchange, key, underAnother.apply(first), first, underAnother, null);
@@ -157,7 +157,7 @@ public final class Write implements Consumer<WriteResult>, Runnable {
         // Headers come as Latin-1; the bytes are what counts.
         byte[] bytes = StructuredString.read(text).getBytes(StandardCharsets.ISO_8859_1);
         if (!Utf8.isValid(bytes)) {
-            throw new Refused(Problem.badRequest("the Idempotency-Key is not UTF-8"));
+            throw new Refused(Problem.badRequest("the Idempotency-Key is not valid UTF-8"));
         }
         checkIdempotencyKey(bytes.length);
         return new IdempotencyKey(new String(bytes, StandardCharsets.UTF_8));
@@ -167,7 +167,7 @@ public final class Write implements Consumer<WriteResult>, Runnable {
     public static void checkIdempotencyKey(int length) {
         if (length == 0 || length > IdempotencyKey.BYTES_MAX) {
             throw new Refused(Problem.badRequest(
-                    "an Idempotency-Key has 1 to " + IdempotencyKey.BYTES_MAX + " bytes; this one has " + length));
+                    "an Idempotency-Key must have 1 to " + IdempotencyKey.BYTES_MAX + " bytes, not " + length));
         }
     }
 

@@ -46,9 +46,9 @@ public final class TxnService implements Service {
         RequestHead head = exchange.head();
         if (head.ifMatch() != null || head.ifNoneMatch() != null) {
             throw new Refused(Problem.badRequest(
-                    "If-Match and If-None-Match belong to one key; say modRevision or exists in 'if'"));
+                    "a transaction does not accept If-Match or If-None-Match; use modRevision or exists in 'if'"));
         }
-        exchange.readBody(BYTES_MAX, "a transaction", body -> start(exchange, body));
+        exchange.readBody(BYTES_MAX, "the transaction", body -> start(exchange, body));
     }
 
     private void start(Exchange exchange, ByteBuffer body) {

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 /** A watch whose answer is sent once something matched, or the time is over. Owned by its event loop. */
 final class WatchPoll implements Watcher {
     private static final Problem.Code COMPACTED =
-            new Problem.Code(410, "compacted", "The changes asked for are no longer known");
+            new Problem.Code(410, "compacted", "The requested revisions have been compacted");
 
     private final Responses responses;
     private final WatchEventEncoder texts;
@@ -76,8 +76,7 @@ final class WatchPoll implements Watcher {
         close();
         exchange.send(Problem.of(
                         COMPACTED,
-                        "some of these changes are no longer known; read the keys again, which tells the revision, and watch"
-                                + " from the one behind it")
+                        "some of the requested changes are no longer in the watch history; read the " + "keys again, then watch from the returned revision plus one")
                 .with("oldest", oldest));
     }
 

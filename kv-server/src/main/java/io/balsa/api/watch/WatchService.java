@@ -82,8 +82,7 @@ public final class WatchService implements Service {
         if (parameters.has(WAIT)) {
             if (initial) {
                 throw new Refused(Problem.badRequest(
-                        "the parameter 'wait' does not go together with 'initial'; read the keys, which tells the revision, and"
-                                + " wait from the one behind it"));
+                        "the parameter 'wait' cannot be combined with 'initial'; read the keys " + "first, then wait from the returned revision plus one"));
             }
             long millis = parameters.millis(WAIT, WAIT_MILLIS_MAX, WAIT_MILLIS_MAX);
             WatchPoll poll = new WatchPoll(responses, texts, exchange, open);
@@ -113,8 +112,7 @@ public final class WatchService implements Service {
         List<byte[]> prefixes = parameters.all(PREFIX);
         List<byte[]> locks = parameters.all(LOCK);
         if (keys.size() + prefixes.size() + locks.size() > SELECTORS_MAX) {
-            throw new Refused(Problem.badRequest("a watch has at most " + SELECTORS_MAX
-                    + " keys, prefixes and locks; open another one for the rest"));
+            throw new Refused(Problem.badRequest("a watch can select at most " + SELECTORS_MAX + " keys, prefixes and locks; open another watch for the rest"));
         }
         keys.forEach(KeyService::key);
         locks.forEach(LockService::name);
@@ -134,7 +132,7 @@ public final class WatchService implements Service {
             return exchange.parameters().revision(FROM);
         }
         if (!last.matches("[0-9]{1,18}")) {
-            throw new Refused(Problem.badRequest("the header Last-Event-ID is the id of an event of such a stream"));
+            throw new Refused(Problem.badRequest("the Last-Event-ID header must be an event id from a watch stream"));
         }
         return Long.parseLong(last) + 1;
     }
