@@ -6,6 +6,7 @@ import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyP
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.type;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
+import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.source.tree.CompilationUnitTree;
@@ -235,6 +236,7 @@ class TidyTest {
         noClasses()
                 .that()
                 .resideOutsideOfPackages(
+                        "io.balsa.launch..",
                         "io.balsa.server..",
                         "io.balsa.client..",
                         "io.balsa.http..",
@@ -279,6 +281,14 @@ class TidyTest {
         assertThat(linesThatMatch(
                         banned, "raft", "kv", "node", "leadership", "storage", "transport", "http", "metrics", "tls"))
                 .isEmpty();
+    }
+
+    @Test
+    void serverPackagesHaveNoCycles() {
+        slices().matching("io.balsa.(**)")
+                .should()
+                .beFreeOfCycles()
+                .check(CLASSES.that(not(resideInAnyPackage("io.balsa.client.."))));
     }
 
     @Test

@@ -45,7 +45,7 @@ final class BodyReader {
     /** A piece of it, in order. */
     void take(ByteBuf piece) {
         int size = piece.readableBytes();
-        if (exchange.isAnswered()) {
+        if (exchange.response().isCommitted()) {
             return;
         }
         if (size > bytesMax - length) {
@@ -67,7 +67,7 @@ final class BodyReader {
 
     private void refuse(Problem problem) {
         body = NOTHING;
-        exchange.send(problem);
+        exchange.response().send(problem);
     }
 
     /** At once for all that was announced: it is mostly one piece. */
@@ -82,13 +82,14 @@ final class BodyReader {
 
     /** There are no more pieces. */
     void end() {
-        if (exchange.isAnswered()) {
+        if (exchange.response().isCommitted()) {
             return;
         }
         exchange.bodyComplete = true;
         long announced = exchange.head().contentLength();
         if (announced >= 0 && length != announced) {
-            exchange.send(Problem.badRequest("the body has " + length + " bytes, but Content-Length is " + announced));
+            exchange.response()
+                    .send(Problem.badRequest("the body has " + length + " bytes, but Content-Length is " + announced));
             return;
         }
         ByteBuffer whole = ByteBuffer.wrap(body, 0, length);

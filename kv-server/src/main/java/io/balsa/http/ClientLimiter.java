@@ -41,7 +41,8 @@ final class ClientLimiter {
         return new Refused(
                 Problem.of(
                                 Problem.BUSY,
-                                "client " + address + " exceeded the rate limit of " + limit + " " + what + " per second")
+                                "client " + address + " exceeded the rate limit of " + limit + " " + what
+                                        + " per second")
                         .thatMayPass()
                         .with("limit", limit),
                 true);

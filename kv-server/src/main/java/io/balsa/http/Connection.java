@@ -207,7 +207,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
         }
         arriving = exchange;
         if (!HttpUtil.isKeepAlive(request)) {
-            exchange.ends = true;
+            exchange.response().closesConnection = true;
             ending = true;
         }
         dispatcher.handle(exchange);
@@ -229,10 +229,12 @@ final class Connection extends ChannelInboundHandlerAdapter {
         if (content instanceof LastHttpContent) {
             arriving = null;
             exchange.arrived();
-            if (exchange.ends && exchange.isSent()) {
+            if (exchange.response().closesConnection && exchange.response().isSent()) {
                 closeWhenSent();
             }
-        } else if (exchange.ends && exchange.isSent() && channel.config().isAutoRead()) {
+        } else if (exchange.response().closesConnection
+                && exchange.response().isSent()
+                && channel.config().isAutoRead()) {
             // A rejected upload gets one read per pass of the event loop, so that it delays others little.
             channel.config().setAutoRead(false);
             channel.eventLoop().execute(this::resume);
@@ -242,7 +244,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
     /** The answer that is being sent in pieces; null: none is. */
     private @Nullable ResponseStream streamed() {
         Exchange first = underWay.peek();
-        return first == null ? null : first.stream();
+        return first == null ? null : first.response().stream();
     }
 
     /** Until all that is under way is answered, nothing else begins. */
@@ -257,11 +259,11 @@ final class Connection extends ChannelInboundHandlerAdapter {
 
     /** An exchange has its answer: sends what can be sent, in order, and goes on with what had to wait. */
     void answered(Exchange exchange) {
-        ending |= exchange.ends;
+        ending |= exchange.response().closesConnection;
         Exchange first = underWay.peek();
-        while (first != null && first.answer() != null) {
-            write(first.takeAnswer());
-            ResponseStream stream = first.stream();
+        while (first != null && first.response().isReady()) {
+            write(first.response().take());
+            ResponseStream stream = first.response().stream();
             if (stream != null) {
                 dispatcher.context.runOnContext(nothing -> stream.begin());
                 return;
@@ -285,7 +287,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
 
     /** Ends the connection when {@code exchange} is the last one on it. */
     private void endBehind(Exchange exchange) {
-        if (!exchange.ends) {
+        if (!exchange.response().closesConnection) {
             return;
         }
         if (exchange.hasArrived()) {
@@ -444,13 +446,13 @@ final class Connection extends ChannelInboundHandlerAdapter {
         waiting.clear();
         Exchange half = arriving;
         if (half != null) {
-            half.abandon();
+            half.response().abandon();
         }
         for (Exchange exchange : underWay) {
-            if (exchange.answer() != null) {
-                ReferenceCountUtil.release(exchange.takeAnswer());
+            if (exchange.response().isReady()) {
+                ReferenceCountUtil.release(exchange.response().take());
             }
-            ResponseStream stream = exchange.stream();
+            ResponseStream stream = exchange.response().stream();
             if (stream != null) {
                 stream.abandon();
             }

@@ -23,7 +23,8 @@ final class CrossSiteGuard {
         if (!same) {
             throw new Refused(Problem.of(
                     Problem.CROSS_SITE,
-                    "cross-site write from " + shown(origin) + " rejected; if this is your page, send" + " Content-Type: application/json and serve the page and this API from the same origin"));
+                    "cross-site write from " + shown(origin) + " rejected; if this is your page, send"
+                            + " Content-Type: application/json and serve the page and this API from the same origin"));
         }
     }
 

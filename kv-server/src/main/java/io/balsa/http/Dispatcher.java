@@ -190,9 +190,9 @@ final class Dispatcher {
     void refuse(Exchange exchange, Refused refused) {
         if (refused.isLate()) {
             exchange.holdBackOthers();
-            routes.after(LATE_MILLIS, () -> exchange.send(refused.problem()));
+            routes.after(LATE_MILLIS, () -> exchange.response().send(refused.problem()));
         } else {
-            exchange.send(refused.problem());
+            exchange.response().send(refused.problem());
         }
     }
 
@@ -206,7 +206,7 @@ final class Dispatcher {
 
     private void perform(Exchange exchange, Route route) {
         if (stopping && !route.isServedWhileStopping()) {
-            exchange.ends = true;
+            exchange.response().closesConnection = true;
             throw new Refused(Problem.stopping());
         }
         if (exchange.head().expectsContinue() && route.hasRedirected(exchange)) {
@@ -233,10 +233,9 @@ final class Dispatcher {
             server.log.warn(exchange.connection.peerHost(), exchange.connection.peerHost() + wrong.told());
             problem = Problem.badRequest(String.valueOf(wrong.getMessage()));
         } else {
-            problem =
-                    Problem.badRequest("malformed HTTP/1.1 request: " + (cause == null ? "" : cause.getMessage()));
+            problem = Problem.badRequest("malformed HTTP/1.1 request: " + (cause == null ? "" : cause.getMessage()));
         }
-        exchange.send(problem);
+        exchange.response().send(problem);
     }
 
     long nowMillis() {

@@ -2,24 +2,16 @@ package io.balsa.http;
 
 import io.balsa.tls.PeerCertificate;
 import io.netty.buffer.ByteBuf;
-import io.netty.buffer.Unpooled;
-import io.netty.handler.codec.http.HttpMethod;
 import io.netty.handler.codec.http.HttpRequest;
-import io.netty.handler.codec.http.HttpResponse;
-import io.netty.handler.codec.http.HttpVersion;
-import io.vertx.core.MultiMap;
-import io.vertx.core.http.HttpHeaders;
 import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
 import java.util.Objects;
 import java.util.concurrent.Callable;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One request and its answer. A {@link Route}'s handler gets it, and answers it once with one of the {@code send} methods: at
- * once, or later by {@link #resume}. What a handler throws is answered, too: {@link Refused} with its problem, anything else as a
- * failure of the server.
+ * One HTTP request in progress. The handler of its {@link Route} reads it and completes its {@link #response}, immediately or after
+ * {@link #resume}. If the handler throws {@link Refused}, that problem is sent; any other exception becomes an internal error.
  *
  * <p>Owned by the event loop of its connection; only {@link #resume} and {@link #then} may be called by others.
  */
@@ -28,15 +20,18 @@ public final class Exchange {
     final Dispatcher dispatcher;
     final AdmittedRequest admitted;
     private final HttpRequest request;
+    private final Response response = new Response(this);
     private final long startNanos;
-    private final MultiMap headers = VertxInternals.headers();
 
     /** Where the path ends in the request's target. */
     private final int pathEnd;
 
     private @Nullable Resource resource;
     private @Nullable Route route;
-    private @Nullable RequestHead head;
+
+    @Nullable
+    RequestHead head;
+
     private @Nullable Parameters parameters;
 
     /** Collects the body, when one is expected. */
@@ -45,9 +40,6 @@ public final class Exchange {
 
     /** The body, when one is expected and has arrived. */
     boolean bodyComplete;
-
-    /** The connection ends behind the answer. */
-    boolean ends;
 
     /** What goes on with the request once it is back on its event loop. */
     private @Nullable Runnable continuation;
@@ -59,18 +51,8 @@ public final class Exchange {
 
     private @Nullable Object subject;
     private @Nullable String user;
-    private @Nullable String failure;
-    private boolean readOnly;
-    private boolean delegated;
+    boolean delegated;
     private boolean arrived;
-    private boolean answered;
-    /** Built, and not sent while an earlier request of the connection has no answer. */
-    private @Nullable HttpResponse answer;
-
-    private boolean sent;
-    private boolean streams;
-    /** The answer's body, where it comes in pieces. */
-    private @Nullable ResponseStream stream;
 
     Exchange(
             Dispatcher dispatcher,
@@ -107,10 +89,9 @@ public final class Exchange {
         Route found = asked.route(request.method());
         if (found == null) {
             String allowed = asked.allowed();
-            header(Headers.ALLOW, allowed);
+            response.header(Headers.ALLOW, allowed);
             throw new Refused(Problem.of(
-                    Problem.METHOD_NOT_ALLOWED,
-                    asked.template + " supports " + allowed + ", not " + request.method()));
+                    Problem.METHOD_NOT_ALLOWED, asked.template + " supports " + allowed + ", not " + request.method()));
         }
         route = found;
         found.check(given, read);
@@ -146,35 +127,23 @@ public final class Exchange {
         return request;
     }
 
-    @Nullable
-    HttpResponse answer() {
-        return answer;
-    }
-
-    /** What is to be sent now: the whole answer, or the head of a {@link #stream}. */
-    HttpResponse takeAnswer() {
-        HttpResponse built = Objects.requireNonNull(answer);
-        answer = null;
-        sent = stream == null;
-        return built;
-    }
-
-    @Nullable
-    ResponseStream stream() {
-        return stream;
-    }
-
-    boolean isSent() {
-        return sent;
-    }
-
-    boolean isAnswered() {
-        return answered;
-    }
-
     /** The path and the query, as they came. */
     public String target() {
         return request.uri();
+    }
+
+    public Response response() {
+        return response;
+    }
+
+    /** Returns the permission that the route requires. */
+    public Route.Permission permission() {
+        return Objects.requireNonNull(Objects.requireNonNull(route).permission);
+    }
+
+    /** Returns whether the client wants a follower to forward the request instead of redirecting it. */
+    public boolean wantsForwarding() {
+        return parameters().has(Route.FORWARD) ? parameters().flag(Route.FORWARD) : head().forward();
     }
 
     public RequestHead head() {
@@ -273,7 +242,7 @@ public final class Exchange {
             return;
         }
         if (connection.isClosed()) {
-            abandon(); // So that it is not counted as answered.
+            response.abandon(); // So that it is not counted as answered.
         }
         run(once);
     }
@@ -292,11 +261,6 @@ public final class Exchange {
     /** The server's budget for responses. Any thread. */
     public ResponseMemory memory() {
         return dispatcher.server.memory();
-    }
-
-    /** Declares that this request changed nothing, although it is not a GET. */
-    public void markReadOnly() {
-        readOnly = true;
     }
 
     /** A callback for whoever has the reply, which any thread may call once: {@code next} gets it on the event loop. */
@@ -327,146 +291,9 @@ public final class Exchange {
         }
     }
 
-    /** Sets a header of the answer. */
-    public void header(CharSequence name, CharSequence value) {
-        headers.set(name, value);
-    }
-
-    /** Says that a client with another {@code Accept} header may get another answer. */
-    public void dependsOnAccept() {
-        header(HttpHeaders.VARY, Headers.ACCEPT);
-    }
-
-    /** An empty document. There is one for each event loop, so it is to be sent before anybody else asks for it. */
-    public JsonBuffer json() {
-        return dispatcher.json.clear();
-    }
-
-    /** Answers with the document in {@code json}. */
-    public void send(int status, JsonBuffer json) {
-        send(status, Headers.JSON, VertxInternals.bytesOf(json.toBuffer()));
-    }
-
-    public void send(int status, CharSequence contentType, String text) {
-        send(status, contentType, ByteBuffer.wrap(text.getBytes(StandardCharsets.UTF_8)));
-    }
-
-    /** Answers with the remaining bytes of {@code content}, which must not change any more. */
-    public void send(int status, CharSequence contentType, ByteBuffer content) {
-        send(status, contentType, Unpooled.wrappedBuffer(content));
-    }
-
-    private void send(int status, CharSequence contentType, ByteBuf content) {
-        boolean mayRetry = readOnly || request.method().equals(HttpMethod.GET);
-        ByteBuf held = answered || request.method().equals(HttpMethod.HEAD)
-                ? Unpooled.EMPTY_BUFFER
-                : connection.hold(content, mayRetry);
-        // Documents of a fixed size, such as the metrics, are sent even past the budget.
-        if (held == null && delegated) {
-            headers.clear();
-            send(mayRetry ? memory().busy() : memory().dropped());
-        } else if (begin(status)) {
-            header(HttpHeaders.CONTENT_TYPE, contentType);
-            header(HttpHeaders.CONTENT_LENGTH, dispatcher.texts.length(content.readableBytes()));
-            answer(status, held == null ? content : held);
-        }
-    }
-
-    /** Answers without a body: 304 says nothing of its length (RFC 9110, 15.4.5). */
-    public void sendNotModified() {
-        if (begin(304)) {
-            answer(304, Unpooled.EMPTY_BUFFER);
-        }
-    }
-
-    /** For a {@link #stream} that keeps nothing for a client that does not read: such a one is given up only after this time. */
-    public void mayStall(long millisMax) {
-        connection.times.mayStall(millisMax);
-    }
-
-    /**
-     * Answers with pieces that {@code source} writes, as fast as the client reads them. Until the last one no other request of the
-     * connection begins.
-     */
-    public void stream(int status, CharSequence contentType, ResponseStream.Source source) {
-        if (answered) {
-            throw new IllegalStateException("a response was already sent");
-        }
-        delegate(); // The connection is not idle, however long no piece comes.
-        holdBackOthers();
-        streams = true;
-        header(HttpHeaders.CONTENT_TYPE, contentType);
-        if (request.method().equals(HttpMethod.HEAD)) {
-            source.closed();
-            if (begin(status)) {
-                answer(status, Unpooled.EMPTY_BUFFER);
-            }
-            return;
-        }
-        answered = true;
-        stream = new ResponseStream(this, source, status);
-        if (connection.isClosed()) {
-            stream.abandon();
-            return;
-        }
-        if (request.protocolVersion().equals(HttpVersion.HTTP_1_0)) {
-            ends = true; // The end of the connection is that of the body.
-        } else {
-            header(HttpHeaders.TRANSFER_ENCODING, HttpHeaders.CHUNKED);
-        }
-        answer(status, Unpooled.EMPTY_BUFFER);
-    }
-
-    private void answer(int status, ByteBuf content) {
-        connection.client.transfers(content.readableBytes());
-        CharSequence freshness = streams ? CacheControl.NO_STORE : CacheControl.of(request.method(), status);
-        HttpVersion version = ResponseHead.complete(headers, dispatcher, request, freshness, ends);
-        answer = stream == null
-                ? VertxInternals.response(version, status, headers, content)
-                : VertxInternals.responseHead(version, status, headers);
-        connection.answered(this);
-    }
-
-    /** Answers with an error. */
-    public void send(Problem problem) {
-        if (stream != null) {
-            connection.close(); // A body that is not complete is all that can still tell the client.
-            return;
-        }
-        failure = problem.code().text();
-        if (problem.code().retryAfter()) {
-            header(Headers.RETRY_AFTER, Headers.ONE);
-        }
-        RequestHead known = head;
-        boolean unread = known == null || (known.hasBody() && !bodyComplete);
-        ends |= known == null || (unread && !known.isSoonDiscarded());
-        JsonBuffer json = json();
-        problem.writeTo(json);
-        send(problem.code().status(), Headers.PROBLEM_JSON, VertxInternals.bytesOf(json.toBuffer()));
-    }
-
     /** Answers for a failure that nobody expected. */
     void fail(Throwable cause) {
-        send(Problem.internal(dispatcher.logFailure(cause, request), delegated));
-    }
-
-    /** The client is gone: nothing to answer. Counted as 499, as some proxies do. */
-    void abandon() {
-        finish(499);
-    }
-
-    private boolean begin(int status) {
-        return finish(status) && !connection.isClosed();
-    }
-
-    /** Returns false when it was finished before. */
-    private boolean finish(int status) {
-        if (answered) {
-            return false;
-        }
-        answered = true;
-        settle(status);
-        return true;
+        response.send(Problem.internal(dispatcher.logFailure(cause, request), delegated));
     }
 
     /** Nothing of it is under way any more. */
@@ -477,7 +304,7 @@ public final class Exchange {
         admitted.leave();
         (route == null ? dispatcher.otherTimer : route.timer).record(status, System.nanoTime() - startNanos);
         if (AuditContext.isWanted(route, status)) {
-            audit(subject, status, failure);
+            audit(subject, status, response.failure);
         }
     }
 
@@ -489,7 +316,7 @@ public final class Exchange {
     }
 
     /** Like {@code GET /v1/kv/{key}}. */
-    public String routeName() {
+    String routeName() {
         return route == null ? "unknown route" : route.toString();
     }
 }

@@ -128,7 +128,9 @@ public final class HttpServer {
         return vertx.deployVerticle(() -> new Opening(address), new DeploymentOptions().setInstances(instances))
                 .map(id -> port)
                 .recover(failure -> Future.failedFuture(new IOException(
-                        "cannot listen for clients on " + config.host() + ":" + port + ": " + SocketFailure.reason(failure) + "; check that the port is free and that the address belongs to this host",
+                        "cannot listen for clients on " + config.host() + ":" + port + ": "
+                                + SocketFailure.reason(failure)
+                                + "; check that the port is free and that the address belongs to this host",
                         failure)));
     }
 

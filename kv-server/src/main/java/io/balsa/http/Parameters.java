@@ -77,7 +77,8 @@ public final class Parameters {
         }
         int blank = raw.indexOf("%20", from);
         if (blank < 0 || blank >= to) {
-            throw bad("the parameter '" + parameter.name() + "' contains an ambiguous '+': use %20 for a space or %2B for a plus sign");
+            throw bad("the parameter '" + parameter.name()
+                    + "' contains an ambiguous '+': use %20 for a space or %2B for a plus sign");
         }
     }
 
@@ -175,7 +176,8 @@ public final class Parameters {
         }
         int number = text.length() <= 9 && isDigits(text) ? Integer.parseInt(text) : -1;
         if (number < 1 || number > max) {
-            throw bad("the parameter '" + parameter.name() + "' must be a number from 1 to " + max + ", not '" + text + "'");
+            throw bad("the parameter '" + parameter.name() + "' must be a number from 1 to " + max + ", not '" + text
+                    + "'");
         }
         return number;
     }
@@ -193,8 +195,8 @@ public final class Parameters {
         long millis =
                 !digits.isEmpty() && digits.length() <= 9 && isDigits(digits) ? Long.parseLong(digits) * unit : -1;
         if (millis < 1 || millis > max) {
-            throw bad("the parameter '" + parameter.name() + "' must be a duration such as 500ms or 2s, up to " + max / 1000
-                    + "s, not '" + text + "'");
+            throw bad("the parameter '" + parameter.name() + "' must be a duration such as 500ms or 2s, up to "
+                    + max / 1000 + "s, not '" + text + "'");
         }
         return millis;
     }

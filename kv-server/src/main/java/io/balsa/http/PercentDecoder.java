@@ -27,8 +27,10 @@ public final class PercentDecoder {
             if (c == '%') {
                 value = at + 2 < to ? hex(raw.charAt(at + 1)) << 4 | hex(raw.charAt(at + 2)) : -1;
                 if (value < 0) {
-                    throw new Refused(Problem.badRequest(
-                            what + " contains a percent sign that is not followed by two hexadecimal digits; use %25 for a literal percent sign"));
+                    throw new Refused(
+                            Problem.badRequest(
+                                    what
+                                            + " contains a percent sign that is not followed by two hexadecimal digits; use %25 for a literal percent sign"));
                 }
                 at += 2;
             } else if (c <= ' ' || c == 0x7f || c > 0xff) {

@@ -22,8 +22,7 @@ public record Problem(Code code, String detail, boolean retryable, List<Member> 
     static final Code METHOD_NOT_ALLOWED = new Code(405, "method_not_allowed", "Method not allowed");
     static final Code URI_TOO_LONG = new Code(414, "uri_too_long", "The request line is too long");
     static final Code HEADERS_TOO_LARGE = new Code(431, "headers_too_large", "The request headers are too large");
-    static final Code VERSION_NOT_SUPPORTED =
-            new Code(505, "version_not_supported", "HTTP version not supported");
+    static final Code VERSION_NOT_SUPPORTED = new Code(505, "version_not_supported", "HTTP version not supported");
 
     static final Code RESPONSE_DROPPED = new Code(503, "response_dropped", "Insufficient memory for the response")
             .withOutcome(Outcome.UNKNOWN)
@@ -101,8 +100,7 @@ public record Problem(Code code, String detail, boolean retryable, List<Member> 
     /** The server failed at something it should not have; {@code id} is in its log. */
     static Problem internal(String id, boolean mayBeApplied) {
         return of(
-                mayBeApplied ? INTERNAL_UNKNOWN : INTERNAL,
-                "unexpected server error; search the server log for " + id);
+                mayBeApplied ? INTERNAL_UNKNOWN : INTERNAL, "unexpected server error; search the server log for " + id);
     }
 
     /** Says that the same request may succeed later, and that sending it again is safe. */

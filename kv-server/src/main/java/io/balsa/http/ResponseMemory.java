@@ -91,7 +91,8 @@ public final class ResponseMemory {
     Problem dropped() {
         return Problem.of(
                         Problem.RESPONSE_DROPPED,
-                        "the request was executed, but response memory is exhausted (limit responseBytes);" + " a retry with the same Idempotency-Key returns its result")
+                        "the request was executed, but response memory is exhausted (limit responseBytes);"
+                                + " a retry with the same Idempotency-Key returns its result")
                 .with("limit", unsentBytesMax);
     }
 

@@ -8,7 +8,7 @@ import java.nio.ByteBuffer;
 
 /**
  * An answer without a length, sent in pieces as fast as the client reads them: for what is large, and for what goes on. Begun by
- * {@link Exchange#stream}. A {@link Source} writes while {@link #isWritable}, and is called when it may go on, so that a client
+ * {@link Response#stream}. A {@link Source} writes while {@link #isWritable}, and is called when it may go on, so that a client
  * that reads slowly costs no more memory than one that does not.
  *
  * <p>Owned by the event loop of its connection. A source whose pieces come from elsewhere gets there by {@link Exchange#resume}.

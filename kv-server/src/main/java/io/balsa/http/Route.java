@@ -25,9 +25,16 @@ public final class Route {
         OTHER
     }
 
+    /** What a caller needs in order to use a route. The service defines the values, and its {@link Routes.Guard} enforces them. */
+    public interface Permission {}
+
     final HttpMethod method;
     final Resource resource;
-    final Consumer<Exchange> handler;
+    Consumer<Exchange> handler;
+
+    @Nullable
+    Permission permission;
+
     final HttpTimer timer;
 
     private List<Parameter> parameters = List.of();
@@ -46,6 +53,12 @@ public final class Route {
         this.handler = handler;
         this.timer = timer;
         this.kind = method.equals(HttpMethod.GET) ? Kind.READ : Kind.OTHER;
+    }
+
+    /** Declares the required permission. This is mandatory if the routes have a guard. */
+    public Route requires(Permission required) {
+        permission = required;
+        return this;
     }
 
     /** The query parameters that it understands. A request with any other one is refused: it might be a safeguard. */
@@ -129,8 +142,8 @@ public final class Route {
     void check(Parameters given, RequestHead head) {
         String stranger = given.isEmpty() ? null : given.anyBut(parameters, resource.parameter());
         if (stranger != null) {
-            throw new Refused(Problem.badRequest(
-                    "unknown parameter '" + stranger + "' for " + this + "; supported parameters: " + knownParameters()));
+            throw new Refused(Problem.badRequest("unknown parameter '" + stranger + "' for " + this
+                    + "; supported parameters: " + knownParameters()));
         }
         Parameter repeated = given.repeatedBut(repeatable);
         if (repeated != null) {

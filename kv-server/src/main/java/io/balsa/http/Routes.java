@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -31,11 +32,11 @@ public final class Routes {
         void after(long millis, Runnable task);
     }
 
-    /** Says what serves a route, like {@code GET /v1/kv/{key}}, and to whom. */
+    /** Enforces the permissions of routes. */
     @FunctionalInterface
     public interface Guard {
-        /** Returns {@code handler} itself, or what lets it have some requests. */
-        Consumer<Exchange> stands(String route, Consumer<Exchange> handler);
+        /** Returns {@code handler}, wrapped in a permission check if it needs one. */
+        Consumer<Exchange> protect(Route.Permission permission, Consumer<Exchange> handler);
     }
 
     private final HttpConfig config;
@@ -45,7 +46,8 @@ public final class Routes {
     private final List<Resource> variable = new ArrayList<>();
     private final List<Parameter> parameters = new ArrayList<>();
     private final List<CharSequence> commonHeaders = new ArrayList<>();
-    private Guard guard = (route, handler) -> handler;
+    private final List<Route> registered = new ArrayList<>();
+    private @Nullable Guard guard;
     private Function<Exchange, @Nullable String> users = exchange -> null;
 
     Routes(HttpConfig config, Metrics metrics, Loop loop) {
@@ -74,7 +76,7 @@ public final class Routes {
         loop.after(millis, task);
     }
 
-    /** Each route that is added from here on is asked about. */
+    /** Protects all routes. The server then fails to start if a route declares no permission. */
     public void guardedBy(Guard newGuard) {
         guard = newGuard;
     }
@@ -112,9 +114,10 @@ public final class Routes {
 
     private Route add(HttpMethod method, String template, Consumer<Exchange> handler) {
         Resource resource = resource(template);
-        Consumer<Exchange> guarded = guard.stands(method + " " + template, handler);
-        Route route = new Route(method, resource, guarded, metrics.httpTimer(method.name(), template));
+
+        Route route = new Route(method, resource, handler, metrics.httpTimer(method.name(), template));
         resource.add(route);
+        registered.add(route);
         return route;
     }
 
@@ -154,14 +157,25 @@ public final class Routes {
         return commonHeaders;
     }
 
-    /** All is registered. */
+    /** Returns the permission of each route, by names such as {@code GET /v1/kv/{key}}. */
+    public Map<String, Route.Permission> permissions() {
+        return registered.stream().collect(Collectors.toMap(Route::toString, Routes::permissionOf));
+    }
+
+    private static Route.Permission permissionOf(Route route) {
+        if (route.permission == null) {
+            throw new IllegalStateException(route + " declares no permission");
+        }
+        return route.permission;
+    }
+
+    /** Called once, after all routes are registered. */
     void complete() {
-        List<Resource> all = new ArrayList<>(constant.values());
-        all.addAll(variable);
-        for (Resource resource : all) {
-            know(resource.parameter());
-            for (Route route : resource.routes()) {
-                route.parameters().forEach(this::know);
+        for (Route route : registered) {
+            know(route.resource.parameter());
+            route.parameters().forEach(this::know);
+            if (guard != null) {
+                route.handler = guard.protect(permissionOf(route), route.handler);
             }
         }
     }

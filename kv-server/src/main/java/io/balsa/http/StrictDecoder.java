@@ -65,8 +65,8 @@ final class StrictDecoder extends VertxInternals.RequestDecoder {
         if (decoded instanceof HttpMessage message) {
             inBody = true;
             if (folded && message.decoderResult().isSuccess()) {
-                message.setDecoderResult(DecoderResult.failure(
-                        new IllegalArgumentException("folded header lines are not supported; put each header on one line")));
+                message.setDecoderResult(DecoderResult.failure(new IllegalArgumentException(
+                        "folded header lines are not supported; put each header on one line")));
             }
             folded = false;
             atLineStart = false;

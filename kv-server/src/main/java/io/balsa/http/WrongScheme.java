@@ -33,7 +33,8 @@ final class WrongScheme extends Exception {
         HttpRequest request = new DefaultFullHttpRequest(HttpVersion.HTTP_1_1, HttpMethod.GET, "/");
         request.setDecoderResult(DecoderResult.failure(new WrongScheme(
                 "this port uses plain HTTP: use http:// instead of https://",
-                " attempted TLS on a plain HTTP port; use http:// in the client, or " + "start this server with --tls-cert and --tls-key")));
+                " attempted TLS on a plain HTTP port; use http:// in the client, or "
+                        + "start this server with --tls-cert and --tls-key")));
         return request;
     }
 

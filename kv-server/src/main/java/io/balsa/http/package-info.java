@@ -9,7 +9,7 @@
  *          (folds, lengths)  (what may     (header, path,                                │
  *                             go on side    query: or 400,                               │ Exchange.resume
  *                             by side)      404, 405)                                    ▼
- * bytes ◀─ Connection ◀─ Exchange.send ◀─ JsonBuffer ◀─ what was given to resume ◀─ ReplyQueue
+ * bytes ◀─ Connection ◀─ Response.send ◀─ JsonBuffer ◀─ what was given to resume ◀─ ReplyQueue
  *          (in order)
  * </pre>
  *

@@ -1,7 +1,5 @@
 package io.balsa.node;
 
-import io.balsa.kv.IdempotencyLookup;
-import io.balsa.kv.Outcome;
 import io.balsa.kv.Query;
 import io.balsa.kv.machine.KvStateMachine;
 import io.balsa.raft.Divergence;
@@ -12,7 +10,6 @@ import io.balsa.raft.MembershipChange;
 import io.balsa.raft.MembershipCodec;
 import io.balsa.raft.Message;
 import io.balsa.raft.NodeId;
-import io.balsa.raft.Proposal;
 import io.balsa.raft.Raft;
 import io.balsa.raft.Ready;
 import io.balsa.raft.SnapshotResults;
@@ -30,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  * Runs the core against a network, a disk and clients, one turn at a time, on the one thread that owns it. What queued
  * up during one turn's commit is the next turn's batch. Nothing else in a server touches the core or the state.
  */
-public final class RaftLoop implements IdempotentWrites.Decided {
+public final class RaftLoop {
     private static final int EXPIRE_TICKS = 5;
 
     /** The size of the committed entries that are taken from the log at a time. */
@@ -51,9 +48,7 @@ public final class RaftLoop implements IdempotentWrites.Decided {
     private final LeaseClock time;
     private final Proposals proposals;
     private final PendingWrites writes;
-    private final HeldWrites heldWrites;
-    private final IdempotentWrites onceWrites;
-    private final WritePacer pacer;
+    private final WriteAdmission admission;
     private final Applier applier;
     private final ReadyReads readyReads;
     private final WaitingReads reads;
@@ -105,11 +100,9 @@ public final class RaftLoop implements IdempotentWrites.Decided {
         this.time = new LeaseClock(raft, stateMachine);
         this.proposals = new Proposals(raft, transport, time, stateMachine);
         this.writes = new PendingWrites(observer);
-        this.heldWrites = new HeldWrites(proposals, timeouts.electionMillisMax() / Timeouts.TICK_MILLIS);
-        this.onceWrites = new IdempotentWrites(proposals, timeouts.electionMillisMax() / Timeouts.TICK_MILLIS);
-        this.pacer = new WritePacer(raft, budget.work(), this::propose);
+        this.admission = new WriteAdmission(raft, proposals, writes, observer, nanoClock, timeouts, budget);
         this.readyReads = new ReadyReads(raft, stateMachine, observer, budget);
-        this.applier = new Applier(raft, stateMachine, writes, pacer, readyReads, budget, nanoClock);
+        this.applier = new Applier(raft, stateMachine, writes, admission.pacer, readyReads, budget, nanoClock);
         this.reads = new WaitingReads(
                 raft, readyReads, observer, 2 * timeouts.heartbeatMillis() / Timeouts.TICK_MILLIS, firstReadId);
         this.lockWaits = new LockWaits(raft, stateMachine, proposals);
@@ -128,13 +121,11 @@ public final class RaftLoop implements IdempotentWrites.Decided {
         raft.readLeases().now(startedAt);
         time.turn(startedAt);
         readyReads.beginTurn();
-        pacer.beginTurn();
+        admission.pacer.beginTurn();
         for (Input input : inputs) {
             input.giveTo(this);
         }
-        heldWrites.propose(this::decided);
-        onceWrites.decide(raft, stateMachine, tick, this);
-        pacer.proposed();
+        admission.proposeWaiting(stateMachine);
         reads.ask(tick, leaderFound);
         noticeMembership();
         Ready ready = raft.takeReady(applier.wantsEntries() ? APPLY_BYTES_MAX : 0);
@@ -156,7 +147,7 @@ public final class RaftLoop implements IdempotentWrites.Decided {
         storage.prepare();
         noticeLeader();
         observer.turn(nanoClock.getAsLong() - startedAt, inputs.size());
-        boolean hasBacklog = applier.hasWork() || readyReads.hasWork() || pacer.hasWork();
+        boolean hasBacklog = applier.hasWork() || readyReads.hasWork() || admission.pacer.hasWork();
         return hasBacklog || raft.hasReady(applier.wantsEntries()) || (leaderFound && reads.size() > 0);
     }
 
@@ -272,11 +263,10 @@ public final class RaftLoop implements IdempotentWrites.Decided {
 
     public void tick() {
         tick++;
+        admission.tick();
         raft.tick();
         if (tick % EXPIRE_TICKS == 0) {
-            writes.expire(tick, raft.leader(), raft.currentTerm());
-            heldWrites.expire(tick, this::decided);
-            pacer.takeExpired(tick).forEach(write -> refuse(Refusal.BUSY, write.reply()));
+            admission.expire();
             reads.expire(tick);
             lockWaits.expire(tick);
             compact();
@@ -315,109 +305,17 @@ public final class RaftLoop implements IdempotentWrites.Decided {
 
     /** Proposes a command that may have been tried before; see {@link Node#writeOnce}. */
     public void writeOnce(ByteBuffer command, long since, int timeoutTicks, Consumer<WriteResult> reply) {
-        if (stopped) {
-            refuse(Refusal.STOPPING, reply);
-        } else {
-            pacer.add(new WritePacer.Write(command, since, tick + timeoutTicks, reply), tick);
-        }
-    }
-
-    private void propose(WritePacer.Write write) {
-        int timeoutTicks = (int) (write.deadlineTick() - tick);
-        if (write.since() != WritePacer.Write.PLAIN) {
-            onceWrites.add(write.command(), write.since(), tick, timeoutTicks, write.reply());
-            return;
-        }
-        Proposal proposal = proposals.propose(write.command());
-        if (HeldWrites.isWorthWaiting(proposal)) {
-            heldWrites.add(write.command(), tick, timeoutTicks, write.reply());
-        } else {
-            decided(proposal, write.deadlineTick(), write.reply());
-        }
-    }
-
-    @Override
-    public void proposed(IdempotentWrites.Attempt attempt, Proposal proposal) {
-        decided(proposal, attempt.deadlineTick(), attempt.reply());
-    }
-
-    @Override
-    public void answered(IdempotentWrites.Attempt attempt, IdempotencyLookup precedent) {
-        Outcome outcome = precedent.outcome();
-        if (outcome == null) {
-            unknown(Uncertainty.KEY_FORGOTTEN, attempt.reply());
-        } else {
-            attempt.reply().accept(new WriteResult.Applied(outcome, 0, raft.currentTerm()));
-        }
-    }
-
-    @Override
-    public void late(IdempotentWrites.Attempt attempt) {
-        unknown(Uncertainty.COMMIT_TIMEOUT, attempt.reply());
-    }
-
-    private void unknown(Uncertainty reason, Consumer<WriteResult> reply) {
-        observer.writeUncertain(reason);
-        reply.accept(new WriteResult.Unknown(reason, raft.leader(), raft.currentTerm()));
-    }
-
-    private void decided(HeldWrites.Held write, Proposal proposal) {
-        decided(proposal, write.deadlineTick(), write.reply());
-    }
-
-    private void decided(Proposal proposal, long deadlineTick, Consumer<WriteResult> reply) {
-        if (proposal instanceof Proposal.Accepted accepted) {
-            writes.add(accepted.id(), nanoClock.getAsLong(), deadlineTick, reply);
-        } else {
-            refuse(refusal(proposal), reply);
-        }
+        admission.add(command, since, timeoutTicks, reply);
     }
 
     /** Changes the membership; see {@link Node#change}. */
     public void change(MembershipChange change, long expectedRevision, int timeoutTicks, Consumer<ChangeResult> reply) {
-        Proposal proposal = stopped ? null : raft.changeMembership(change, expectedRevision);
-        if (proposal instanceof Proposal.Accepted accepted) {
-            writes.add(
-                    accepted.id(),
-                    nanoClock.getAsLong(),
-                    tick + timeoutTicks,
-                    result -> reply.accept(changeResult(result)));
-        } else if (proposal instanceof Proposal.Rejected rejected) {
-            reply.accept(new ChangeResult.Rejected(rejected, raft.leader(), raft.currentTerm()));
-        } else {
-            Refusal reason = proposal == null ? Refusal.STOPPING : refusal(proposal);
-            reply.accept(new ChangeResult.NotApplied(reason, raft.leader(), raft.currentTerm()));
-        }
-    }
-
-    private ChangeResult changeResult(WriteResult result) {
-        if (result instanceof WriteResult.NotApplied refused) {
-            return new ChangeResult.NotApplied(refused.reason(), refused.leader(), refused.term());
-        }
-        if (result instanceof WriteResult.Unknown unknown) {
-            return new ChangeResult.Unknown(unknown.reason(), unknown.leader(), unknown.term());
-        }
-        return new ChangeResult.Changed(raft.membership(), raft.leader(), raft.currentTerm());
+        admission.change(change, expectedRevision, timeoutTicks, reply);
     }
 
     /** See {@link Raft#form}. */
     public void form(Membership first) {
         raft.form(first);
-    }
-
-    private void refuse(Refusal reason, Consumer<WriteResult> reply) {
-        observer.writeRefused(reason);
-        reply.accept(new WriteResult.NotApplied(reason, raft.leader(), raft.currentTerm()));
-    }
-
-    private static Refusal refusal(Proposal proposal) {
-        if (proposal instanceof Proposal.NotLeader notLeader) {
-            return notLeader.leader() == null ? Refusal.NO_LEADER : Refusal.NOT_LEADER;
-        }
-        if (proposal instanceof Proposal.NotKnownToAll) {
-            return Refusal.NOT_KNOWN_TO_ALL;
-        }
-        return proposal instanceof Proposal.Transferring ? Refusal.TRANSFERRING : Refusal.BUSY;
     }
 
     /** Serves a read; see {@link Node#read}. */
@@ -450,10 +348,7 @@ public final class RaftLoop implements IdempotentWrites.Decided {
     /** Answers everything that still waits, and refuses what comes. No turn may follow. */
     public void stop() {
         stopped = true;
-        pacer.takeExpired(Long.MAX_VALUE).forEach(write -> refuse(Refusal.STOPPING, write.reply()));
-        writes.stop(raft.currentTerm());
-        heldWrites.take().forEach(write -> refuse(Refusal.STOPPING, write.reply()));
-        onceWrites.take().forEach(write -> refuse(Refusal.STOPPING, write.reply()));
+        admission.stop();
         reads.stop();
         lockWaits.refuseAll(Refusal.STOPPING);
     }
@@ -474,7 +369,7 @@ public final class RaftLoop implements IdempotentWrites.Decided {
                         raft.anchor().index() + 1, raft.lastLog().index(), raft.commitIndex(), storage.entryBytes()),
                 NodeStatus.State.of(stateMachine),
                 new NodeStatus.Pending(
-                        writes.size() + heldWrites.size() + onceWrites.size() + pacer.size(),
+                        writes.size() + admission.size(),
                         reads.size(),
                         lockWaits.size(),
                         raft.replication().unappliedBytes()),

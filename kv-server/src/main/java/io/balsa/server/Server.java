@@ -1,6 +1,9 @@
 package io.balsa.server;
 
 import io.balsa.api.Api;
+import io.balsa.api.support.ClusterView;
+import io.balsa.api.support.LocalSettings;
+import io.balsa.api.support.StoreView;
 import io.balsa.audit.AuditEntry;
 import io.balsa.audit.AuditLog;
 import io.balsa.forward.ForwardedRequests;
@@ -224,9 +227,9 @@ public final class Server implements AutoCloseable {
         ForwardingNode forwarding = opened.closeLater(new ForwardingNode(
                 node, transport.thread(), transport::linkTo, () -> queuedResultBytes() < QUEUED_RESULT_BYTES_MAX / 4));
         return new Api(
-                new Api.Cluster(store.directory()::clusterId, node, peers::httpUrlOf, peers::removedBy),
-                new Api.Local(store.directory().id(), config.access().limited(), encryption::expiry),
-                new Api.Store(this::storeSizes, spaceWatch)
+                new ClusterView(store.directory()::clusterId, node, peers::httpUrlOf, peers::removedBy),
+                new LocalSettings(store.directory().id(), config.access().limited(), encryption::expiry),
+                new StoreView(this::storeSizes, spaceWatch)
                         .withQuotaBytes(config.store().space().quotaBytes())
                         .withMinFreeBytes(config.store().space().minFreeBytes()),
                 new RaftLeaderTransfer(vertx, forwarding, false),

@@ -61,7 +61,9 @@ class ClientLimitsTest {
                 answer = greedy.send(GET).answer();
             }
             assertThat(served).isBetween(5, 20);
-            assertThat(answer).containsIgnoringCase("retry-after: 1").contains("a client may have 5 requests a second");
+            assertThat(answer)
+                    .containsIgnoringCase("retry-after: 1")
+                    .contains("exceeded the rate limit of 5 requests per second");
             // Else it would ask again at once, and keep the server as busy as before.
             assertThat(System.nanoTime() - askedAt).isGreaterThan(TimeUnit.MILLISECONDS.toNanos(900));
             assertThat(greedy.send(GET).answer()).startsWith("HTTP/1.1 404 ");
@@ -75,7 +77,7 @@ class ClientLimitsTest {
                 Wire greedy = new Wire(server.port);
                 Wire other = new Wire(OTHER, server.port)) {
             assertThat(greedy.send(put(100_000)).answer()).startsWith("HTTP/1.1 201 "); // Begun, so finished.
-            assertThat(greedy.send(GET).answer()).startsWith("HTTP/1.1 429 ").contains("10000 bytes a second");
+            assertThat(greedy.send(GET).answer()).startsWith("HTTP/1.1 429 ").contains("10000 bytes per second");
             String get = "GET /v1/kv/a?raw HTTP/1.1\r\nHost: h\r\n\r\n";
             assertThat(other.send(get).answer()).startsWith("HTTP/1.1 200 ");
             assertThat(other.send(get).answer()).startsWith("HTTP/1.1 429 ");

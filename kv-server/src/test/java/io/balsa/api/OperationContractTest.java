@@ -99,7 +99,7 @@ class OperationContractTest {
         assertThat(server.get("/livez").status()).isEqualTo(200);
         Answer ready = server.get("/readyz?verbose");
         assertThat(ready.status()).isEqualTo(200);
-        assertThat(ready.text()).contains("[+] n1 leads in term 7").endsWith("ready\n");
+        assertThat(ready.text()).contains("[+] n1 is the leader in term 7").endsWith("ready\n");
         server.node.refuse(Refusal.NO_LEADER, null);
         assertThat(server.get("/livez").status()).isEqualTo(200);
         assertThat(server.get("/readyz").status()).isEqualTo(503);
@@ -107,7 +107,7 @@ class OperationContractTest {
         server.node.heal();
         server.turnAgeMillis.set(60_000);
         assertThat(server.get("/livez").status()).isEqualTo(503);
-        assertThat(server.get("/readyz?verbose").text()).contains("[-] the last turn ended 60000 ms ago");
+        assertThat(server.get("/readyz?verbose").text()).contains("[-] the Raft loop last ran 60000 ms ago");
     }
 
     @Test

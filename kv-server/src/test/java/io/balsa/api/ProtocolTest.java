@@ -153,7 +153,7 @@ class ProtocolTest {
         for (String query : new String[] {"key=my+app%2Fx", "prefix=my+app%2F", "start=my+&end=my%2Bz"}) {
             assertThat(server.delete("/v1/kv?" + query).json().path("detail").asText())
                     .as(query)
-                    .contains("%20 for a blank, %2B for a plus");
+                    .contains("%20 for a space or %2B for a plus");
             assertThat(server.get("/v1/kv?" + query).status()).isEqualTo(400);
         }
         assertThat(server.put("/v1/kv?key=my+app", "x").status()).isEqualTo(400);

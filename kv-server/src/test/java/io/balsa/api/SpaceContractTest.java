@@ -39,7 +39,7 @@ final class SpaceContractTest {
                 .isEqualTo(200);
         server.shortage = new SpaceShortage(SpaceShortage.Kind.DISK, 64, 3);
         assertThat(server.put("/v1/kv/space/a", "3").json().path("detail").asText())
-                .contains("has room for 3 bytes");
+                .contains("has 3 bytes of free disk space");
         server.shortage = null;
         assertThat(server.put("/v1/kv/space/a", "4").status()).isEqualTo(201);
     }

@@ -4,9 +4,13 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.balsa.api.cluster.LeaderTransfer;
 import io.balsa.api.cluster.MemberProbe;
+import io.balsa.api.support.ClusterView;
+import io.balsa.api.support.LocalSettings;
+import io.balsa.api.support.StoreView;
 import io.balsa.audit.AuditLog;
 import io.balsa.http.HttpConfig;
 import io.balsa.http.HttpServer;
+import io.balsa.http.Route;
 import io.balsa.metrics.Metrics;
 import io.balsa.metrics.StoreSizes;
 import io.balsa.node.Observer;
@@ -30,6 +34,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
@@ -46,6 +51,9 @@ public final class TestServer implements AutoCloseable, AfterEachCallback, After
     public static final String OTHER_URL = "http://127.0.0.1:9";
 
     private static final ObjectMapper JSON = new ObjectMapper();
+
+    /** The permission that each route declares. */
+    public final Map<String, Route.Permission> permissions = new ConcurrentHashMap<>();
 
     final Vertx vertx;
     public final InProcessNode node = new InProcessNode();
@@ -115,31 +123,32 @@ public final class TestServer implements AutoCloseable, AfterEachCallback, After
         this.vertx = vertx;
         this.raft = raft;
         metrics.raft().node(node::status);
-        api = new HttpServer(
-                config,
+        Api service = new Api(
+                new ClusterView(
+                        "4f1d",
+                        new SpaceGuard(node, () -> shortage, Observer.NONE),
+                        id -> id.equals(InProcessNode.OTHER) ? otherUrl : null,
+                        () -> removedBy),
+                new LocalSettings("d1", false, () -> null),
+                new StoreView(() -> new StoreSizes(4096, 8192, 1, 2048, 1 << 30, 4096), () -> shortage)
+                        .withQuotaBytes(4L << 30)
+                        .withMinFreeBytes(64L << 20),
+                (target, timeoutMillis, reply) -> {
+                    transferTarget = target;
+                    reply.accept(transfer.get());
+                },
+                (id, address, timeoutMillis, reply) -> reply.accept(found),
+                turnAgeMillis::get,
+                journals,
+                others,
                 metrics,
-                new Api(
-                        new Api.Cluster(
-                                "4f1d",
-                                new SpaceGuard(node, () -> shortage, Observer.NONE),
-                                id -> id.equals(InProcessNode.OTHER) ? otherUrl : null,
-                                () -> removedBy),
-                        new Api.Local("d1", false, () -> null),
-                        new Api.Store(() -> new StoreSizes(4096, 8192, 1, 2048, 1 << 30, 4096), () -> shortage)
-                                .withQuotaBytes(4L << 30)
-                                .withMinFreeBytes(64L << 20),
-                        (target, timeoutMillis, reply) -> {
-                            transferTarget = target;
-                            reply.accept(transfer.get());
-                        },
-                        (id, address, timeoutMillis, reply) -> reply.accept(found),
-                        turnAgeMillis::get,
-                        journals,
-                        others,
-                        metrics,
-                        node.watches,
-                        new TestBackups(),
-                        "0.1.0-test"));
+                node.watches,
+                new TestBackups(),
+                "0.1.0-test");
+        api = new HttpServer(config, metrics, routes -> {
+            service.register(routes);
+            permissions.putAll(routes.permissions());
+        });
         api.audits(audit);
         if (raft != null) {
             api.servesWritesOn(raft);

@@ -121,7 +121,7 @@ final class TlsContractTest {
             assertThat(wire.isClosedByServer()).isTrue();
         }
         assertThat(tls.plainText()).isEqualTo(1);
-        awaitLine("127.0.0.1 speaks plain HTTP to a port of HTTPS");
+        awaitLine("127.0.0.1 sent plain HTTP to an HTTPS port");
     }
 
     @Test
@@ -144,7 +144,7 @@ final class TlsContractTest {
                 assertThatThrownBy(socket::startHandshake).isInstanceOf(SSLException.class);
             }
         }
-        awaitLine("127.0.0.1 speaks TLS to a port that has none", "--tls-cert");
+        awaitLine("127.0.0.1 attempted TLS on a plain HTTP port", "--tls-cert");
         assertThat(logged.list).as("once in a while").hasSizeLessThan(10);
     }
 

@@ -28,7 +28,7 @@ final class ClientCertificateTest {
     private static void register(Routes routes) {
         routes.get("/who", exchange -> {
             PeerCertificate client = exchange.clientCertificate();
-            exchange.send(200, Headers.TEXT, client == null ? "nobody" : client.toString());
+            exchange.response().send(200, Headers.TEXT, client == null ? "nobody" : client.toString());
         });
     }
 

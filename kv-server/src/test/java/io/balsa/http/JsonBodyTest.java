@@ -70,7 +70,7 @@ class JsonBodyTest {
     void aMemberOfAnotherTypeIsRefusedWithTheHint() {
         JsonBody body = read("{\"promote\":\"no\",\"id\":true}");
         assertThatThrownBy(() -> body.flag("promote", true)).isInstanceOf(Refused.class);
-        assertThatThrownBy(() -> body.text("id")).hasMessage("the body is " + HINT);
+        assertThatThrownBy(() -> body.text("id")).hasMessage("the body must be " + HINT);
         assertThatThrownBy(() -> read("{}").requiredText("id")).isInstanceOf(Refused.class);
         assertThatThrownBy(() -> read("{\"promote\":null}").flag("promote", true))
                 .isInstanceOf(Refused.class);
@@ -83,7 +83,7 @@ class JsonBodyTest {
         byte[] id = HexFormat.of().parseHex(hex);
         ByteBuffer body = ByteBuffer.allocate(40).put("{\"id\":\"0123456789".getBytes(StandardCharsets.UTF_8));
         body.put(id).put("\"}".getBytes(StandardCharsets.UTF_8)).flip();
-        assertThatThrownBy(() -> JsonBody.read(body, HINT, "id")).hasMessage("the body is not UTF-8");
+        assertThatThrownBy(() -> JsonBody.read(body, HINT, "id")).hasMessage("the body is not valid UTF-8");
     }
 
     @ParameterizedTest
@@ -108,7 +108,7 @@ class JsonBodyTest {
                 }
             }
             assertThatThrownBy(() -> JsonBody.read(ByteBuffer.wrap(body), HINT, "id"))
-                    .hasMessage("the body is not UTF-8");
+                    .hasMessage("the body is not valid UTF-8");
         }
     }
 

@@ -61,10 +61,10 @@ class ResponseStreamTest {
     }
 
     private void register(Routes routes) {
-        routes.get("/large", exchange -> exchange.stream(200, Headers.OCTETS, source(this::writeWhatFits)));
+        routes.get("/large", exchange -> exchange.response().stream(200, Headers.OCTETS, source(this::writeWhatFits)));
         routes.get(
                 "/word",
-                exchange -> exchange.stream(200, Headers.TEXT, source(stream -> {
+                exchange -> exchange.response().stream(200, Headers.TEXT, source(stream -> {
                     stream.write(utf8("one "));
                     stream.write(utf8(""));
                     stream.write(utf8("word"));
@@ -72,7 +72,7 @@ class ResponseStreamTest {
                 })));
         routes.get(
                 "/later",
-                exchange -> exchange.stream(200, Headers.TEXT, source(stream -> {
+                exchange -> exchange.response().stream(200, Headers.TEXT, source(stream -> {
                     stream.write(utf8("now "));
                     new Thread(() -> exchange.resume(() -> {
                                 stream.write(utf8("later"));
@@ -82,17 +82,17 @@ class ResponseStreamTest {
                 })));
         routes.get(
                 "/endless",
-                exchange -> exchange.stream(200, Headers.TEXT, source(stream -> {
+                exchange -> exchange.response().stream(200, Headers.TEXT, source(stream -> {
                     stream.write(utf8("begun"));
                 })));
         routes.get(
                 "/broken",
-                exchange -> exchange.stream(200, Headers.TEXT, source(stream -> {
+                exchange -> exchange.response().stream(200, Headers.TEXT, source(stream -> {
                     stream.write(utf8("half"));
                     throw new IllegalStateException("as the test asked");
                 })));
         routes.get("/held", held::set);
-        routes.get("/whole", exchange -> exchange.send(200, Headers.TEXT, "whole"));
+        routes.get("/whole", exchange -> exchange.response().send(200, Headers.TEXT, "whole"));
     }
 
     private ResponseStream.Source source(Consumer<ResponseStream> proceed) {
@@ -249,7 +249,7 @@ class ResponseStreamTest {
             await().until(() -> held.get() != null);
             Future<Void> stopped = server.stop();
             Exchange first = Objects.requireNonNull(held.get());
-            vertx.setTimer(100, fired -> first.resume(() -> first.send(200, Headers.TEXT, "held")));
+            vertx.setTimer(100, fired -> first.resume(() -> first.response().send(200, Headers.TEXT, "held")));
             assertThat(readTo(socket, "never")).contains("held").endsWith(" and ended\r\n0\r\n\r\n");
             join(stopped);
         }

@@ -41,6 +41,12 @@ class RoutesTest {
     }
 
     @Test
+    void aGuardedRouteMustDeclareItsPermission() {
+        routes.guardedBy((permission, handler) -> handler);
+        assertThatThrownBy(() -> serve("/open")).hasMessage("GET /open declares no permission");
+    }
+
+    @Test
     void aPathIsFoundWhateverItsQuery() {
         serve("/status", "/kv", "/kv/{key}");
         assertThat(found("/status")).isEqualTo("/status");
@@ -74,7 +80,7 @@ class RoutesTest {
         assertThat(bare.likelyRoute(HttpMethod.PUT)).isNotNull();
         Resource key = Objects.requireNonNull(routes.find("/kv/a?key=b"));
         assertThatThrownBy(() -> key.with(Parameters.of("/kv/a?key=b", 5, routes)))
-                .hasMessageContaining("both in the path and in the query");
+                .hasMessageContaining("in both the path and the query");
     }
 
     @Test

@@ -45,7 +45,7 @@ final class QuotaTest {
             ServerProcess.Run run = ServerProcess.balsa(
                     "put", List.of("--endpoints", cluster.awaitLeader().http().toString(), "one-more", "x"));
             assertThat(run.exit()).isEqualTo(4);
-            assertThat(run.output()).contains("its quota is " + QUOTA_BYTES, "reads and deletes are served");
+            assertThat(run.output()).contains("the quota is " + QUOTA_BYTES, "reads and deletes still work");
             assertThat(client.get("k1").orElseThrow().valueText()).isEqualTo(value);
             cluster.awaitLeader();
             for (int i = 0; i < 12; i++) {

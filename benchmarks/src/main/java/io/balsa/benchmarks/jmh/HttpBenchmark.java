@@ -1,5 +1,8 @@
 package io.balsa.benchmarks.jmh;
 
+import io.balsa.api.support.StoreView;
+import io.balsa.api.support.LocalSettings;
+import io.balsa.api.support.ClusterView;
 import io.balsa.api.Api;
 import io.balsa.api.cluster.ElectionJournals;
 import io.balsa.api.cluster.LeaderTransfer;
@@ -100,9 +103,9 @@ public class HttpBenchmark {
                 HttpConfig.localhost(0),
                 meters,
                 new Api(
-                        new Api.Cluster("benchmark", node, id -> null, () -> null),
-                        new Api.Local("", false, () -> null),
-                        new Api.Store(() -> new StoreSizes(0, 0, 0, 0, 1 << 30, 0), SpaceStatus.PLENTY),
+                        new ClusterView("benchmark", node, id -> null, () -> null),
+                        new LocalSettings("", false, () -> null),
+                        new StoreView(() -> new StoreSizes(0, 0, 0, 0, 1 << 30, 0), SpaceStatus.PLENTY),
                         (target, timeoutMillis, reply) -> reply.accept(new LeaderTransfer.Answer.NoTarget("alone")),
                         (id, address, timeoutMillis, reply) -> reply.accept(new MemberProbe.Answer.Unusable("alone")),
                         () -> 0,

@@ -3,8 +3,10 @@ package io.balsa.api.admin;
 import static io.balsa.api.support.CommonParameters.TIMEOUT;
 
 import io.balsa.api.support.CommonParameters;
+import io.balsa.api.support.NodeGateway;
 import io.balsa.api.support.Problems;
 import io.balsa.api.support.Responses;
+import io.balsa.api.support.RoutePermission;
 import io.balsa.backup.BackupHead;
 import io.balsa.http.Exchange;
 import io.balsa.http.Headers;
@@ -36,13 +38,15 @@ public final class BackupService implements Service {
     private static final int LOOK_MILLIS = 20;
     private static final ByteBuffer END = ByteBuffer.allocate(Integer.BYTES);
 
+    private final NodeGateway gateway;
     private final Responses responses;
     private final Backups backups;
     private final Supplier<String> clusterId;
     private final SnapshotMeters meters;
 
-    public BackupService(Responses responses, Backups backups, Supplier<String> clusterId, SnapshotMeters meters) {
-        this.responses = responses;
+    public BackupService(NodeGateway gateway, Backups backups, Supplier<String> clusterId, SnapshotMeters meters) {
+        this.gateway = gateway;
+        this.responses = gateway.responses;
         this.backups = backups;
         this.clusterId = clusterId;
         this.meters = meters;
@@ -51,6 +55,7 @@ public final class BackupService implements Service {
     @Override
     public void register(Routes routes) {
         routes.get("/v1/snapshot", exchange -> begin(exchange, routes))
+                .requires(RoutePermission.BACKUP)
                 .parameters(TIMEOUT)
                 .audited();
     }
@@ -59,8 +64,7 @@ public final class BackupService implements Service {
         exchange.delegate();
         long deadline = System.nanoTime() + WAIT_NANOS_MAX;
         // Authentication may have been turned on since the request was admitted.
-        responses
-                .node(exchange)
+        gateway.node(exchange)
                 .read(
                         new Query.May(Role.OfCluster.BACKUP),
                         Consistency.LINEARIZABLE,
@@ -86,7 +90,7 @@ public final class BackupService implements Service {
         if (status.state().snapshotIndex() >= index) {
             exchange.aside(() -> new Opened(backups.open()), opened -> send(exchange, opened.reading()));
         } else if (System.nanoTime() - deadline > 0) {
-            exchange.send(Problems.notDurable());
+            exchange.response().send(Problems.notDurable());
         } else {
             routes.after(LOOK_MILLIS, () -> await(exchange, routes, index, deadline));
         }
@@ -97,11 +101,11 @@ public final class BackupService implements Service {
 
     private void send(Exchange exchange, Backups.@Nullable Reading reading) {
         if (reading == null) {
-            exchange.send(Problem.busy("another backup is already in progress on this server", 1, 2));
+            exchange.response().send(Problem.busy("another backup is already in progress on this server", 1, 2));
             return;
         }
         exchange.concerns("all data at index " + reading.index());
-        exchange.stream(200, Headers.OCTETS, new Sending(exchange, reading));
+        exchange.response().stream(200, Headers.OCTETS, new Sending(exchange, reading));
     }
 
     /** One backup on its way: a chunk is read while the client takes more, and never two. Owned by the event loop. */

@@ -1,10 +1,11 @@
 package io.balsa.api.admin;
 
-import io.balsa.api.Api;
 import io.balsa.api.batch.BatchService;
 import io.balsa.api.keys.KeyService;
 import io.balsa.api.keys.RangeService;
 import io.balsa.api.support.CommonParameters;
+import io.balsa.api.support.RoutePermission;
+import io.balsa.api.support.StoreView;
 import io.balsa.api.txn.TxnService;
 import io.balsa.api.watch.WatchService;
 import io.balsa.http.Exchange;
@@ -25,19 +26,19 @@ import io.balsa.watch.Watches;
 
 /** {@code /v1/limits}: what a request may ask for at most. */
 public final class LimitService implements Service {
-    private final Api.Store store;
+    private final StoreView store;
 
-    public LimitService(Api.Store store) {
+    public LimitService(StoreView store) {
         this.store = store;
     }
 
     @Override
     public void register(Routes routes) {
-        routes.get("/v1/limits", exchange -> limits(exchange, routes.config()));
+        routes.get("/v1/limits", exchange -> limits(exchange, routes.config())).requires(RoutePermission.NOTHING);
     }
 
     private void limits(Exchange exchange, HttpConfig http) {
-        JsonBuffer json = exchange.json();
+        JsonBuffer json = exchange.response().json();
         json.beginObject();
         json.field("keyBytes", Key.BYTES_MAX);
         json.field("valueBytes", KeyService.VALUE_BYTES_MAX);
@@ -87,6 +88,6 @@ public final class LimitService implements Service {
         json.field("bodyMillis", http.bodyMillisMax());
         json.field("idleMillis", http.idleMillisMax());
         json.endObject();
-        exchange.send(200, json);
+        exchange.response().send(200, json);
     }
 }

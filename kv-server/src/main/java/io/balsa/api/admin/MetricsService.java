@@ -1,5 +1,6 @@
 package io.balsa.api.admin;
 
+import io.balsa.api.support.RoutePermission;
 import io.balsa.http.Accept;
 import io.balsa.http.Exchange;
 import io.balsa.http.Routes;
@@ -18,14 +19,14 @@ public final class MetricsService implements Service {
 
     @Override
     public void register(Routes routes) {
-        routes.get("/metrics", this::scrape).servedWhileStopping();
+        routes.get("/metrics", this::scrape).requires(RoutePermission.VIEW).servedWhileStopping();
     }
 
     private void scrape(Exchange exchange) {
         boolean open = Accept.prefers(exchange.head().accept(), OPEN_METRICS, "text/plain");
-        exchange.dependsOnAccept();
+        exchange.response().dependsOnAccept();
         exchange.aside(
                 () -> metrics.scrape(open ? OPEN_METRICS : null),
-                scraped -> exchange.send(200, scraped.contentType(), scraped.text()));
+                scraped -> exchange.response().send(200, scraped.contentType(), scraped.text()));
     }
 }

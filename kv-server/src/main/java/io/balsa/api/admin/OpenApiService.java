@@ -1,5 +1,6 @@
 package io.balsa.api.admin;
 
+import io.balsa.api.support.RoutePermission;
 import io.balsa.http.Headers;
 import io.balsa.http.Routes;
 import io.balsa.http.Service;
@@ -15,7 +16,8 @@ public final class OpenApiService implements Service {
     @Override
     public void register(Routes routes) {
         byte[] document = document();
-        routes.get(PATH, exchange -> exchange.send(200, YAML, ByteBuffer.wrap(document)));
+        routes.get(PATH, exchange -> exchange.response().send(200, YAML, ByteBuffer.wrap(document)))
+                .requires(RoutePermission.NOTHING);
     }
 
     private static byte[] document() {

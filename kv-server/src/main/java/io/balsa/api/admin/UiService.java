@@ -1,6 +1,7 @@
 package io.balsa.api.admin;
 
 import io.balsa.api.support.Conditions;
+import io.balsa.api.support.RoutePermission;
 import io.balsa.http.Exchange;
 import io.balsa.http.Headers;
 import io.balsa.http.Problem;
@@ -56,14 +57,14 @@ public final class UiService implements Service {
 
     @Override
     public void register(Routes routes) {
-        routes.get("/ui", UiService::start);
-        routes.get(FILES, this::serve);
+        routes.get("/ui", UiService::start).requires(RoutePermission.NOTHING);
+        routes.get(FILES, this::serve).requires(RoutePermission.NOTHING);
     }
 
     /** The files' names in the page are relative, and so is this: a proxy may serve it below another path. */
     private static void start(Exchange exchange) {
-        exchange.header(Headers.LOCATION, "ui/");
-        exchange.send(308, Headers.TEXT, "the dashboard is at /ui/\n");
+        exchange.response().header(Headers.LOCATION, "ui/");
+        exchange.response().send(308, Headers.TEXT, "the dashboard is at /ui/\n");
     }
 
     private void serve(Exchange exchange) {
@@ -96,12 +97,12 @@ public final class UiService implements Service {
     }
 
     private static void send(Exchange exchange, File file) {
-        GUARDS.forEach(exchange::header);
-        exchange.header(Headers.ETAG, file.tag());
+        GUARDS.forEach(exchange.response()::header);
+        exchange.response().header(Headers.ETAG, file.tag());
         if (Conditions.has(exchange.head().ifNoneMatch(), file.tag())) {
-            exchange.sendNotModified();
+            exchange.response().sendNotModified();
         } else {
-            exchange.send(200, file.type(), file.content().duplicate());
+            exchange.response().send(200, file.type(), file.content().duplicate());
         }
     }
 

@@ -4,12 +4,14 @@ import static io.balsa.api.support.CommonParameters.CONSISTENCY;
 import static io.balsa.api.support.CommonParameters.TIMEOUT;
 
 import io.balsa.api.support.ClusterAuthorizer;
+import io.balsa.api.support.CommonParameters;
 import io.balsa.api.support.Conditions;
+import io.balsa.api.support.NodeGateway;
 import io.balsa.api.support.Problems;
-import io.balsa.api.support.Read;
 import io.balsa.api.support.Responses;
+import io.balsa.api.support.RoutePermission;
 import io.balsa.api.support.Tokens;
-import io.balsa.api.support.Write;
+import io.balsa.api.support.WriteResponder;
 import io.balsa.http.Exchange;
 import io.balsa.http.JsonBody;
 import io.balsa.http.JsonBuffer;
@@ -20,6 +22,7 @@ import io.balsa.http.Routes;
 import io.balsa.http.Service;
 import io.balsa.kv.Access;
 import io.balsa.kv.AccessCommand;
+import io.balsa.kv.Command;
 import io.balsa.kv.Credential;
 import io.balsa.kv.Outcome;
 import io.balsa.kv.Query;
@@ -39,57 +42,77 @@ public final class AccessService implements Service {
     private static final String ROLE = "/v1/roles/{name}";
     private static final String USER = "/v1/users/{name}";
 
+    private final NodeGateway gateway;
     private final Responses responses;
     private final ClusterAuthorizer authorizer;
 
-    public AccessService(Responses responses, ClusterAuthorizer authorizer) {
-        this.responses = responses;
+    public AccessService(NodeGateway gateway, ClusterAuthorizer authorizer) {
+        this.gateway = gateway;
+        this.responses = gateway.responses;
         this.authorizer = authorizer;
     }
 
     @Override
     public void register(Routes routes) {
-        routes.get(ACCESS, this::show);
-        routes.put(ACCESS, this::turn).parameters(TIMEOUT).takesBody().audited().redirectsEarly(responses::redirects);
-        routes.get("/v1/roles", exchange -> list(exchange, this::roles)).parameters(CONSISTENCY, TIMEOUT);
-        routes.get(ROLE, this::role).parameters(CONSISTENCY, TIMEOUT);
+        routes.get(ACCESS, this::show).requires(RoutePermission.NOTHING);
+        routes.put(ACCESS, this::turn)
+                .requires(RoutePermission.OPERATE)
+                .parameters(TIMEOUT)
+                .takesBody()
+                .audited()
+                .redirectsEarly(gateway::redirects);
+        routes.get("/v1/roles", exchange -> list(exchange, this::roles))
+                .requires(RoutePermission.OPERATE)
+                .parameters(CONSISTENCY, TIMEOUT);
+        routes.get(ROLE, this::role).requires(RoutePermission.OPERATE).parameters(CONSISTENCY, TIMEOUT);
         routes.put(ROLE, this::putRole)
+                .requires(RoutePermission.OPERATE)
                 .parameters(TIMEOUT)
                 .takesBody()
                 .audited()
-                .redirectsEarly(responses::redirects);
+                .redirectsEarly(gateway::redirects);
         routes.delete(ROLE, exchange -> delete(exchange, new AccessCommand.DeleteRole(name(exchange))))
+                .requires(RoutePermission.OPERATE)
                 .parameters(TIMEOUT)
                 .audited()
-                .redirectsEarly(responses::redirects);
-        routes.get("/v1/users", exchange -> list(exchange, this::users)).parameters(CONSISTENCY, TIMEOUT);
-        routes.get(USER, this::user).parameters(CONSISTENCY, TIMEOUT);
+                .redirectsEarly(gateway::redirects);
+        routes.get("/v1/users", exchange -> list(exchange, this::users))
+                .requires(RoutePermission.OPERATE)
+                .parameters(CONSISTENCY, TIMEOUT);
+        routes.get(USER, this::user).requires(RoutePermission.OPERATE).parameters(CONSISTENCY, TIMEOUT);
         routes.put(USER, this::putUser)
+                .requires(RoutePermission.OPERATE)
                 .parameters(TIMEOUT)
                 .takesBody()
                 .audited()
-                .redirectsEarly(responses::redirects);
+                .redirectsEarly(gateway::redirects);
         routes.delete(USER, exchange -> delete(exchange, new AccessCommand.DeleteUser(name(exchange))))
+                .requires(RoutePermission.OPERATE)
                 .parameters(TIMEOUT)
                 .audited()
-                .redirectsEarly(responses::redirects);
-        routes.get(USER + "/tokens", this::listTokens).parameters(CONSISTENCY, TIMEOUT);
+                .redirectsEarly(gateway::redirects);
+        routes.get(USER + "/tokens", this::listTokens)
+                .requires(RoutePermission.OPERATE)
+                .parameters(CONSISTENCY, TIMEOUT);
         routes.post(USER + "/tokens", this::newToken)
+                .requires(RoutePermission.OPERATE)
                 .takesBody()
                 .parameters(TIMEOUT)
                 .audited()
-                .redirectsEarly(responses::redirects);
+                .redirectsEarly(gateway::redirects);
         routes.delete("/v1/tokens/{id}", exchange -> delete(exchange, new AccessCommand.DeleteToken(token(exchange))))
+                .requires(RoutePermission.OPERATE)
                 .parameters(TIMEOUT)
                 .audited()
-                .redirectsEarly(responses::redirects);
+                .redirectsEarly(gateway::redirects);
     }
 
     /** Throws {@link Refused} for what no user or role is called. */
     private static String name(Exchange exchange) {
         String name = exchange.rawVariable();
         if (!Role.isName(name)) {
-            throw new Refused(Problem.badRequest("a user or role name must have 1 to " + Role.NAME_BYTES_MAX + " characters: letters, digits, dots, hyphens, underscores or @"));
+            throw new Refused(Problem.badRequest("a user or role name must have 1 to " + Role.NAME_BYTES_MAX
+                    + " characters: letters, digits, dots, hyphens, underscores or @"));
         }
         exchange.concerns(name);
         return name;
@@ -98,7 +121,8 @@ public final class AccessService implements Service {
     private static long token(Exchange exchange) {
         String id = exchange.rawVariable();
         if (!id.matches("[0-9a-f]{16}")) {
-            throw new Refused(Problem.badRequest("a token id must have 16 hexadecimal digits; list the user's tokens to find it"));
+            throw new Refused(Problem.badRequest(
+                    "a token id must have 16 hexadecimal digits; list the user's tokens to find it"));
         }
         exchange.concerns(id);
         return HexFormat.fromHexDigitsToLong(id);
@@ -108,14 +132,14 @@ public final class AccessService implements Service {
     private void show(Exchange exchange) {
         Access access = responses.node.access();
         String user = access.userOf(responses.callers.credential(exchange));
-        JsonBuffer json = exchange.json();
+        JsonBuffer json = exchange.response().json();
         json.beginObject();
         json.field("enabled", access.isOn());
         json.nullable("user", user);
         names(json, "roles", user == null ? List.of() : access.users().getOrDefault(user, List.of()));
         RoleJson.rights(json, access.rolesOf(responses.callers.credential(exchange)));
         json.endObject();
-        exchange.send(200, json);
+        exchange.response().send(200, json);
     }
 
     private static void names(JsonBuffer json, String name, List<String> names) {
@@ -149,7 +173,7 @@ public final class AccessService implements Service {
         if (!token.isEmpty()) {
             exchange.concerns("on, operator token " + Tokens.id(Tokens.credential(token)));
         }
-        JsonBuffer json = exchange.json();
+        JsonBuffer json = exchange.response().json();
         json.beginObject();
         json.field("enabled", on);
         if (!token.isEmpty()) {
@@ -157,7 +181,7 @@ public final class AccessService implements Service {
             json.field("token", token);
         }
         json.endObject();
-        exchange.send(200, json);
+        exchange.response().send(200, json);
     }
 
     private void newToken(Exchange exchange) {
@@ -177,12 +201,12 @@ public final class AccessService implements Service {
         // In a rolling upgrade the creation date may be left out, but nothing that the client asked for.
         boolean isPlain = details.label().isEmpty() && details.expiresMillis() == TokenDetails.NEVER;
         write(exchange, command, isPlain ? command.withoutDetails() : command, result -> {
-            JsonBuffer json = exchange.json();
+            JsonBuffer json = exchange.response().json();
             json.beginObject();
             json.field("id", Tokens.id(credential));
             json.field("token", token);
             json.endObject();
-            exchange.send(201, json);
+            exchange.response().send(201, json);
         });
     }
 
@@ -209,11 +233,11 @@ public final class AccessService implements Service {
     }
 
     private static void send(Exchange exchange, int status, Role role) {
-        JsonBuffer json = exchange.json();
+        JsonBuffer json = exchange.response().json();
         json.beginObject();
         RoleJson.fields(json, role);
         json.endObject();
-        exchange.send(status, json);
+        exchange.response().send(status, json);
     }
 
     private void putUser(Exchange exchange) {
@@ -227,11 +251,11 @@ public final class AccessService implements Service {
                 throw new Refused(Problem.badRequest(String.valueOf(beyondLimits.getMessage())));
             }
             write(exchange, command, result -> {
-                JsonBuffer json = exchange.json();
+                JsonBuffer json = exchange.response().json();
                 json.beginObject();
                 user(json, responses.node.access(), name, roles);
                 json.endObject();
-                exchange.send(status(result), json);
+                exchange.response().send(status(result), json);
             });
         });
     }
@@ -239,11 +263,11 @@ public final class AccessService implements Service {
     private void delete(Exchange exchange, AccessCommand command) {
         exchange.admit();
         write(exchange, command, result -> {
-            JsonBuffer json = exchange.json();
+            JsonBuffer json = exchange.response().json();
             json.beginObject();
             json.field("deleted", result == Outcome.AccessChanged.Result.DELETED ? 1 : 0);
             json.endObject();
-            exchange.send(200, json);
+            exchange.response().send(200, json);
         });
     }
 
@@ -258,17 +282,18 @@ public final class AccessService implements Service {
             AccessCommand fallback,
             Consumer<Outcome.AccessChanged.Result> done) {
         if (exchange.head().idempotencyKey() != null) {
-            throw new Refused(Problem.badRequest("Idempotency-Key is supported only for writes to keys, leases and locks"));
+            throw new Refused(
+                    Problem.badRequest("Idempotency-Key is supported only for writes to keys, leases and locks"));
         }
         authorizer.operates(
                 exchange,
-                () -> Write.startWithFallback(responses, exchange, command, fallback, outcome -> {
+                () -> submit(exchange, command, fallback, outcome -> {
                     Outcome.AccessChanged.Result result = ((Outcome.AccessChanged) outcome).result();
                     Problem problem = Problems.of(result);
                     if (problem == null) {
                         done.accept(result);
                     } else {
-                        exchange.send(problem);
+                        exchange.response().send(problem);
                     }
                 }));
     }
@@ -280,8 +305,7 @@ public final class AccessService implements Service {
 
     private void read(Exchange exchange, Consumer<Access> found) {
         Conditions.check(exchange.head());
-        Read.start(
-                responses,
+        gateway.read(
                 exchange,
                 new Query.AccessNow(),
                 (asked, query, result) -> found.accept(((QueryResult.AccessNow) result).access()));
@@ -289,13 +313,13 @@ public final class AccessService implements Service {
 
     private void list(Exchange exchange, Items items) {
         read(exchange, access -> {
-            JsonBuffer json = exchange.json();
+            JsonBuffer json = exchange.response().json();
             json.beginObject();
             json.beginArray("items");
             items.write(json, access);
             json.endArray();
             json.endObject();
-            exchange.send(200, json);
+            exchange.response().send(200, json);
         });
     }
 
@@ -354,11 +378,21 @@ public final class AccessService implements Service {
             if (roles == null) {
                 throw new Refused(Problems.userNotFound(name));
             }
-            JsonBuffer json = exchange.json();
+            JsonBuffer json = exchange.response().json();
             json.beginObject();
             user(json, access, name, roles);
             json.endObject();
-            exchange.send(200, json);
+            exchange.response().send(200, json);
         });
+    }
+
+    private void submit(Exchange exchange, Command command, Command fallback, Consumer<Outcome> respond) {
+        exchange.delegate();
+        AccessWrites.write(
+                gateway.node(exchange),
+                command,
+                fallback,
+                CommonParameters.timeoutMillis(exchange.parameters()),
+                WriteResponder.of(responses, exchange, respond));
     }
 }

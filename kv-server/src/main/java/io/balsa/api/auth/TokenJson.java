@@ -24,7 +24,8 @@ final class TokenJson {
         if (!body.hasRemaining()) {
             return new TokenDetails("", nowMillis, TokenDetails.NEVER);
         }
-        JsonBody json = JsonBody.read(body, "a JSON object such as {\"label\":\"laptop\",\"ttl\":\"30d\"}", "label", "ttl");
+        JsonBody json =
+                JsonBody.read(body, "a JSON object such as {\"label\":\"laptop\",\"ttl\":\"30d\"}", "label", "ttl");
         String ttl = json.text("ttl");
         long expires = ttl == null ? TokenDetails.NEVER : nowMillis + LeaseParameters.ttlMillis(ttl);
         try {

@@ -12,14 +12,14 @@ import org.jspecify.annotations.Nullable;
  * One operation of a {@link Batch} and what became of it. The results are put in by the Raft thread, and read by the
  * event loop once the batch has come back to it.
  */
-public final class BatchOperation {
+final class BatchOperation {
     /** The key has a lease of its own, which is called like the revision that writes it. */
     static final long OWN_LEASE = -1;
 
     /** What a write does; null for a read, and for what was refused. */
-    public final @Nullable ByteBuffer command;
+    final @Nullable ByteBuffer command;
     /** Null when the operation was refused, or is about a lease. */
-    public final @Nullable Key key;
+    final @Nullable Key key;
     /** What the key of a read must be, else 412. */
     final Precondition condition;
     /** The caller of a read has what this holds for: 304. */

@@ -3,9 +3,10 @@ package io.balsa.api.batch;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
 import io.balsa.api.keys.KeyService;
+import io.balsa.api.support.Conditions;
 import io.balsa.api.support.FencingTokens;
+import io.balsa.api.support.IdempotencyKeys;
 import io.balsa.api.support.LeaseParameters;
-import io.balsa.api.support.Write;
 import io.balsa.http.Problem;
 import io.balsa.http.Refused;
 import io.balsa.http.Utf8;
@@ -219,7 +220,8 @@ final class BatchOperationBuilder {
         }
         Key checked = KeyService.key(unicode(key, "the key"));
         if (impossibleRevision) {
-            throw bad("a modRevision in ifMatch or ifNoneMatch must be positive; to create a " + "key only if it is absent, use ifNoneMatch \"*\"");
+            throw bad("a modRevision in ifMatch or ifNoneMatch must be positive; to create a "
+                    + "key only if it is absent, use ifNoneMatch \"*\"");
         }
         Precondition condition = ifMatch == null ? Precondition.NONE : ifMatch;
         if (op == Op.GET) {
@@ -275,12 +277,12 @@ final class BatchOperationBuilder {
         Command once = named ? new Command.Once(id(), guarded) : guarded;
         long attached = seen.contains(Member.TTL) ? BatchOperation.OWN_LEASE : seen.contains(Member.LEASE) ? lease : 0;
         return BatchOperation.write(
-                checked, CommandCodec.encode(once), named || Write.isRepeatable(condition), attached);
+                checked, CommandCodec.encode(once), named || Conditions.isRepeatable(condition), attached);
     }
 
     private IdempotencyKey id() {
         byte[] bytes = unicode(idempotencyKey, "the idempotencyKey");
-        Write.checkIdempotencyKey(bytes.length);
+        IdempotencyKeys.checkLength(bytes.length);
         return new IdempotencyKey(new String(bytes, StandardCharsets.UTF_8));
     }
 

@@ -62,7 +62,7 @@ public final class BatchReader {
         List<BatchOperation> operations = null;
         while (json.nextToken() == JsonToken.FIELD_NAME) {
             if (!json.currentName().equals("operations")) {
-                throw bad("unknown field '" + shown(json.currentName()) + "'; supported fields: operations");
+                throw bad("unknown field '" + Problems.shown(json.currentName()) + "'; supported fields: operations");
             }
             if (operations != null) {
                 throw bad("duplicate field 'operations'");
@@ -106,7 +106,7 @@ public final class BatchReader {
             String name = json.currentName();
             BatchOperationBuilder.Member member = BatchOperationBuilder.Member.named(name);
             if (member == null) {
-                return "unknown field '" + shown(name) + "'";
+                return "unknown field '" + Problems.shown(name) + "'";
             }
             if (!draft.isNew(member)) {
                 return "duplicate field '" + name + "'";
@@ -118,11 +118,6 @@ public final class BatchReader {
             }
         }
         return draft.complaint();
-    }
-
-    /** A stranger's name, not longer than an error should be. */
-    public static String shown(String name) {
-        return name.length() <= 64 ? name : name.substring(0, 64) + "…";
     }
 
     private static Refused bad(String detail) {

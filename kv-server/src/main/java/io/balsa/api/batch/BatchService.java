@@ -5,10 +5,11 @@ import static io.balsa.api.support.CommonParameters.TIMEOUT;
 
 import io.balsa.api.lease.LeaseService;
 import io.balsa.api.support.CommonParameters;
-import io.balsa.api.support.Denials;
 import io.balsa.api.support.KeyJson;
+import io.balsa.api.support.NodeGateway;
 import io.balsa.api.support.Problems;
 import io.balsa.api.support.Responses;
+import io.balsa.api.support.RoutePermission;
 import io.balsa.http.Exchange;
 import io.balsa.http.JsonBuffer;
 import io.balsa.http.Limits;
@@ -18,9 +19,13 @@ import io.balsa.http.RequestHead;
 import io.balsa.http.Route;
 import io.balsa.http.Routes;
 import io.balsa.http.Service;
+import io.balsa.kv.Command;
 import io.balsa.kv.KeyValue;
+import io.balsa.kv.LeaseCommand;
+import io.balsa.kv.MalformedCommandException;
 import io.balsa.kv.Outcome;
 import io.balsa.kv.QueryResult;
+import io.balsa.kv.codec.CommandCodec;
 import io.balsa.node.Consistency;
 import io.balsa.node.NodeStatus;
 import io.balsa.node.ReadResult;
@@ -45,16 +50,19 @@ public final class BatchService implements Service {
 
     private static final int RETRY_AFTER_SECONDS = 1;
 
+    private final NodeGateway gateway;
     private final Responses responses;
     private final Consumer<Batch> ending = this::ended;
 
-    public BatchService(Responses responses) {
-        this.responses = responses;
+    public BatchService(NodeGateway gateway) {
+        this.gateway = gateway;
+        this.responses = gateway.responses;
     }
 
     @Override
     public void register(Routes routes) {
         routes.post("/v1/batch", this::begin)
+                .requires(RoutePermission.WRITE)
                 .parameters(CONSISTENCY, TIMEOUT, Route.FORWARD)
                 .takesBody()
                 .writes();
@@ -64,7 +72,8 @@ public final class BatchService implements Service {
         RequestHead head = exchange.head();
         if (head.ifMatch() != null || head.ifNoneMatch() != null || head.idempotencyKey() != null) {
             throw new Refused(Problem.badRequest(
-                    "a batch does not accept the If-Match, If-None-Match and Idempotency-Key headers; " + "set ifMatch, ifNoneMatch or idempotencyKey on each operation"));
+                    "a batch does not accept the If-Match, If-None-Match and Idempotency-Key headers; "
+                            + "set ifMatch, ifNoneMatch or idempotencyKey on each operation"));
         }
         exchange.readBody(BYTES_MAX, "the batch", body -> start(exchange, body));
     }
@@ -80,12 +89,12 @@ public final class BatchService implements Service {
             exchange.admitMoreRequests(more);
         }
         if (operations.stream().noneMatch(BatchOperation::isWrite)) {
-            exchange.markReadOnly();
+            exchange.response().markReadOnly();
         }
         exchange.delegate();
         new Batch(exchange, operations, ending)
                 .start(
-                        responses.node(exchange),
+                        gateway.node(exchange),
                         consistency,
                         timeoutMillis,
                         exchange.head().idempotencySince());
@@ -99,7 +108,7 @@ public final class BatchService implements Service {
             responses.refused(exchange, elsewhere.reason(), elsewhere.leader(), elsewhere.term());
             return;
         }
-        JsonBuffer json = exchange.json();
+        JsonBuffer json = exchange.response().json();
         json.beginObject();
         json.beginArray("results");
         long revision = -1;
@@ -122,7 +131,7 @@ public final class BatchService implements Service {
         if (consistency != null) {
             responses.consistencyHeader(exchange, consistency);
         }
-        exchange.send(200, json);
+        exchange.response().send(200, json);
     }
 
     /** Writes one result; the store's revision that it shows, or -1. */
@@ -131,7 +140,7 @@ public final class BatchService implements Service {
             problem(json, operation.problem);
         } else if (operation.writeResult instanceof WriteResult.Applied applied) {
             if (applied.outcome() instanceof Outcome.Denied denied) {
-                problem(json, responses.deniedInPart(exchange, Denials.targetOf(operation), denied.known()));
+                problem(json, responses.deniedInPart(exchange, targetOf(operation), denied.known()));
             } else {
                 outcome(json, operation, applied.outcome());
             }
@@ -142,7 +151,7 @@ public final class BatchService implements Service {
             problem(json, Problems.of(unknown.reason(), unknown.leader(), operation.repeatable));
         } else if (operation.readResult instanceof ReadResult.Served served
                 && served.result() instanceof QueryResult.Denied denied) {
-            problem(json, responses.deniedInPart(exchange, Denials.targetOf(operation), denied.known()));
+            problem(json, responses.deniedInPart(exchange, targetOf(operation), denied.known()));
         } else if (operation.readResult instanceof ReadResult.Served served) {
             found(json, operation, ((QueryResult.One) served.result()).keyValue());
             return served.result().revision();
@@ -199,6 +208,21 @@ public final class BatchService implements Service {
         problem.fieldsTo(json);
         if (problem.code().retryAfter()) {
             json.field("retryAfter", RETRY_AFTER_SECONDS);
+        }
+    }
+
+    /** The target of an operation of a batch, like {@code get app/1}. */
+    private static String targetOf(BatchOperation operation) {
+        if (operation.command == null) {
+            return "get " + operation.key;
+        }
+        try {
+            Command command = CommandCodec.decode(operation.command).unwrapped();
+            return command instanceof LeaseCommand.KeepAlive renewal
+                    ? "keepalive " + renewal.lease()
+                    : (command instanceof Command.Delete ? "delete " : "put ") + operation.key;
+        } catch (MalformedCommandException impossible) {
+            throw new AssertionError("this server encoded it", impossible);
         }
     }
 }

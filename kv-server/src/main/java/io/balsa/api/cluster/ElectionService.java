@@ -3,6 +3,7 @@ package io.balsa.api.cluster;
 import static io.balsa.api.support.CommonParameters.LIMIT;
 
 import io.balsa.api.support.Responses;
+import io.balsa.api.support.RoutePermission;
 import io.balsa.http.Accept;
 import io.balsa.http.Exchange;
 import io.balsa.http.Headers;
@@ -48,8 +49,10 @@ public final class ElectionService implements Service {
 
     @Override
     public void register(Routes routes) {
-        routes.get(ELECTIONS, this::list).parameters(LIMIT, LOCAL);
-        routes.get(ELECTIONS + "/{term}", this::one).parameters(LOCAL);
+        routes.get(ELECTIONS, this::list).requires(RoutePermission.VIEW).parameters(LIMIT, LOCAL);
+        routes.get(ELECTIONS + "/{term}", this::one)
+                .requires(RoutePermission.VIEW)
+                .parameters(LOCAL);
     }
 
     /** The last elections, the latest first. */
@@ -74,7 +77,8 @@ public final class ElectionService implements Service {
             if (story == null) {
                 throw new Refused(Problem.of(
                         Problem.NOT_FOUND,
-                        "no reachable server has a record of an election in term " + term + "; each server keeps the last 1,000 elections"));
+                        "no reachable server has a record of an election in term " + term
+                                + "; each server keeps the last 1,000 elections"));
             }
             summary(json, story);
             json.beginArray("nodes");
@@ -98,10 +102,10 @@ public final class ElectionService implements Service {
         List<Election> own = question.answer(journals.own());
         NodeStatus status = responses.node.status();
         boolean local = exchange.parameters().flag(LOCAL);
-        exchange.dependsOnAccept();
+        exchange.response().dependsOnAccept();
         if (local && Accept.prefersBytes(exchange.head().accept())) { // So servers of older versions ask.
             responses.raftHeaders(exchange, status.leader(), status.term());
-            exchange.send(200, Headers.OCTETS, ByteBuffer.wrap(ElectionCodec.encode(own)));
+            exchange.response().send(200, Headers.OCTETS, ByteBuffer.wrap(ElectionCodec.encode(own)));
             return;
         }
         if (underWay >= AT_ONCE_MAX) {
@@ -131,7 +135,7 @@ public final class ElectionService implements Service {
             Map<NodeId, String> unreachable,
             Content content) {
         responses.raftHeaders(exchange, status.leader(), status.term());
-        JsonBuffer json = exchange.json();
+        JsonBuffer json = exchange.response().json();
         json.beginObject();
         content.write(json, ElectionSummary.byTerm(known));
         json.beginArray("unreachable");
@@ -143,7 +147,7 @@ public final class ElectionService implements Service {
         }
         json.endArray();
         json.endObject();
-        exchange.send(200, json);
+        exchange.response().send(200, json);
     }
 
     private static void summary(JsonBuffer json, ElectionSummary story) {

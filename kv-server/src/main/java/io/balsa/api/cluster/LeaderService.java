@@ -4,8 +4,10 @@ import static io.balsa.api.support.CommonParameters.TIMEOUT;
 
 import io.balsa.api.support.ClusterAuthorizer;
 import io.balsa.api.support.CommonParameters;
+import io.balsa.api.support.NodeGateway;
 import io.balsa.api.support.Problems;
 import io.balsa.api.support.Responses;
+import io.balsa.api.support.RoutePermission;
 import io.balsa.http.Exchange;
 import io.balsa.http.JsonBody;
 import io.balsa.http.JsonBuffer;
@@ -19,23 +21,29 @@ import org.jspecify.annotations.Nullable;
 
 /** {@code /v1/cluster/leader}: moves leadership to another server. */
 public final class LeaderService implements Service {
+    private final NodeGateway gateway;
     private final Responses responses;
+    private final RemoteServers others;
     private final LeaderTransfer leaderTransfer;
     private final ClusterAuthorizer authorizer;
 
-    public LeaderService(Responses responses, LeaderTransfer leaderTransfer, ClusterAuthorizer authorizer) {
+    public LeaderService(
+            NodeGateway gateway, RemoteServers others, LeaderTransfer leaderTransfer, ClusterAuthorizer authorizer) {
         this.authorizer = authorizer;
-        this.responses = responses;
+        this.gateway = gateway;
+        this.responses = gateway.responses;
+        this.others = others;
         this.leaderTransfer = leaderTransfer;
     }
 
     @Override
     public void register(Routes routes) {
         routes.post("/v1/cluster/leader", this::transfer)
+                .requires(RoutePermission.OPERATE)
                 .parameters(TIMEOUT)
                 .takesBody()
                 .audited()
-                .redirectsEarly(responses::redirects);
+                .redirectsEarly(gateway::redirects);
     }
 
     private void transfer(Exchange exchange) {
@@ -46,8 +54,7 @@ public final class LeaderService implements Service {
             }
             long timeoutMillis = CommonParameters.timeoutMillis(exchange.parameters());
             exchange.delegate();
-            LeaderTransfer transfer =
-                    Responses.forwards(exchange) ? responses.others.forwardingTransfer() : leaderTransfer;
+            LeaderTransfer transfer = exchange.wantsForwarding() ? others.forwardingTransfer() : leaderTransfer;
             authorizer.operates(
                     exchange,
                     () -> transfer.transfer(
@@ -68,21 +75,21 @@ public final class LeaderService implements Service {
     private void transferred(Exchange exchange, LeaderTransfer.Answer answer) {
         if (answer instanceof LeaderTransfer.Answer.Done done) {
             responses.raftHeaders(exchange, done.leader(), done.term());
-            JsonBuffer json = exchange.json();
+            JsonBuffer json = exchange.response().json();
             json.beginObject();
             json.field("leader", done.leader().toString());
             json.nullable("leaderUrl", responses.url(done.leader()));
             json.field("term", done.term());
             json.field("failureTolerance", responses.node.status().membership().failureTolerance());
             json.endObject();
-            exchange.send(200, json);
+            exchange.response().send(200, json);
         } else if (answer instanceof LeaderTransfer.Answer.Refused refused) {
             responses.refused(exchange, refused.reason(), refused.leader(), refused.term());
         } else if (answer instanceof LeaderTransfer.Answer.NoTarget none) {
-            exchange.send(Problem.badRequest(none.reason()));
+            exchange.response().send(Problem.badRequest(none.reason()));
         } else if (answer instanceof LeaderTransfer.Answer.TimedOut late) {
             responses.raftHeaders(exchange, late.leader(), late.term());
-            exchange.send(Problems.transferTimedOut(late.leader()));
+            exchange.response().send(Problems.transferTimedOut(late.leader()));
         }
     }
 }

@@ -2,13 +2,15 @@ package io.balsa.api.cluster;
 
 import static io.balsa.api.support.CommonParameters.TIMEOUT;
 
-import io.balsa.api.Api;
 import io.balsa.api.support.ClusterAuthorizer;
+import io.balsa.api.support.ClusterView;
 import io.balsa.api.support.CommonParameters;
 import io.balsa.api.support.Conditions;
 import io.balsa.api.support.EntityTags;
+import io.balsa.api.support.NodeGateway;
 import io.balsa.api.support.Problems;
 import io.balsa.api.support.Responses;
+import io.balsa.api.support.RoutePermission;
 import io.balsa.health.ClusterHealth;
 import io.balsa.health.Finding;
 import io.balsa.http.Exchange;
@@ -42,6 +44,7 @@ public final class MemberService implements Service {
     /** A server that is up answers at once. */
     private static final long PROBE_MILLIS_MAX = 3_000;
 
+    private final NodeGateway gateway;
     private final Responses responses;
     private final Supplier<String> clusterId;
     private final MemberProbe memberProbe;
@@ -49,36 +52,40 @@ public final class MemberService implements Service {
     private final HealthProbe healthProbe;
 
     public MemberService(
-            Responses responses,
-            Api.Cluster cluster,
+            NodeGateway gateway,
+            ClusterView cluster,
             MemberProbe memberProbe,
             ClusterAuthorizer authorizer,
             HealthProbe healthProbe) {
         this.healthProbe = healthProbe;
         this.authorizer = authorizer;
-        this.responses = responses;
+        this.gateway = gateway;
+        this.responses = gateway.responses;
         this.clusterId = cluster::id;
         this.memberProbe = memberProbe;
     }
 
     @Override
     public void register(Routes routes) {
-        routes.get("/v1/cluster", this::show);
+        routes.get("/v1/cluster", this::show).requires(RoutePermission.VIEW);
         routes.post(MEMBERS, this::add)
+                .requires(RoutePermission.OPERATE)
                 .parameters(TIMEOUT)
                 .takesBody()
                 .audited()
-                .redirectsEarly(responses::redirects);
+                .redirectsEarly(gateway::redirects);
         routes.delete(MEMBERS + "/{id}", exchange -> change(exchange, new MembershipChange.Remove(member(exchange))))
+                .requires(RoutePermission.OPERATE)
                 .parameters(TIMEOUT)
                 .audited()
-                .redirectsEarly(responses::redirects);
+                .redirectsEarly(gateway::redirects);
         routes.post(
                         MEMBERS + "/{id}/promote",
                         exchange -> change(exchange, new MembershipChange.Promote(member(exchange))))
+                .requires(RoutePermission.OPERATE)
                 .parameters(TIMEOUT)
                 .audited()
-                .redirectsEarly(responses::redirects);
+                .redirectsEarly(gateway::redirects);
     }
 
     /** Sends the members as this server knows them, and their health. */
@@ -95,8 +102,8 @@ public final class MemberService implements Service {
             NodeStatus status,
             Membership membership,
             @Nullable ClusterHealth health) {
-        exchange.header(Headers.ETAG, EntityTags.ofJson(membership.revision()));
-        JsonBuffer json = exchange.json();
+        exchange.response().header(Headers.ETAG, EntityTags.ofJson(membership.revision()));
+        JsonBuffer json = exchange.response().json();
         json.beginObject();
         json.field("clusterId", clusterId.get());
         responses.leaderFields(json, status);
@@ -112,7 +119,7 @@ public final class MemberService implements Service {
             health(json, health);
         }
         json.endObject();
-        exchange.send(httpStatus, json);
+        exchange.response().send(httpStatus, json);
     }
 
     private static void health(JsonBuffer json, ClusterHealth health) {
@@ -167,18 +174,18 @@ public final class MemberService implements Service {
         long revision = expectedRevision(exchange);
         long timeoutMillis = CommonParameters.timeoutMillis(exchange.parameters());
         NodeStatus status = responses.node.status();
-        if (!status.isLeader() && (status.leader() == null || !Responses.forwards(exchange))) {
+        if (!status.isLeader() && (status.leader() == null || !exchange.wantsForwarding())) {
             Refusal reason = status.leader() == null ? Refusal.NO_LEADER : Refusal.NOT_LEADER;
             responses.refused(exchange, reason, status.leader(), status.term());
             return;
         }
         if (status.membership().contains(draft.id())) {
             responses.raftHeaders(exchange, status.leader(), status.term());
-            exchange.send(Problem.of(Problems.MEMBER_EXISTS, draft.id() + " is already a member"));
+            exchange.response().send(Problem.of(Problems.MEMBER_EXISTS, draft.id() + " is already a member"));
             return;
         }
         exchange.delegate();
-        Node node = responses.node(exchange);
+        Node node = gateway.node(exchange);
         Consumer<ChangeResult> changed = exchange.then(result -> changed(exchange, 201, result));
         memberProbe.probe(draft.id(), draft.address(), Math.min(timeoutMillis, PROBE_MILLIS_MAX), found -> {
             if (found instanceof MemberProbe.Answer.Found server) {
@@ -193,7 +200,7 @@ public final class MemberService implements Service {
     private void unusable(Exchange exchange, String reason) {
         NodeStatus status = responses.node.status();
         responses.raftHeaders(exchange, status.leader(), status.term());
-        exchange.send(Problem.of(Problems.MEMBER_UNUSABLE, reason + "; nothing was changed"));
+        exchange.response().send(Problem.of(Problems.MEMBER_UNUSABLE, reason + "; nothing was changed"));
     }
 
     private void change(Exchange exchange, MembershipChange change) {
@@ -203,8 +210,7 @@ public final class MemberService implements Service {
         long timeoutMillis = CommonParameters.timeoutMillis(exchange.parameters());
         authorizer.operates(
                 exchange,
-                () -> responses
-                        .node(exchange)
+                () -> gateway.node(exchange)
                         .change(
                                 change,
                                 revision,
@@ -238,12 +244,12 @@ public final class MemberService implements Service {
             show(exchange, httpStatus, responses.node.status(), changed.membership(), null);
         } else if (result instanceof ChangeResult.Rejected rejected) {
             responses.raftHeaders(exchange, rejected.leader(), rejected.term());
-            exchange.send(problem(rejected.proposal()));
+            exchange.response().send(problem(rejected.proposal()));
         } else if (result instanceof ChangeResult.NotApplied refused) {
             responses.refused(exchange, refused.reason(), refused.leader(), refused.term());
         } else if (result instanceof ChangeResult.Unknown unknown) {
             responses.raftHeaders(exchange, unknown.leader(), unknown.term());
-            exchange.send(Problems.of(unknown.reason(), unknown.leader(), false));
+            exchange.response().send(Problems.of(unknown.reason(), unknown.leader(), false));
         }
     }
 
@@ -264,7 +270,8 @@ public final class MemberService implements Service {
 
     /** What {@code POST /v1/cluster/members} asks for. */
     private record Draft(NodeId id, String address, boolean promote) {
-        private static final String LIKE = "a JSON object such as {\"id\":\"n4\",\"raftAddress\":\"10.0.0.4:9081\"}; " + "add \"promote\":false to keep the server a learner";
+        private static final String LIKE = "a JSON object such as {\"id\":\"n4\",\"raftAddress\":\"10.0.0.4:9081\"}; "
+                + "add \"promote\":false to keep the server a learner";
 
         static Draft of(ByteBuffer body) {
             JsonBody json = JsonBody.read(body, LIKE, "id", "raftAddress", "promote");

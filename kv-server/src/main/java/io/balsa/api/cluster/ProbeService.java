@@ -1,5 +1,6 @@
 package io.balsa.api.cluster;
 
+import io.balsa.api.support.RoutePermission;
 import io.balsa.http.Exchange;
 import io.balsa.http.Headers;
 import io.balsa.http.Parameter;
@@ -31,8 +32,8 @@ public final class ProbeService implements Service {
 
     @Override
     public void register(Routes routes) {
-        routes.get("/livez", this::livez).servedWhileStopping();
-        routes.get("/readyz", this::readyz).parameters(VERBOSE);
+        routes.get("/livez", this::livez).requires(RoutePermission.NOTHING).servedWhileStopping();
+        routes.get("/readyz", this::readyz).requires(RoutePermission.NOTHING).parameters(VERBOSE);
     }
 
     private void livez(Exchange exchange) {
@@ -54,9 +55,17 @@ public final class ProbeService implements Service {
         StringBuilder text = new StringBuilder();
         if (verbose) {
             check(text, serves, "the Raft loop last ran " + ageMillis + " ms ago");
-            check(text, hasLeader, hasLeader ? status.leader() + " is the leader in term " + status.term() : "no leader");
+            check(
+                    text,
+                    hasLeader,
+                    hasLeader ? status.leader() + " is the leader in term " + status.term() : "no leader");
             check(text, caughtUp, unapplied + " committed entries are not applied yet");
-            check(text, hasJoined, hasJoined ? "this server has joined the cluster" : "this server has not finished joining the cluster");
+            check(
+                    text,
+                    hasJoined,
+                    hasJoined
+                            ? "this server has joined the cluster"
+                            : "this server has not finished joining the cluster");
         }
         text.append(ready ? "ready\n" : "not ready\n");
         answer(exchange, ready, text.toString());
@@ -73,6 +82,6 @@ public final class ProbeService implements Service {
     }
 
     private static void answer(Exchange exchange, boolean good, String text) {
-        exchange.send(good ? 200 : 503, Headers.TEXT, text);
+        exchange.response().send(good ? 200 : 503, Headers.TEXT, text);
     }
 }

@@ -1,6 +1,8 @@
 package io.balsa.api.cluster;
 
-import io.balsa.api.Api;
+import io.balsa.api.support.ClusterView;
+import io.balsa.api.support.LocalSettings;
+import io.balsa.api.support.StoreView;
 import io.balsa.http.JsonBuffer;
 import io.balsa.kv.Access;
 import io.balsa.metrics.Metrics;
@@ -13,13 +15,13 @@ import java.util.Objects;
 
 /** What this server tells of itself, as JSON. Thread-safe. */
 public final class ServerJson {
-    private final Api.Cluster cluster;
-    private final Api.Local local;
-    private final Api.Store store;
+    private final ClusterView cluster;
+    private final LocalSettings local;
+    private final StoreView store;
     private final Metrics metrics;
     private final String version;
 
-    public ServerJson(Api.Cluster cluster, Api.Local local, Api.Store store, Metrics metrics, String version) {
+    public ServerJson(ClusterView cluster, LocalSettings local, StoreView store, Metrics metrics, String version) {
         this.cluster = cluster;
         this.local = local;
         this.store = store;

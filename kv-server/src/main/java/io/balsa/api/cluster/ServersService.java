@@ -1,6 +1,7 @@
 package io.balsa.api.cluster;
 
 import io.balsa.api.support.Responses;
+import io.balsa.api.support.RoutePermission;
 import io.balsa.http.Exchange;
 import io.balsa.http.JsonBuffer;
 import io.balsa.http.Problem;
@@ -31,7 +32,7 @@ public final class ServersService implements Service {
 
     @Override
     public void register(Routes routes) {
-        routes.get("/v1/cluster/servers", this::list);
+        routes.get("/v1/cluster/servers", this::list).requires(RoutePermission.VIEW);
     }
 
     private void list(Exchange exchange) {
@@ -58,7 +59,7 @@ public final class ServersService implements Service {
 
     private void answer(Exchange exchange, NodeStatus status, Round round) {
         responses.raftHeaders(exchange, status.leader(), status.term());
-        JsonBuffer json = exchange.json();
+        JsonBuffer json = exchange.response().json();
         json.beginObject();
         json.beginArray("servers");
         round.told.values().forEach(json::element);
@@ -72,7 +73,7 @@ public final class ServersService implements Service {
         });
         json.endArray();
         json.endObject();
-        exchange.send(200, json);
+        exchange.response().send(200, json);
     }
 
     /** What has come so far. Each server answers on a thread of its own; read it when the last one has. */

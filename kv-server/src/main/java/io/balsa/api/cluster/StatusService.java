@@ -1,7 +1,8 @@
 package io.balsa.api.cluster;
 
-import io.balsa.api.Api;
+import io.balsa.api.support.ClusterView;
 import io.balsa.api.support.Responses;
+import io.balsa.api.support.RoutePermission;
 import io.balsa.http.Exchange;
 import io.balsa.http.JsonBuffer;
 import io.balsa.http.Routes;
@@ -16,7 +17,7 @@ public final class StatusService implements Service {
     private final Supplier<String> clusterId;
     private final String version;
 
-    public StatusService(Responses responses, ServerJson own, Api.Cluster cluster, String version) {
+    public StatusService(Responses responses, ServerJson own, ClusterView cluster, String version) {
         this.responses = responses;
         this.own = own;
         this.clusterId = cluster::id;
@@ -25,28 +26,28 @@ public final class StatusService implements Service {
 
     @Override
     public void register(Routes routes) {
-        routes.get("/v1/status", this::status);
-        routes.get("/version", this::version);
+        routes.get("/v1/status", this::status).requires(RoutePermission.USER);
+        routes.get("/version", this::version).requires(RoutePermission.NOTHING);
     }
 
     private void status(Exchange exchange) {
         NodeStatus status = responses.node.status();
         responses.raftHeaders(exchange, status.leader(), status.term());
         responses.revisionHeader(exchange, status.state().revision());
-        JsonBuffer json = exchange.json();
+        JsonBuffer json = exchange.response().json();
         json.beginObject();
         own.status(json, status);
         json.endObject();
-        exchange.send(200, json);
+        exchange.response().send(200, json);
     }
 
     private void version(Exchange exchange) {
-        JsonBuffer json = exchange.json();
+        JsonBuffer json = exchange.response().json();
         json.beginObject();
         json.field("version", version);
         json.field("clusterId", clusterId.get());
         json.field("java", Runtime.version().toString());
         json.endObject();
-        exchange.send(200, json);
+        exchange.response().send(200, json);
     }
 }

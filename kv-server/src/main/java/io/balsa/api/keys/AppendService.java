@@ -5,8 +5,8 @@ import static io.balsa.api.support.CommonParameters.TIMEOUT;
 import io.balsa.api.support.EntityTags;
 import io.balsa.api.support.KeyJson;
 import io.balsa.api.support.LeaseParameters;
-import io.balsa.api.support.Responses;
-import io.balsa.api.support.Write;
+import io.balsa.api.support.NodeGateway;
+import io.balsa.api.support.RoutePermission;
 import io.balsa.http.Exchange;
 import io.balsa.http.Headers;
 import io.balsa.http.JsonBuffer;
@@ -24,20 +24,21 @@ import java.nio.charset.StandardCharsets;
 
 /** {@code POST /v1/kv/{key}}: a new key behind all others that were made so, for queues and logs. */
 public final class AppendService implements Service {
-    private final Responses responses;
+    private final NodeGateway gateway;
 
-    public AppendService(Responses responses) {
-        this.responses = responses;
+    public AppendService(NodeGateway gateway) {
+        this.gateway = gateway;
     }
 
     @Override
     public void register(Routes routes) {
         routes.post("/v1/kv/{key}", this::begin)
+                .requires(RoutePermission.WRITE)
                 .parameters(TIMEOUT, LeaseParameters.TTL, LeaseParameters.LEASE)
                 .takesBody()
                 .takesFence()
                 .writesInOrder()
-                .redirectsEarly(responses::redirects);
+                .redirectsEarly(gateway::redirects);
     }
 
     private void begin(Exchange exchange) {
@@ -46,16 +47,15 @@ public final class AppendService implements Service {
             throw new Refused(Problem.badRequest("the prefix is empty; append to a prefix such as 'queue/'"));
         }
         if (prefix.length > Command.Append.PREFIX_BYTES_MAX) {
-            throw new Refused(
-                    Problem.tooLarge("the append prefix", Command.Append.PREFIX_BYTES_MAX, prefix.length));
+            throw new Refused(Problem.tooLarge("the append prefix", Command.Append.PREFIX_BYTES_MAX, prefix.length));
         }
         RequestHead head = exchange.head();
         if (head.ifMatch() != null || head.ifNoneMatch() != null) {
-            throw new Refused(Problem.badRequest("an append always creates a new key, so it does not accept If-Match or If-None-Match"));
+            throw new Refused(Problem.badRequest(
+                    "an append always creates a new key, so it does not accept If-Match or If-None-Match"));
         }
         if (head.isPartial()) {
-            throw new Refused(
-                    Problem.badRequest("Content-Range is not supported: send the complete value"));
+            throw new Refused(Problem.badRequest("Content-Range is not supported: send the complete value"));
         }
         Key key = Key.of(prefix);
         exchange.readBody(KeyService.VALUE_BYTES_MAX, "the value", value -> append(exchange, key, value));
@@ -64,20 +64,20 @@ public final class AppendService implements Service {
     private void append(Exchange exchange, Key prefix, ByteBuffer value) {
         Command.Append append = new Command.Append(prefix, value);
         Command command = LeaseParameters.of(exchange, append);
-        Write.start(responses, exchange, command, outcome -> answer(exchange, append, outcome));
+        gateway.write(exchange, command, outcome -> answer(exchange, append, outcome));
     }
 
     private static void answer(Exchange exchange, Command.Append append, Outcome outcome) {
         Outcome.Written written = (Outcome.Written) outcome;
         Key key = append.keyAt(written.revision());
-        exchange.header(Headers.LOCATION, location(exchange.rawVariable(), key.toString()));
-        exchange.header(Headers.ETAG, EntityTags.ofJson(written.modRevision()));
-        JsonBuffer json = exchange.json();
+        exchange.response().header(Headers.LOCATION, location(exchange.rawVariable(), key.toString()));
+        exchange.response().header(Headers.ETAG, EntityTags.ofJson(written.modRevision()));
+        JsonBuffer json = exchange.response().json();
         json.beginObject();
         KeyJson.fields(json, key, written);
         LeaseParameters.field(json, exchange.parameters(), written);
         json.endObject();
-        exchange.send(201, json);
+        exchange.response().send(201, json);
     }
 
     /** @param rawPrefix as it came, so that it goes through whatever lies between; empty: it was named in the query */

@@ -1,17 +1,17 @@
 package io.balsa.api.keys;
 
+import static io.balsa.api.keys.KeyResponder.PREV;
 import static io.balsa.api.support.CommonParameters.CONSISTENCY;
 import static io.balsa.api.support.CommonParameters.TIMEOUT;
-import static io.balsa.api.support.Write.PREV;
 
 import io.balsa.api.support.Conditions;
 import io.balsa.api.support.EntityTags;
 import io.balsa.api.support.KeyJson;
 import io.balsa.api.support.LeaseParameters;
+import io.balsa.api.support.NodeGateway;
 import io.balsa.api.support.Problems;
-import io.balsa.api.support.Read;
-import io.balsa.api.support.Responses;
-import io.balsa.api.support.Write;
+import io.balsa.api.support.ReadResponder;
+import io.balsa.api.support.RoutePermission;
 import io.balsa.http.Accept;
 import io.balsa.http.Exchange;
 import io.balsa.http.Headers;
@@ -25,10 +25,12 @@ import io.balsa.http.Service;
 import io.balsa.kv.Command;
 import io.balsa.kv.Key;
 import io.balsa.kv.KeyValue;
+import io.balsa.kv.Outcome;
 import io.balsa.kv.Precondition;
 import io.balsa.kv.Query;
 import io.balsa.kv.QueryResult;
 import java.nio.ByteBuffer;
+import java.util.function.Function;
 
 /** {@code /v1/kv/{key}}: one key. */
 public final class KeyService implements Service {
@@ -40,27 +42,29 @@ public final class KeyService implements Service {
     private static final CharSequence NO_SNIFF_NAME = Headers.of("X-Content-Type-Options");
     private static final CharSequence NO_SNIFF = Headers.of("nosniff");
 
-    private final Responses responses;
-    private final Read.Sink getting = this::found;
+    private final NodeGateway gateway;
+    private final ReadResponder.Sink getting = this::found;
 
-    public KeyService(Responses responses) {
-        this.responses = responses;
+    public KeyService(NodeGateway gateway) {
+        this.gateway = gateway;
     }
 
     @Override
     public void register(Routes routes) {
-        routes.get(KEY, this::get).parameters(RAW, CONSISTENCY, TIMEOUT);
+        routes.get(KEY, this::get).requires(RoutePermission.READ).parameters(RAW, CONSISTENCY, TIMEOUT);
         routes.put(KEY, this::put)
+                .requires(RoutePermission.WRITE)
                 .parameters(PREV, TIMEOUT, LeaseParameters.TTL, LeaseParameters.LEASE)
                 .takesBody()
                 .takesFence()
                 .writesInOrder()
-                .redirectsEarly(responses::redirects);
+                .redirectsEarly(gateway::redirects);
         routes.delete(KEY, this::delete)
+                .requires(RoutePermission.WRITE)
                 .parameters(PREV, TIMEOUT)
                 .takesFence()
                 .writesInOrder()
-                .redirectsEarly(responses::redirects);
+                .redirectsEarly(gateway::redirects);
         routes.nameInQueryToo(KEY);
     }
 
@@ -83,21 +87,19 @@ public final class KeyService implements Service {
     private void put(Exchange exchange, Key key, ByteBuffer value) {
         RequestHead head = exchange.head();
         if (head.isPartial()) {
-            throw new Refused(
-                    Problem.badRequest("Content-Range is not supported: send the complete value"));
+            throw new Refused(Problem.badRequest("Content-Range is not supported: send the complete value"));
         }
         Precondition condition = Conditions.ofWrite(head, true);
         boolean previous = exchange.parameters().flag(PREV);
         if (Conditions.namesOthers(head.ifMatch(), condition)) {
-            Write.startUnderSeveral(
-                    responses,
+            writeIfAnyMatches(
                     exchange,
                     key,
                     other -> LeaseParameters.of(exchange, new Command.Put(key, value, other, previous)),
                     condition);
         } else {
             Command put = LeaseParameters.of(exchange, new Command.Put(key, value, condition, previous));
-            Write.start(responses, exchange, key, put, condition);
+            gateway.write(put, new KeyResponder(gateway.responses, exchange, key, Conditions.isRepeatable(condition)));
         }
     }
 
@@ -107,25 +109,50 @@ public final class KeyService implements Service {
         boolean previous = exchange.parameters().flag(PREV);
         exchange.admit();
         if (Conditions.namesOthers(exchange.head().ifMatch(), condition)) {
-            Write.startUnderSeveral(
-                    responses, exchange, key, other -> new Command.Delete(key, other, previous), condition);
+            writeIfAnyMatches(exchange, key, other -> new Command.Delete(key, other, previous), condition);
         } else {
-            Write.start(responses, exchange, key, new Command.Delete(key, condition, previous), condition);
+            gateway.write(
+                    new Command.Delete(key, condition, previous),
+                    new KeyResponder(gateway.responses, exchange, key, Conditions.isRepeatable(condition)));
         }
+    }
+
+    /**
+     * Handles an {@code If-Match} with several revisions. A command has only one, so a failed attempt reveals the current revision, and
+     * another attempt follows if that is listed. Pipelined requests wait, so that they cannot run between the attempts.
+     */
+    private void writeIfAnyMatches(
+            Exchange exchange, Key key, Function<Precondition, Command> command, Precondition first) {
+        if (exchange.head().idempotencyKey() != null) {
+            throw new Refused(Problem.badRequest(
+                    "If-Match must contain a single revision when it is combined with an Idempotency-Key"));
+        }
+        exchange.holdBackOthers();
+        gateway.write(command.apply(first), new KeyResponder(gateway.responses, exchange, key, false) {
+            @Override
+            protected boolean retries(Outcome outcome) {
+                long current = outcome instanceof Outcome.PreconditionFailed failed ? failed.modRevision() : 0;
+                if (current == 0 || !Conditions.match(exchange.head().ifMatch(), current)) {
+                    return false;
+                }
+                gateway.write(command.apply(new Precondition.ModRevision(current)), this);
+                return true;
+            }
+        });
     }
 
     private void get(Exchange exchange) {
         Key key = key(exchange.variable());
         Conditions.check(exchange.head());
         exchange.parameters().flag(RAW);
-        Read.start(responses, exchange, new Query.Get(key), getting);
+        gateway.read(exchange, new Query.Get(key), getting);
     }
 
     private void found(Exchange exchange, Query query, QueryResult result) {
         KeyValue found = ((QueryResult.One) result).keyValue();
         RequestHead head = exchange.head();
         if (found == null) {
-            exchange.send(Problems.keyNotFound(((Query.Get) query).key()));
+            exchange.response().send(Problems.keyNotFound(((Query.Get) query).key()));
             return;
         }
         long modRevision = found.modRevision();
@@ -133,21 +160,21 @@ public final class KeyService implements Service {
         boolean raw = rawByTarget || Accept.prefersBytes(head.accept());
         // At a target of their own the bytes are all that there is.
         String tag = raw && !rawByTarget ? EntityTags.ofBytes(modRevision) : EntityTags.ofJson(modRevision);
-        exchange.header(Headers.ETAG, tag);
-        exchange.dependsOnAccept();
+        exchange.response().header(Headers.ETAG, tag);
+        exchange.response().dependsOnAccept();
         if (!Conditions.match(head.ifMatch(), modRevision)) {
-            exchange.send(Problems.preconditionFailed(modRevision));
+            exchange.response().send(Problems.preconditionFailed(modRevision));
         } else if (Conditions.has(head.ifNoneMatch(), tag)) {
-            exchange.sendNotModified();
+            exchange.response().sendNotModified();
         } else if (raw) {
-            exchange.header(NO_SNIFF_NAME, NO_SNIFF);
-            exchange.send(200, Headers.OCTETS, found.value().duplicate());
+            exchange.response().header(NO_SNIFF_NAME, NO_SNIFF);
+            exchange.response().send(200, Headers.OCTETS, found.value().duplicate());
         } else {
-            JsonBuffer json = exchange.json();
+            JsonBuffer json = exchange.response().json();
             json.beginObject();
             KeyJson.fields(json, found, true);
             json.endObject();
-            exchange.send(200, json);
+            exchange.response().send(200, json);
         }
     }
 }

@@ -5,10 +5,9 @@ import static io.balsa.api.support.CommonParameters.LIMIT;
 import static io.balsa.api.support.CommonParameters.TIMEOUT;
 
 import io.balsa.api.support.KeyJson;
+import io.balsa.api.support.NodeGateway;
 import io.balsa.api.support.PageCursor;
-import io.balsa.api.support.Read;
-import io.balsa.api.support.Responses;
-import io.balsa.api.support.Write;
+import io.balsa.api.support.RoutePermission;
 import io.balsa.http.Exchange;
 import io.balsa.http.JsonBuffer;
 import io.balsa.http.Parameter;
@@ -21,7 +20,7 @@ import io.balsa.kv.Command;
 import io.balsa.kv.Key;
 import io.balsa.kv.KeyRange;
 import io.balsa.kv.KeyValue;
-import io.balsa.kv.Precondition;
+import io.balsa.kv.Outcome;
 import io.balsa.kv.Query;
 import io.balsa.kv.QueryResult;
 import java.util.Arrays;
@@ -50,21 +49,23 @@ public final class RangeService implements Service {
 
     private static final byte[] EMPTY = new byte[0];
 
-    private final Responses responses;
+    private final NodeGateway gateway;
 
-    public RangeService(Responses responses) {
-        this.responses = responses;
+    public RangeService(NodeGateway gateway) {
+        this.gateway = gateway;
     }
 
     @Override
     public void register(Routes routes) {
         routes.get(RANGE, this::list)
+                .requires(RoutePermission.READ)
                 .parameters(PREFIX, START, END, LIMIT, CURSOR, KEYS, REVERSE, DELIMITER, COUNT, CONSISTENCY, TIMEOUT);
         routes.delete(RANGE, this::delete)
+                .requires(RoutePermission.WRITE)
                 .parameters(PREFIX, START, END, TIMEOUT)
                 .takesFence()
                 .writesInOrder()
-                .redirectsEarly(responses::redirects);
+                .redirectsEarly(gateway::redirects);
     }
 
     private void list(Exchange exchange) {
@@ -78,7 +79,7 @@ public final class RangeService implements Service {
                             "the parameter 'count' cannot be combined with '" + parameter.name() + "'"));
                 }
             }
-            Read.start(responses, exchange, new Query.Count(range, COUNT_MAX), RangeService::counted);
+            gateway.read(exchange, new Query.Count(range, COUNT_MAX), RangeService::counted);
             return;
         }
         boolean reverse = parameters.flag(REVERSE);
@@ -96,7 +97,7 @@ public final class RangeService implements Service {
                 reverse,
                 delimiter,
                 prefix == null ? 0 : prefix.length);
-        Read.start(responses, exchange, page, RangeService::listed);
+        gateway.read(exchange, page, RangeService::listed);
     }
 
     private static byte @Nullable [] delimiter(Parameters parameters) {
@@ -145,22 +146,22 @@ public final class RangeService implements Service {
 
     private static void counted(Exchange exchange, Query query, QueryResult result) {
         QueryResult.Count count = (QueryResult.Count) result;
-        JsonBuffer json = exchange.json();
+        JsonBuffer json = exchange.response().json();
         json.beginObject();
         json.field("count", count.count());
         json.field("capped", count.capped());
         json.field("revision", count.revision());
         json.endObject();
-        exchange.send(200, json);
+        exchange.response().send(200, json);
     }
 
     private static void listed(Exchange exchange, Query query, QueryResult result) {
-        JsonBuffer json = exchange.json();
+        JsonBuffer json = exchange.response().json();
         json.beginObject();
         page(exchange, json, (QueryResult.Page) result);
         json.field("revision", result.revision());
         json.endObject();
-        exchange.send(200, json);
+        exchange.response().send(200, json);
     }
 
     private static void page(Exchange exchange, JsonBuffer json, QueryResult.Page page) {
@@ -196,11 +197,16 @@ public final class RangeService implements Service {
         }
         KeyRange range = range(parameters);
         if (range.start().length == 0 && range.end() == null) {
-            throw new Refused(
-                    Problem.badRequest(
-                            "this request would delete every key; select keys with 'prefix', 'start' and 'end', or 'key'"));
+            throw new Refused(Problem.badRequest(
+                    "this request would delete every key; select keys with 'prefix', 'start' and 'end', or 'key'"));
         }
         exchange.admit();
-        Write.start(responses, exchange, null, new Command.DeleteRange(range, DELETE_KEYS_MAX), Precondition.NONE);
+        gateway.write(exchange, new Command.DeleteRange(range, DELETE_KEYS_MAX), outcome -> {
+            JsonBuffer json = exchange.response().json();
+            json.beginObject();
+            KeyJson.fields(json, (Outcome.Deleted) outcome);
+            json.endObject();
+            exchange.response().send(200, json);
+        });
     }
 }

@@ -7,10 +7,9 @@ import static io.balsa.api.support.CommonParameters.TIMEOUT;
 import io.balsa.api.keys.RangeService;
 import io.balsa.api.support.Conditions;
 import io.balsa.api.support.LeaseParameters;
+import io.balsa.api.support.NodeGateway;
 import io.balsa.api.support.Problems;
-import io.balsa.api.support.Read;
-import io.balsa.api.support.Responses;
-import io.balsa.api.support.Write;
+import io.balsa.api.support.RoutePermission;
 import io.balsa.http.Exchange;
 import io.balsa.http.JsonBody;
 import io.balsa.http.JsonBuffer;
@@ -32,26 +31,36 @@ public final class LeaseService implements Service {
     private static final String LEASE = LEASES + "/{id}";
     private static final Parameter CURSOR = new Parameter("cursor");
 
-    private final Responses responses;
+    private final NodeGateway gateway;
+    private final RenewalBatcher renewals;
 
-    public LeaseService(Responses responses) {
-        this.responses = responses;
+    public LeaseService(NodeGateway gateway, RenewalBatcher renewals) {
+        this.renewals = renewals;
+        this.gateway = gateway;
     }
 
     @Override
     public void register(Routes routes) {
         routes.post(LEASES, this::grant)
+                .requires(RoutePermission.GRANT_LEASE)
                 .parameters(TIMEOUT)
                 .takesBody()
                 .writes()
-                .redirectsEarly(responses::redirects);
+                .redirectsEarly(gateway::redirects);
         routes.post(LEASE + "/keepalive", this::keepAlive)
+                .requires(RoutePermission.CHANGE_LEASE)
                 .parameters(TIMEOUT)
                 .writes()
-                .redirectsEarly(responses::redirects);
-        routes.get(LEASES, this::list).parameters(LIMIT, CURSOR, CONSISTENCY, TIMEOUT);
-        routes.get(LEASE, this::get).parameters(CONSISTENCY, TIMEOUT);
-        routes.delete(LEASE, this::end).parameters(TIMEOUT).writes().redirectsEarly(responses::redirects);
+                .redirectsEarly(gateway::redirects);
+        routes.get(LEASES, this::list)
+                .requires(RoutePermission.READ_LEASE)
+                .parameters(LIMIT, CURSOR, CONSISTENCY, TIMEOUT);
+        routes.get(LEASE, this::get).requires(RoutePermission.READ_LEASE).parameters(CONSISTENCY, TIMEOUT);
+        routes.delete(LEASE, this::end)
+                .requires(RoutePermission.CHANGE_LEASE)
+                .parameters(TIMEOUT)
+                .writes()
+                .redirectsEarly(gateway::redirects);
     }
 
     private void grant(Exchange exchange) {
@@ -59,24 +68,29 @@ public final class LeaseService implements Service {
     }
 
     private void grant(Exchange exchange, ByteBuffer body) {
-        long ttlMillis = LeaseParameters.ttlMillis(
-                JsonBody.read(body, "a JSON object such as {\"ttl\":\"30s\"}", "ttl").requiredText("ttl"));
-        Write.start(responses, exchange, new LeaseCommand.Grant(ttlMillis), outcome -> granted(exchange, 201, outcome));
+        long ttlMillis = LeaseParameters.ttlMillis(JsonBody.read(body, "a JSON object such as {\"ttl\":\"30s\"}", "ttl")
+                .requiredText("ttl"));
+        gateway.write(
+                new LeaseCommand.Grant(ttlMillis),
+                new LeaseResponder(gateway, exchange, false, outcome -> granted(exchange, 201, outcome)));
     }
 
     private void keepAlive(Exchange exchange) {
         exchange.admit();
         LeaseCommand command = new LeaseCommand.KeepAlive(LeaseParameters.id(exchange.variable()), 0);
-        Write.start(responses, exchange, command, outcome -> granted(exchange, 200, outcome));
+        gateway.write(
+                renewals.batching(gateway.node(exchange)),
+                command,
+                new LeaseResponder(gateway, exchange, true, outcome -> granted(exchange, 200, outcome)));
     }
 
     private static void granted(Exchange exchange, int status, Outcome outcome) {
         Outcome.Granted granted = (Outcome.Granted) outcome;
-        JsonBuffer json = exchange.json();
+        JsonBuffer json = exchange.response().json();
         json.beginObject();
         fields(json, granted);
         json.endObject();
-        exchange.send(status, json);
+        exchange.response().send(status, json);
     }
 
     public static void fields(JsonBuffer json, Outcome.Granted granted) {
@@ -87,39 +101,39 @@ public final class LeaseService implements Service {
     private void end(Exchange exchange) {
         exchange.admit();
         LeaseCommand command = new LeaseCommand.End(LeaseParameters.id(exchange.variable()));
-        Write.start(responses, exchange, command, outcome -> ended(exchange, outcome));
+        gateway.write(exchange, command, outcome -> ended(exchange, outcome));
     }
 
     /** Answers how many keys have ended with a lease. */
     static void ended(Exchange exchange, Outcome outcome) {
-        JsonBuffer json = exchange.json();
+        JsonBuffer json = exchange.response().json();
         json.beginObject();
         json.field("deleted", ((Outcome.Ended) outcome).keys());
         json.field("revision", outcome.revision());
         json.endObject();
-        exchange.send(200, json);
+        exchange.response().send(200, json);
     }
 
     private void get(Exchange exchange) {
         Conditions.check(exchange.head());
-        Read.start(responses, exchange, new Query.Lease(LeaseParameters.id(exchange.variable())), LeaseService::found);
+        gateway.read(exchange, new Query.Lease(LeaseParameters.id(exchange.variable())), LeaseService::found);
     }
 
     private static void found(Exchange exchange, Query query, QueryResult result) {
         long id = ((Query.Lease) query).id();
         QueryResult.Lease lease = (QueryResult.Lease) result;
         if (lease.ttlMillis() == 0) {
-            exchange.send(Problems.leaseNotFound(id));
+            exchange.response().send(Problems.leaseNotFound(id));
             return;
         }
-        JsonBuffer json = exchange.json();
+        JsonBuffer json = exchange.response().json();
         json.beginObject();
         json.field("lease", id);
         json.field("ttlMillis", lease.ttlMillis());
         json.field("remainingMillis", lease.remainingMillis());
         json.field("keys", lease.keys());
         json.endObject();
-        exchange.send(200, json);
+        exchange.response().send(200, json);
     }
 
     private void list(Exchange exchange) {
@@ -129,15 +143,14 @@ public final class LeaseService implements Service {
             throw new Refused(Problem.badRequest("invalid cursor: pass the one from the previous page"));
         }
         int limit = exchange.parameters().positive(LIMIT, RangeService.PAGE_ITEMS_DEFAULT, RangeService.PAGE_ITEMS_MAX);
-        Read.start(
-                responses,
+        gateway.read(
                 exchange,
                 new Query.Leases(cursor == null ? 0 : Long.parseLong(cursor), limit),
                 (asked, query, result) -> listed(exchange, (QueryResult.Leases) result));
     }
 
     private static void listed(Exchange exchange, QueryResult.Leases page) {
-        JsonBuffer json = exchange.json();
+        JsonBuffer json = exchange.response().json();
         json.beginObject();
         json.beginArray("items");
         for (QueryResult.Leases.Item lease : page.items()) {
@@ -158,6 +171,6 @@ public final class LeaseService implements Service {
         }
         json.field("revision", page.revision());
         json.endObject();
-        exchange.send(200, json);
+        exchange.response().send(200, json);
     }
 }

@@ -1,8 +1,7 @@
 package io.balsa.api.lease;
 
 import io.balsa.api.support.LeaseParameters;
-import io.balsa.api.support.Responses;
-import io.balsa.api.support.Write;
+import io.balsa.api.support.NodeGateway;
 import io.balsa.http.Exchange;
 import io.balsa.http.JsonBody;
 import io.balsa.http.JsonBuffer;
@@ -28,37 +27,37 @@ final class LockRequest {
     /** Answer at once, with a place in the queue. */
     static final Parameter QUEUE = new Parameter("queue");
 
-    private final Responses responses;
+    private final NodeGateway gateway;
     private final Exchange exchange;
     private final Key name;
     private final boolean queues;
     private final long waitMillis;
 
-    private LockRequest(Responses responses, Exchange exchange, Key name) {
+    private LockRequest(NodeGateway gateway, Exchange exchange, Key name) {
         Parameters parameters = exchange.parameters();
-        this.responses = responses;
+        this.gateway = gateway;
         this.exchange = exchange;
         this.name = name;
         this.queues = parameters.flag(QUEUE);
         if (queues && parameters.has(WAIT)) {
-            throw new Refused(Problem.badRequest(
-                    "the parameter 'queue' cannot be combined with 'wait'; join the queue first, " + "then wait with a GET request and the parameter 'place'"));
+            throw new Refused(
+                    Problem.badRequest("the parameter 'queue' cannot be combined with 'wait'; join the queue first, "
+                            + "then wait with a GET request and the parameter 'place'"));
         }
         // Whoever queues is there for a ttl, like the holder, unless he keeps his place alive.
         this.waitMillis = queues ? 1 : parameters.millis(WAIT, 0, LeaseCommand.WAIT_MILLIS_MAX);
     }
 
     /** Asks for the lock as {@code body} says. Throws {@link Refused}. */
-    static void start(Responses responses, Exchange exchange, Key name, ByteBuffer body) {
-        JsonBody members = JsonBody.read(body, "a JSON object such as {\"ttl\":\"15s\",\"value\":\"10.0.0.7:80\"}", "ttl", "value");
+    static void start(NodeGateway gateway, Exchange exchange, Key name, ByteBuffer body) {
+        JsonBody members = JsonBody.read(
+                body, "a JSON object such as {\"ttl\":\"15s\",\"value\":\"10.0.0.7:80\"}", "ttl", "value");
         long ttlMillis = LeaseParameters.ttlMillis(members.requiredText("ttl"));
         ByteBuffer value = ByteBuffer.wrap(value(members.text("value"))).asReadOnlyBuffer();
-        LockRequest request = new LockRequest(responses, exchange, name);
-        Write.start(
-                responses,
-                exchange,
+        LockRequest request = new LockRequest(gateway, exchange, name);
+        gateway.write(
                 new LeaseCommand.Acquire(name, ttlMillis, request.waitMillis, value),
-                request::hasPlace);
+                new LeaseResponder(gateway, exchange, false, request::hasPlace));
     }
 
     private static byte[] value(@Nullable String text) {
@@ -87,26 +86,26 @@ final class LockRequest {
 
     private void await(long lease, boolean isNamed) {
         LockWaiter.Place place = isNamed ? LockWaiter.Place.OF_AN_IDEMPOTENCY_KEY : LockWaiter.Place.OF_THIS_REQUEST;
-        new LockWaiter(responses, exchange, name, lease, place, this::acquired).start(waitMillis);
+        new LockWaiter(gateway, exchange, name, lease, place, this::acquired).start(waitMillis);
     }
 
     private void acquired(QueryResult.Place place) {
         Runnable respond = () -> answer(201, "fence", place.lease(), place.ttlMillis());
         if (place.remainingMillis() < place.ttlMillis()) {
-            TtlRefresh.renew(
-                    responses, exchange, place.lease(), respond); // The wait of a retry has used part of the TTL.
+            // The wait of a retry has used part of the TTL.
+            LeaseResponder.renew(gateway, exchange, place.lease(), respond);
         } else {
             respond.run();
         }
     }
 
     private void answer(int status, String what, long lease, long ttlMillis) {
-        JsonBuffer json = exchange.json();
+        JsonBuffer json = exchange.response().json();
         json.beginObject();
         json.textField("name", name.toBytes());
         json.field(what, lease);
         json.field("ttlMillis", ttlMillis);
         json.endObject();
-        exchange.send(status, json);
+        exchange.response().send(status, json);
     }
 }

@@ -7,11 +7,11 @@ import static io.balsa.api.support.CommonParameters.TIMEOUT;
 import io.balsa.api.support.CommonParameters;
 import io.balsa.api.support.Conditions;
 import io.balsa.api.support.LeaseParameters;
+import io.balsa.api.support.NodeGateway;
 import io.balsa.api.support.PageCursor;
 import io.balsa.api.support.Problems;
-import io.balsa.api.support.Read;
 import io.balsa.api.support.Responses;
-import io.balsa.api.support.Write;
+import io.balsa.api.support.RoutePermission;
 import io.balsa.http.Exchange;
 import io.balsa.http.JsonBuffer;
 import io.balsa.http.Limits;
@@ -58,44 +58,43 @@ public final class LockService implements Service {
     /** Where a cursor of keys has their delimiter, which is never empty: so none of them fits here. */
     private static final byte[] OF_LOCKS = {};
 
+    private final NodeGateway gateway;
     private final Responses responses;
 
-    public LockService(Responses responses) {
-        this.responses = responses;
+    public LockService(NodeGateway gateway) {
+        this.gateway = gateway;
+        this.responses = gateway.responses;
     }
 
     @Override
     public void register(Routes routes) {
         routes.post(LOCK, this::acquire)
+                .requires(RoutePermission.LOCK)
                 .parameters(LockRequest.WAIT, LockRequest.QUEUE, TIMEOUT)
                 .takesBody()
                 .writes()
-                .redirectsEarly(responses::redirects);
-        routes.delete(LOCK, this::release).parameters(FENCE, TIMEOUT).writes().redirectsEarly(responses::redirects);
+                .redirectsEarly(gateway::redirects);
+        routes.delete(LOCK, this::release)
+                .requires(RoutePermission.CHANGE_LEASE)
+                .parameters(FENCE, TIMEOUT)
+                .writes()
+                .redirectsEarly(gateway::redirects);
         routes.get(LOCK, this::get)
+                .requires(RoutePermission.READ_LOCK)
                 .parameters(PLACE, Route.FORWARD, LockRequest.WAIT, LockRequest.QUEUE, CONSISTENCY, TIMEOUT);
-        routes.get(LOCKS, this::list).parameters(PREFIX, LockRequest.QUEUE, LIMIT, CURSOR, CONSISTENCY, TIMEOUT);
-    }
-
-    /** Throws {@link Refused} when it is too short or too long. */
-    public static Key name(byte[] bytes) {
-        if (bytes.length == 0) {
-            throw new Refused(Problem.badRequest("the lock name is empty"));
-        }
-        if (bytes.length > LeaseCommand.LOCK_BYTES_MAX) {
-            throw new Refused(Problem.tooLarge("the lock name", LeaseCommand.LOCK_BYTES_MAX, bytes.length));
-        }
-        return Key.of(bytes);
+        routes.get(LOCKS, this::list)
+                .requires(RoutePermission.READ_LOCK)
+                .parameters(PREFIX, LockRequest.QUEUE, LIMIT, CURSOR, CONSISTENCY, TIMEOUT);
     }
 
     private void acquire(Exchange exchange) {
-        Key name = name(exchange.variable());
+        Key name = LeaseParameters.lockName(exchange.variable());
         exchange.readBody(
-                Limits.REQUEST_BYTES_MAX, "the request body", body -> LockRequest.start(responses, exchange, name, body));
+                Limits.REQUEST_BYTES_MAX, "the request body", body -> LockRequest.start(gateway, exchange, name, body));
     }
 
     private void release(Exchange exchange) {
-        Key name = name(exchange.variable());
+        Key name = LeaseParameters.lockName(exchange.variable());
         long fence = exchange.parameters().revision(FENCE);
         if (fence < 0) {
             throw new Refused(
@@ -103,8 +102,7 @@ public final class LockService implements Service {
                             "missing parameter 'fence': pass the holder's fencing token, which a GET request for the lock returns"));
         }
         exchange.admit();
-        Write.start(
-                responses,
+        gateway.write(
                 exchange,
                 new Command.Fenced(name, fence, new LeaseCommand.End(fence)),
                 outcome -> LeaseService.ended(exchange, outcome));
@@ -112,14 +110,14 @@ public final class LockService implements Service {
 
     private void get(Exchange exchange) {
         Conditions.check(exchange.head());
-        Key name = name(exchange.variable());
+        Key name = LeaseParameters.lockName(exchange.variable());
         if (exchange.parameters().has(PLACE)) {
             await(exchange, name);
             return;
         }
         refuse(exchange, LockRequest.WAIT, "without 'place'");
         int places = exchange.parameters().flag(LockRequest.QUEUE) ? PLACES_MAX + 1 : 0;
-        Read.start(responses, exchange, new Query.Lock(name, places), LockService::found);
+        gateway.read(exchange, new Query.Lock(name, places), LockService::found);
     }
 
     private void await(Exchange exchange, Key name) {
@@ -128,7 +126,7 @@ public final class LockService implements Service {
         Parameters parameters = exchange.parameters();
         long waitMillis = parameters.millis(LockRequest.WAIT, 0, LeaseCommand.WAIT_MILLIS_MAX);
         long lease = LeaseParameters.id(Objects.requireNonNull(parameters.bytes(PLACE)));
-        new LockWaiter(responses, exchange, name, lease, LockWaiter.Place.OF_ITS_OWNER, found -> {
+        new LockWaiter(gateway, exchange, name, lease, LockWaiter.Place.OF_ITS_OWNER, found -> {
                     responses.consistencyHeader(exchange, Consistency.LINEARIZABLE);
                     send(exchange, Objects.requireNonNull(found.holder()), 0);
                 })
@@ -144,18 +142,18 @@ public final class LockService implements Service {
     private static void found(Exchange exchange, Query query, QueryResult result) {
         Holder holder = ((QueryResult.Lock) result).holder();
         if (holder == null) {
-            exchange.send(Problems.notHeld(((Query.Lock) query).name()));
+            exchange.response().send(Problems.notHeld(((Query.Lock) query).name()));
             return;
         }
         send(exchange, holder, ((Query.Lock) query).queueMax());
     }
 
     private static void send(Exchange exchange, Holder holder, int asked) {
-        JsonBuffer json = exchange.json();
+        JsonBuffer json = exchange.response().json();
         json.beginObject();
         fields(json, holder, asked);
         json.endObject();
-        exchange.send(200, json);
+        exchange.response().send(200, json);
     }
 
     /** @param asked how many places of the queue were: one more than are told; 0: none */
@@ -191,7 +189,7 @@ public final class LockService implements Service {
         boolean queues = parameters.flag(LockRequest.QUEUE);
         int limit = parameters.positive(LIMIT, PAGE_ITEMS_DEFAULT, queues ? PAGE_QUEUES_MAX : PAGE_ITEMS_MAX);
         int places = queues ? LISTED_PLACES_MAX + 1 : 0;
-        Read.start(responses, exchange, new Query.Locks(range, after, limit, places), LockService::listed);
+        gateway.read(exchange, new Query.Locks(range, after, limit, places), LockService::listed);
     }
 
     private static KeyRange range(Parameters parameters) {
@@ -199,12 +197,12 @@ public final class LockService implements Service {
         return KeyRange.ofPrefix(
                 prefix == null || prefix.length == 0
                         ? new byte[0]
-                        : name(prefix).toBytes());
+                        : LeaseParameters.lockName(prefix).toBytes());
     }
 
     private static void listed(Exchange exchange, Query query, QueryResult result) {
         QueryResult.Locks locks = (QueryResult.Locks) result;
-        JsonBuffer json = exchange.json();
+        JsonBuffer json = exchange.response().json();
         json.beginObject();
         json.beginArray("items");
         for (Holder holder : locks.holders()) {
@@ -220,6 +218,6 @@ public final class LockService implements Service {
         }
         json.field("revision", locks.revision());
         json.endObject();
-        exchange.send(200, json);
+        exchange.response().send(200, json);
     }
 }

@@ -1,6 +1,7 @@
 package io.balsa.api.lease;
 
 import io.balsa.api.support.CommonParameters;
+import io.balsa.api.support.NodeGateway;
 import io.balsa.api.support.Problems;
 import io.balsa.api.support.Responses;
 import io.balsa.http.Exchange;
@@ -31,6 +32,7 @@ final class LockWaiter {
         OF_ITS_OWNER
     }
 
+    private final NodeGateway gateway;
     private final Responses responses;
     private final Exchange exchange;
     private final Key name;
@@ -45,13 +47,14 @@ final class LockWaiter {
      * @param holds answers once the lock is held
      */
     LockWaiter(
-            Responses responses,
+            NodeGateway gateway,
             Exchange exchange,
             Key name,
             long lease,
             Place place,
             Consumer<QueryResult.Place> holds) {
-        this.responses = responses;
+        this.gateway = gateway;
+        this.responses = gateway.responses;
         this.exchange = exchange;
         this.name = name;
         this.lease = lease;
@@ -61,7 +64,7 @@ final class LockWaiter {
 
     void start(long waitMillis) {
         exchange.mayWaitLong(this::giveUp);
-        Node node = responses.node(exchange);
+        Node node = gateway.node(exchange);
         Consumer<ReadResult> reply = exchange.then(this::answer);
         if (place != Place.OF_ITS_OWNER) {
             node.awaitLock(lease, place == Place.OF_AN_IDEMPOTENCY_KEY, waitMillis, reply);
@@ -100,15 +103,15 @@ final class LockWaiter {
         responses.raftHeaders(exchange, served.leader(), served.term());
         responses.revisionHeader(exchange, found.revision());
         if (isOfAnotherLock(found)) {
-            exchange.send(Problems.leaseNotFound(lease));
+            exchange.response().send(Problems.leaseNotFound(lease));
         } else if (found.holds()) {
             holds.accept(found);
         } else if (found.waits()) {
             leave();
             Problem held = Problems.lockHeld(name, found.holder());
-            exchange.send(place == Place.OF_THIS_REQUEST ? held : held.with("lease", lease));
+            exchange.response().send(place == Place.OF_THIS_REQUEST ? held : held.with("lease", lease));
         } else {
-            exchange.send(Problems.leaseNotFound(lease));
+            exchange.response().send(Problems.leaseNotFound(lease));
         }
     }
 
@@ -123,25 +126,25 @@ final class LockWaiter {
         responses.raftHeaders(exchange, refused.leader(), refused.term());
         boolean repeatable = place == Place.OF_AN_IDEMPOTENCY_KEY;
         Uncertainty reason = isElsewhere ? Uncertainty.LEADER_CHANGED : Uncertainty.COMMIT_TIMEOUT;
-        exchange.send(Problems.of(reason, refused.leader(), repeatable));
+        exchange.response().send(Problems.of(reason, refused.leader(), repeatable));
     }
 
     /** The client is gone, or this server stops. */
     private void giveUp() {
         leave();
         NodeId leader = responses.node.status().leader();
-        exchange.send(
-                place == Place.OF_AN_IDEMPOTENCY_KEY
-                        ? Problems.of(Uncertainty.STOPPED, leader, true)
-                        : responses.problem(Refusal.STOPPING, leader));
+        exchange.response()
+                .send(
+                        place == Place.OF_AN_IDEMPOTENCY_KEY
+                                ? Problems.of(Uncertainty.STOPPED, leader, true)
+                                : responses.problem(Refusal.STOPPING, leader));
     }
 
     /** Nobody waits for what becomes of it: without it the place ends by itself, somewhat later. */
     private void leave() {
         if (place == Place.OF_THIS_REQUEST) {
             // The caller may have lost the permission to remove its entry.
-            responses
-                    .nodeAsServer(exchange)
+            gateway.nodeAsServer(exchange)
                     .write(
                             CommandCodec.encode(new LeaseCommand.End(lease)),
                             CommonParameters.TIMEOUT_MILLIS_DEFAULT,

@@ -1,8 +1,13 @@
 package io.balsa.api.lease;
 
+import io.balsa.node.DelegatingNode;
+import io.balsa.node.Node;
+import io.balsa.node.WriteResult;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 
 /**
  * Has renewals of leases wait for a moment, so that those of many clients reach Raft in one turn, with one write to the disk.
@@ -24,7 +29,7 @@ public final class RenewalBatcher {
     }
 
     /** Schedules a task that submits one renewal to the node. */
-    public void add(Runnable renewal) {
+    void add(Runnable renewal) {
         if (held.isEmpty()) {
             // All event loops go at the same moments, and so in the same turn.
             long now = TimeUnit.NANOSECONDS.toMillis(System.nanoTime());
@@ -37,5 +42,15 @@ public final class RenewalBatcher {
         List<Runnable> due = held;
         held = new ArrayList<>();
         due.forEach(Runnable::run);
+    }
+
+    /** Returns a view of {@code target} whose plain writes join the next batch. */
+    Node batching(Node target) {
+        return new DelegatingNode(target) {
+            @Override
+            public void write(ByteBuffer command, long timeoutMillis, Consumer<WriteResult> reply) {
+                add(() -> target.write(command, timeoutMillis, reply));
+            }
+        };
     }
 }

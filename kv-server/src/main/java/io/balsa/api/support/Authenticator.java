@@ -14,7 +14,6 @@ public final class Authenticator {
     private static final String SCHEME = "bearer ";
 
     private final Node node;
-    private final AuthenticatedNode nobody;
 
     /** The last token that came: most requests have the same one as those before. */
     private @Nullable String lastAuthorization;
@@ -23,13 +22,6 @@ public final class Authenticator {
 
     Authenticator(Node node) {
         this.node = node;
-        this.nobody = new AuthenticatedNode(node, Credential.NOBODY);
-    }
-
-    /** The node, for what this request asks. */
-    Node node(Exchange exchange) {
-        Credential caller = credential(exchange);
-        return caller.equals(Credential.NOBODY) ? nobody : new AuthenticatedNode(node, caller);
     }
 
     /** Throws {@link Refused} for an Authorization that is no token. */

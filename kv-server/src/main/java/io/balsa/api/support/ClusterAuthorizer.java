@@ -1,6 +1,8 @@
 package io.balsa.api.support;
 
 import io.balsa.http.Exchange;
+import io.balsa.http.Route;
+import io.balsa.http.Routes;
 import io.balsa.kv.Access;
 import io.balsa.kv.Query;
 import io.balsa.kv.QueryResult;
@@ -11,7 +13,7 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /** Lets in who may see or change the cluster itself. What is done with keys is decided where it is done ({@link AuthenticatedNode}). */
-public final class ClusterAuthorizer {
+public final class ClusterAuthorizer implements Routes.Guard {
     private final Responses responses;
 
     private final boolean hasAuthSetting;
@@ -19,6 +21,17 @@ public final class ClusterAuthorizer {
     public ClusterAuthorizer(Responses responses, boolean hasAuthSetting) {
         this.hasAuthSetting = hasAuthSetting;
         this.responses = responses;
+    }
+
+    @Override
+    public Consumer<Exchange> protect(Route.Permission permission, Consumer<Exchange> handler) {
+        return switch ((RoutePermission) permission) {
+            case USER -> exchange -> lets(exchange, Role.OfCluster.NOTHING, () -> handler.accept(exchange));
+            case VIEW -> exchange -> lets(exchange, Role.OfCluster.VIEW, () -> handler.accept(exchange));
+            case BACKUP -> exchange -> ask(exchange, Role.OfCluster.BACKUP, () -> handler.accept(exchange));
+            case NOTHING, OPERATE, WATCH, READ, WRITE, READ_LOCK, LOCK, GRANT_LEASE, READ_LEASE, CHANGE_LEASE ->
+                handler;
+        };
     }
 
     /** Goes on with {@code next} if the caller is an operator, or access is not limited, as a majority knows it. */
@@ -82,7 +95,7 @@ public final class ClusterAuthorizer {
         }
         Access access = responses.node.access();
         // A lagging follower may not know that authentication is on, and the leader trusts what it forwards.
-        if (access.isOn() || Responses.forwards(exchange) || (hasAuthSetting && !access.isTurnedOff())) {
+        if (access.isOn() || exchange.wantsForwarding() || (hasAuthSetting && !access.isTurnedOff())) {
             ReadResult.Refused refused = (ReadResult.Refused) result;
             responses.refused(exchange, refused.reason(), refused.leader(), refused.term());
         } else {

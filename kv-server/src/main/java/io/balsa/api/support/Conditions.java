@@ -101,7 +101,8 @@ public final class Conditions {
         }
         long newest = ifMatch.equals("0") ? 0 : newest(ifMatch);
         if (newest == 0) {
-            throw bad("revision 0 never matches a key" + (mayCreate ? "; to create a key only if it is absent, send If-None-Match: *" : ""));
+            throw bad("revision 0 never matches a key"
+                    + (mayCreate ? "; to create a key only if it is absent, send If-None-Match: *" : ""));
         }
         return newest == EntityTags.NO_REVISION ? NEVER : new Precondition.ModRevision(newest);
     }
@@ -140,13 +141,17 @@ public final class Conditions {
         long newest = newest(ifMatch);
         if (newest == EntityTags.NO_REVISION) {
             throw new Refused(Problems.preconditionFailed(
-                    "If-Match does not match the current membership revision " + now + "; nothing was changed",
-                    now));
+                    "If-Match does not match the current membership revision " + now + "; nothing was changed", now));
         }
         return names(ifMatch, now) ? now : newest;
     }
 
     private static Refused bad(String detail) {
         return new Refused(Problem.badRequest(detail));
+    }
+
+    /** A write under this condition takes place once at most. */
+    public static boolean isRepeatable(Precondition condition) {
+        return condition instanceof Precondition.Absent || condition instanceof Precondition.ModRevision;
     }
 }

@@ -60,8 +60,8 @@ public final class EntityTags {
         to = text.startsWith("\"", from) ? text.indexOf('"', from + 1) + 1 : 0;
         if (!separated || to == 0) {
             String shown = text.substring(at, Math.min(text.length(), at + SHOWN_MAX));
-            throw new Refused(
-                    Problem.badRequest(header + " must be * or a list of quoted entity tags such as \"57\", not '" + shown + "'"));
+            throw new Refused(Problem.badRequest(
+                    header + " must be * or a list of quoted entity tags such as \"57\", not '" + shown + "'"));
         }
         at = to;
         return true;

@@ -1,7 +1,5 @@
 package io.balsa.api.support;
 
-import io.balsa.api.batch.BatchReader;
-import io.balsa.api.lease.LockService;
 import io.balsa.http.Exchange;
 import io.balsa.http.PercentDecoder;
 import io.balsa.http.Problem;
@@ -26,10 +24,11 @@ public final class FencingTokens {
     public static Command guard(String text, Command command) {
         Matcher fence = FENCE.matcher(text);
         if (!fence.matches()) {
-            throw new Refused(Problem.badRequest(
-                    "a fence must be a lock name and a fencing token, such as job=1234, not '" + BatchReader.shown(text) + "'"));
+            throw new Refused(
+                    Problem.badRequest("a fence must be a lock name and a fencing token, such as job=1234, not '"
+                            + Problems.shown(text) + "'"));
         }
         byte[] name = PercentDecoder.decode(fence.group(1), "the lock name in the fence");
-        return new Command.Fenced(LockService.name(name), Long.parseLong(fence.group(2)), command);
+        return new Command.Fenced(LeaseParameters.lockName(name), Long.parseLong(fence.group(2)), command);
     }
 }

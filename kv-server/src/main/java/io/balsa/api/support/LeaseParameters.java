@@ -1,6 +1,5 @@
 package io.balsa.api.support;
 
-import io.balsa.api.batch.BatchReader;
 import io.balsa.http.Exchange;
 import io.balsa.http.JsonBuffer;
 import io.balsa.http.Parameter;
@@ -8,6 +7,7 @@ import io.balsa.http.Parameters;
 import io.balsa.http.Problem;
 import io.balsa.http.Refused;
 import io.balsa.kv.Command;
+import io.balsa.kv.Key;
 import io.balsa.kv.LeaseCommand;
 import io.balsa.kv.Outcome;
 import java.nio.charset.StandardCharsets;
@@ -52,8 +52,9 @@ public final class LeaseParameters {
         Matcher time = TIME.matcher(text);
         long millis = time.matches() ? Long.parseLong(time.group(1)) * unitMillis(time.group(2)) : -1;
         if (millis < LeaseCommand.TTL_MILLIS_MIN || millis > LeaseCommand.TTL_MILLIS_MAX) {
-            throw new Refused(Problem.badRequest(
-                    "the ttl must be a duration from 1s to 365d, such as 30s, 15m or 24h, not '" + BatchReader.shown(text) + "'"));
+            throw new Refused(
+                    Problem.badRequest("the ttl must be a duration from 1s to 365d, such as 30s, 15m or 24h, not '"
+                            + Problems.shown(text) + "'"));
         }
         return millis;
     }
@@ -72,8 +73,20 @@ public final class LeaseParameters {
     public static long id(byte[] text) {
         String digits = new String(text, StandardCharsets.ISO_8859_1);
         if (!digits.matches("[1-9][0-9]{0,17}")) {
-            throw new Refused(Problem.badRequest("a lease id must be a positive integer, not '" + BatchReader.shown(new String(text, StandardCharsets.UTF_8)) + "'"));
+            throw new Refused(Problem.badRequest("a lease id must be a positive integer, not '"
+                    + Problems.shown(new String(text, StandardCharsets.UTF_8)) + "'"));
         }
         return Long.parseLong(digits);
+    }
+
+    /** Throws {@link Refused} when it is too short or too long. */
+    public static Key lockName(byte[] bytes) {
+        if (bytes.length == 0) {
+            throw new Refused(Problem.badRequest("the lock name is empty"));
+        }
+        if (bytes.length > LeaseCommand.LOCK_BYTES_MAX) {
+            throw new Refused(Problem.tooLarge("the lock name", LeaseCommand.LOCK_BYTES_MAX, bytes.length));
+        }
+        return Key.of(bytes);
     }
 }

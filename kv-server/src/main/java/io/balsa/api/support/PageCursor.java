@@ -74,7 +74,7 @@ public final class PageCursor {
     }
 
     private static Refused foreign() {
-        return new Refused(
-                Problem.badRequest("the cursor is invalid or belongs to another query; restart the listing without a cursor"));
+        return new Refused(Problem.badRequest(
+                "the cursor is invalid or belongs to another query; restart the listing without a cursor"));
     }
 }

@@ -20,9 +20,11 @@ public final class Problems {
     public static final Code MEMBER_EXISTS = new Code(409, "member_exists", "The server is already a member");
     public static final Code CHANGE_IN_PROGRESS =
             new Code(409, "change_in_progress", "The membership cannot be changed yet");
-    public static final Code QUORUM_AT_RISK = new Code(409, "quorum_at_risk", "The change would cause a loss of quorum");
+    public static final Code QUORUM_AT_RISK =
+            new Code(409, "quorum_at_risk", "The change would cause a loss of quorum");
     public static final Code NOT_CAUGHT_UP = new Code(409, "not_caught_up", "The learner has not caught up");
-    public static final Code TOO_MANY_MEMBERS = new Code(409, "too_many_members", "The cluster has reached its member limit");
+    public static final Code TOO_MANY_MEMBERS =
+            new Code(409, "too_many_members", "The cluster has reached its member limit");
     public static final Code MEMBER_UNUSABLE = new Code(422, "member_unusable", "The server cannot be added");
 
     private static final Code UNAUTHENTICATED = new Code(401, "unauthenticated", "Authentication required");
@@ -33,7 +35,8 @@ public final class Problems {
     private static final Code OPERATOR_STAYS = new Code(409, "operator_stays", "The built-in operator is protected");
     private static final Code KEY_NOT_FOUND = new Code(404, "key_not_found", "The key does not exist");
     private static final Code PRECONDITION_FAILED = new Code(412, "precondition_failed", "Precondition failed");
-    private static final Code LEASE_NOT_FOUND = new Code(404, "lease_not_found", "The lease does not exist or has expired");
+    private static final Code LEASE_NOT_FOUND =
+            new Code(404, "lease_not_found", "The lease does not exist or has expired");
     private static final Code LOCK_HELD = new Code(409, "lock_held", "The lock is already held");
     private static final Code FENCE_LOST = new Code(409, "fence_lost", "The fencing token is not current");
     private static final Code NOT_HELD = new Code(404, "not_held", "The lock is not held");
@@ -53,8 +56,7 @@ public final class Problems {
     private static final Code IDEMPOTENCY_KEY_FORGOTTEN =
             unknown(409, "idempotency_key_forgotten", "The Idempotency-Key may have been evicted");
     private static final Code STOPPED = unknown(503, "stopped", "The server shut down before the write was confirmed");
-    private static final Code TRANSFER_TIMEOUT =
-            unknown(504, "transfer_timeout", "The leadership transfer timed out");
+    private static final Code TRANSFER_TIMEOUT = unknown(504, "transfer_timeout", "The leadership transfer timed out");
 
     private Problems() {}
 
@@ -68,7 +70,8 @@ public final class Problems {
                 ? Problem.of(FORBIDDEN, "the user's roles do not permit this request; nothing was changed")
                 : Problem.of(
                         UNAUTHENTICATED,
-                        "send a valid token in the header 'Authorization: Bearer TOKEN'; many clients drop " + "this header on a redirect (curl keeps it with --location-trusted)");
+                        "send a valid token in the header 'Authorization: Bearer TOKEN'; many clients drop "
+                                + "this header on a redirect (curl keeps it with --location-trusted)");
     }
 
     /** Expired tokens are deleted, so the server cannot tell these causes apart. */
@@ -100,9 +103,13 @@ public final class Problems {
             case OPERATOR_STAYS ->
                 Problem.of(
                         OPERATOR_STAYS,
-                        "the built-in role 'operator' cannot be changed or deleted, and the user " + "'operator' must exist and keep that role; nothing was changed");
+                        "the built-in role 'operator' cannot be changed or deleted, and the user "
+                                + "'operator' must exist and keep that role; nothing was changed");
             case REVOKED -> Problem.badRequest("this token was revoked; nothing was changed");
-            case FULL -> Problem.of(Problem.TOO_LARGE, "the maximum number of users, roles or tokens has been reached; nothing was changed");
+            case FULL ->
+                Problem.of(
+                        Problem.TOO_LARGE,
+                        "the maximum number of users, roles or tokens has been reached; nothing was changed");
         };
     }
 
@@ -116,7 +123,9 @@ public final class Problems {
     }
 
     public static Problem tooManyEntries(String list, int limit) {
-        return Problem.of(Problem.TOO_LARGE, "the '" + list + "' list of a transaction can contain at most " + limit + " entries")
+        return Problem.of(
+                        Problem.TOO_LARGE,
+                        "the '" + list + "' list of a transaction can contain at most " + limit + " entries")
                 .with("limit", limit);
     }
 
@@ -136,7 +145,8 @@ public final class Problems {
         }
         String detail = shortage.kind() == SpaceShortage.Kind.QUOTA
                 ? "the stored data uses " + shortage.actual() + " bytes, and the quota is " + shortage.limit()
-                : "a server in the cluster has " + shortage.actual() + " bytes of free disk space, less than the required " + shortage.limit() + " bytes";
+                : "a server in the cluster has " + shortage.actual()
+                        + " bytes of free disk space, less than the required " + shortage.limit() + " bytes";
         return Problem.of(SPACE_QUOTA, detail + reads)
                 .with("limit", shortage.limit())
                 .with("actual", shortage.actual());
@@ -154,7 +164,9 @@ public final class Problems {
     /** A weak tag of the current revision looks as if it should do. */
     static Problem weakTag(long modRevision) {
         return preconditionFailed(
-                "If-Match contains a weak entity tag (W/) for the current revision, " + "possibly from a compressing proxy; send the strong tag \"" + modRevision + "\" instead; nothing was changed",
+                "If-Match contains a weak entity tag (W/) for the current revision, "
+                        + "possibly from a compressing proxy; send the strong tag \"" + modRevision
+                        + "\" instead; nothing was changed",
                 modRevision);
     }
 
@@ -173,9 +185,10 @@ public final class Problems {
                 leader != null && leaderUrl != null
                         ? passing(NOT_LEADER, leader + " is the leader; send the request to " + leaderUrl, leader)
                         : passing(
-                                NO_LEADER, "this server is not the leader and does not know the leader's address", leader);
-            case NO_LEADER ->
-                passing(NO_LEADER, "no leader is known; an election may be in progress", leader);
+                                NO_LEADER,
+                                "this server is not the leader and does not know the leader's address",
+                                leader);
+            case NO_LEADER -> passing(NO_LEADER, "no leader is known; an election may be in progress", leader);
             case TRANSFERRING -> passing(NO_LEADER, "a leadership transfer is in progress; retry shortly", leader);
             case BUSY ->
                 passing(
@@ -188,20 +201,23 @@ public final class Problems {
             case NOT_KNOWN_TO_ALL ->
                 Problem.of(
                         NOT_KNOWN_TO_ALL,
-                        "a server in the cluster runs an older version that does not " + "support this operation; upgrade all servers first");
+                        "a server in the cluster runs an older version that does not "
+                                + "support this operation; upgrade all servers first");
             case STOPPING -> leading(Problem.stopping(), leader);
         };
     }
 
     public static Problem notDurable() {
         return Problem.of(
-                        READ_TIMEOUT, "this server did not finish a checkpoint for the backup in time; try another server")
+                        READ_TIMEOUT,
+                        "this server did not finish a checkpoint for the backup in time; try another server")
                 .thatMayPass();
     }
 
     /** This server has no leader and never will. */
     static Problem removed(NodeId by) {
-        return passing(NO_LEADER, by + " reports that this server was removed from the cluster; use another server", null);
+        return passing(
+                NO_LEADER, by + " reports that this server was removed from the cluster; use another server", null);
     }
 
     /**
@@ -212,16 +228,20 @@ public final class Problems {
     public static Problem of(Uncertainty uncertainty, @Nullable NodeId leader, boolean repeatable) {
         String advice = repeatable
                 ? "; it is safe to retry the request"
-                : "; read the current state before retrying, or use an " + "Idempotency-Key or a precondition to make retries safe";
+                : "; read the current state before retrying, or use an "
+                        + "Idempotency-Key or a precondition to make retries safe";
         Problem problem = switch (uncertainty) {
             case COMMIT_TIMEOUT ->
-                Problem.of(COMMIT_TIMEOUT, "a majority did not confirm the write in time: it may still be applied" + advice);
+                Problem.of(
+                        COMMIT_TIMEOUT,
+                        "a majority did not confirm the write in time: it may still be applied" + advice);
             case LEADER_CHANGED ->
                 Problem.of(LEADER_CHANGED, "this server lost leadership: the write may or may not be applied" + advice);
             case KEY_FORGOTTEN ->
                 Problem.of(
                         IDEMPOTENCY_KEY_FORGOTTEN,
-                        "the record of this Idempotency-Key may have been evicted, so it is unknown whether an " + "earlier attempt was applied; read the current state before retrying");
+                        "the record of this Idempotency-Key may have been evicted, so it is unknown whether an "
+                                + "earlier attempt was applied; read the current state before retrying");
             case STOPPED -> Problem.of(STOPPED, "this server shut down: the write may or may not be applied" + advice);
         };
         boolean again = repeatable && uncertainty != Uncertainty.KEY_FORGOTTEN;
@@ -254,7 +274,8 @@ public final class Problems {
         if (outcome instanceof Outcome.AnswerTooLarge answer) {
             return Problem.of(
                             Problem.TOO_LARGE,
-                            "a transaction can read at most " + answer.bytesMax() + " bytes of keys and values; nothing was changed")
+                            "a transaction can read at most " + answer.bytesMax()
+                                    + " bytes of keys and values; nothing was changed")
                     .with("limit", answer.bytesMax());
         }
         if (outcome instanceof Outcome.LeaseNotFound notFound) {
@@ -264,8 +285,9 @@ public final class Problems {
             return lockHeld(held.fence(), held.value());
         }
         if (outcome instanceof Outcome.FenceLost lost) {
-            String holder =
-                    lost.holder() == 0 ? "the lock is not held" : "the lock has another holder, with fencing token " + lost.holder();
+            String holder = lost.holder() == 0
+                    ? "the lock is not held"
+                    : "the lock has another holder, with fencing token " + lost.holder();
             return Problem.of(FENCE_LOST, holder + "; nothing was changed").with("holder", lost.holder());
         }
         if (outcome instanceof Outcome.LeasesFull full) {
@@ -290,7 +312,8 @@ public final class Problems {
 
     public static Problem leaseNotFound(long lease) {
         return Problem.of(
-                LEASE_NOT_FOUND, "lease " + lease + " does not exist; if it expired or was revoked, its keys were deleted");
+                LEASE_NOT_FOUND,
+                "lease " + lease + " does not exist; if it expired or was revoked, its keys were deleted");
     }
 
     /** Reports a held lock. {@code holder} is null if the first queue entry is about to be removed. */
@@ -312,7 +335,10 @@ public final class Problems {
 
     /** A transfer of leadership was tried; nobody is known to lead instead. */
     public static Problem transferTimedOut(@Nullable NodeId leader) {
-        return passing(TRANSFER_TIMEOUT, "no new leader was observed before the timeout; the transfer may still complete", leader);
+        return passing(
+                TRANSFER_TIMEOUT,
+                "no new leader was observed before the timeout; the transfer may still complete",
+                leader);
     }
 
     private static Problem passing(Code code, String detail, @Nullable NodeId leader) {
@@ -321,5 +347,10 @@ public final class Problems {
 
     private static Problem leading(Problem problem, @Nullable NodeId leader) {
         return leader == null ? problem : problem.with("leader", leader.toString());
+    }
+
+    /** Truncates client input for use in an error message. */
+    public static String shown(String name) {
+        return name.length() <= 64 ? name : name.substring(0, 64) + "…";
     }
 }

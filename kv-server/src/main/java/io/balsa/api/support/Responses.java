@@ -1,14 +1,9 @@
 package io.balsa.api.support;
 
-import io.balsa.api.Api;
-import io.balsa.api.cluster.RemoteServers;
-import io.balsa.api.lease.RenewalBatcher;
 import io.balsa.http.Exchange;
 import io.balsa.http.Headers;
 import io.balsa.http.JsonBuffer;
 import io.balsa.http.Problem;
-import io.balsa.http.Route;
-import io.balsa.kv.Credential;
 import io.balsa.node.Consistency;
 import io.balsa.node.Node;
 import io.balsa.node.NodeStatus;
@@ -35,11 +30,9 @@ public final class Responses {
 
     public final Node node;
     public final Authenticator callers;
-    final RenewalBatcher renewals;
 
-    private final Api.Cluster cluster;
+    private final ClusterView cluster;
     private final SpaceStatus room;
-    public final RemoteServers others;
 
     /** The last values of the headers, each with its text: most answers share them. */
     private long term = -1;
@@ -50,13 +43,12 @@ public final class Responses {
     private @Nullable NodeId leader;
     private CharSequence leaderText = "";
 
-    public Responses(Api.Cluster cluster, SpaceStatus room, RenewalBatcher renewals, RemoteServers others) {
+    public Responses(ClusterView cluster, SpaceStatus room) {
         this.node = cluster.node();
         this.callers = new Authenticator(node);
-        this.renewals = renewals;
+
         this.cluster = cluster;
         this.room = room;
-        this.others = others;
     }
 
     /** Says who leads, and in which term. */
@@ -65,7 +57,7 @@ public final class Responses {
             term = inTerm;
             termText = Headers.of(Long.toString(inTerm));
         }
-        exchange.header(RAFT_TERM, termText);
+        exchange.response().header(RAFT_TERM, termText);
         if (leads == null) {
             return;
         }
@@ -73,10 +65,10 @@ public final class Responses {
             leader = leads;
             leaderText = Headers.of(leads.toString());
         }
-        exchange.header(RAFT_LEADER, leaderText);
-        String url = forwards(exchange) && !leads.equals(node.status().id()) ? url(leads) : null;
+        exchange.response().header(RAFT_LEADER, leaderText);
+        String url = exchange.wantsForwarding() && !leads.equals(node.status().id()) ? url(leads) : null;
         if (url != null) {
-            exchange.header(RAFT_LEADER_URL, url);
+            exchange.response().header(RAFT_LEADER_URL, url);
         }
     }
 
@@ -86,37 +78,19 @@ public final class Responses {
             revision = ofStore;
             revisionText = Long.toString(ofStore);
         }
-        exchange.header(KV_REVISION, revisionText);
+        exchange.response().header(KV_REVISION, revisionText);
     }
 
     /** Says how fresh the read was. */
     public void consistencyHeader(Exchange exchange, Consistency served) {
-        exchange.header(
-                RAFT_CONSISTENCY,
-                switch (served) {
-                    case LINEARIZABLE -> LINEARIZABLE;
-                    case LEASE -> LEASE;
-                    case STALE -> STALE;
-                });
-    }
-
-    /** The node, for what this request asks of it. */
-    public Node node(Exchange exchange) {
-        return forwards(exchange)
-                ? new AuthenticatedNode(others.forwardingNode(), callers.credential(exchange))
-                : callers.node(exchange);
-    }
-
-    /** Returns the node with the server's own permissions, for cleaning up after this request. */
-    public Node nodeAsServer(Exchange exchange) {
-        return new AuthenticatedNode(forwards(exchange) ? others.forwardingNode() : node, Credential.SERVER);
-    }
-
-    /** Returns whether the client wants forwarding instead of a redirect. */
-    public static boolean forwards(Exchange exchange) {
-        return exchange.parameters().has(Route.FORWARD)
-                ? exchange.parameters().flag(Route.FORWARD)
-                : exchange.head().forward();
+        exchange.response()
+                .header(
+                        RAFT_CONSISTENCY,
+                        switch (served) {
+                            case LINEARIZABLE -> LINEARIZABLE;
+                            case LEASE -> LEASE;
+                            case STALE -> STALE;
+                        });
     }
 
     /** Whoever reads later what was done finds the user who did it. */
@@ -133,9 +107,9 @@ public final class Responses {
     public void denied(Exchange exchange, boolean known) {
         named(exchange);
         if (!known) {
-            exchange.header(AUTHENTICATE, BEARER);
+            exchange.response().header(AUTHENTICATE, BEARER);
         }
-        exchange.send(denial(exchange, known));
+        exchange.response().send(denial(exchange, known));
     }
 
     /** Audits a denial that is not the status of the response, and returns its explanation. */
@@ -151,7 +125,7 @@ public final class Responses {
             return Problems.invalidToken();
         }
         String user = known ? user(exchange) : null;
-        return user == null ? Problems.denied(known) : Denials.problem(user, exchange.routeName());
+        return user == null ? Problems.denied(known) : ((RoutePermission) exchange.permission()).deniedTo(user);
     }
 
     /** Answers that the node refused; sends the client to the leader, same path and query, when that is what helps. */
@@ -160,9 +134,9 @@ public final class Responses {
         Problem problem = problem(reason, leads);
         String location = location(exchange, problem, leads);
         if (location != null) {
-            exchange.header(Headers.LOCATION, location);
+            exchange.response().header(Headers.LOCATION, location);
         }
-        exchange.send(problem);
+        exchange.response().send(problem);
     }
 
     public Problem problem(Refusal reason, @Nullable NodeId leads) {
@@ -190,15 +164,5 @@ public final class Responses {
     public void leaderFields(JsonBuffer json, NodeStatus status) {
         json.nullable("leader", status.leader());
         json.nullable("leaderUrl", url(status.leader()));
-    }
-
-    /** Sends the client to the leader when that is another server; false where the node will say what to do. */
-    public boolean redirects(Exchange exchange) {
-        NodeStatus status = node.status();
-        if (status.isLeader() || url(status.leader()) == null || forwards(exchange)) {
-            return false;
-        }
-        refused(exchange, Refusal.NOT_LEADER, status.leader(), status.term());
-        return true;
     }
 }

@@ -2,8 +2,8 @@ package io.balsa.api.txn;
 
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
-import io.balsa.api.batch.BatchReader;
 import io.balsa.api.keys.KeyService;
+import io.balsa.api.support.Problems;
 import io.balsa.http.Problem;
 import io.balsa.http.Refused;
 import io.balsa.http.Utf8;
@@ -43,14 +43,14 @@ final class JsonFields {
             String name = json.currentName();
             json.nextToken();
             if (read.members.put(name, read.value(name, json)) != null) {
-                throw read.bad("the member '" + BatchReader.shown(name) + "' is there twice");
+                throw read.bad("the member '" + Problems.shown(name) + "' is there twice");
             }
         }
         return read;
     }
 
     private Object value(String name, JsonParser json) throws IOException {
-        String shown = "'" + BatchReader.shown(name) + "' ";
+        String shown = "'" + Problems.shown(name) + "' ";
         return switch (json.currentToken()) {
             case VALUE_STRING -> {
                 byte @Nullable [] text =
@@ -161,7 +161,7 @@ final class JsonFields {
     void checkAllRead() {
         for (String name : members.keySet()) {
             if (!read.contains(name)) {
-                throw bad("the member '" + BatchReader.shown(name) + "' does not belong here");
+                throw bad("the member '" + Problems.shown(name) + "' does not belong here");
             }
         }
     }

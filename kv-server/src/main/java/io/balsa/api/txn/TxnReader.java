@@ -56,7 +56,7 @@ final class TxnReader {
                 case "then" -> then = entries(name, then, this::operation);
                 case "else" -> otherwise = entries(name, otherwise, this::operation);
                 default ->
-                    throw bad("the member '" + BatchReader.shown(name) + "' is not known; known are: if, then, else");
+                    throw bad("the member '" + Problems.shown(name) + "' is not known; known are: if, then, else");
             }
         }
         if (json.nextToken() != null) {
@@ -132,7 +132,7 @@ final class TxnReader {
             case "get" -> new TxnOperation.Get(members.key());
             case "incr" -> new TxnOperation.Increment(members.key(), members.has("by") ? members.number("by") : 1);
             default ->
-                throw members.bad("'" + BatchReader.shown(name) + "' is not known; known are: put, delete, get, incr");
+                throw members.bad("'" + Problems.shown(name) + "' is not known; known are: put, delete, get, incr");
         };
         members.checkAllRead();
         if (json.nextToken() != JsonToken.END_OBJECT) {

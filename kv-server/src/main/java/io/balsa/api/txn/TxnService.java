@@ -2,10 +2,10 @@ package io.balsa.api.txn;
 
 import static io.balsa.api.support.CommonParameters.TIMEOUT;
 
-import io.balsa.api.support.Denials;
 import io.balsa.api.support.KeyJson;
+import io.balsa.api.support.NodeGateway;
 import io.balsa.api.support.Responses;
-import io.balsa.api.support.Write;
+import io.balsa.api.support.RoutePermission;
 import io.balsa.http.Exchange;
 import io.balsa.http.JsonBuffer;
 import io.balsa.http.Limits;
@@ -20,26 +20,31 @@ import io.balsa.kv.Outcome;
 import io.balsa.kv.TxnOperation;
 import io.balsa.kv.TxnResult;
 import java.nio.ByteBuffer;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Set;
 
 /** {@code /v1/txn}: several keys looked at and changed as one. */
 public final class TxnService implements Service {
     public static final int BYTES_MAX = Limits.REQUEST_BYTES_MAX;
 
+    private final NodeGateway gateway;
     private final Responses responses;
 
-    public TxnService(Responses responses) {
-        this.responses = responses;
+    public TxnService(NodeGateway gateway) {
+        this.gateway = gateway;
+        this.responses = gateway.responses;
     }
 
     @Override
     public void register(Routes routes) {
         routes.post("/v1/txn", this::begin)
+                .requires(RoutePermission.WRITE)
                 .parameters(TIMEOUT)
                 .takesBody()
                 .takesFence()
                 .writes()
-                .redirectsEarly(responses::redirects);
+                .redirectsEarly(gateway::redirects);
     }
 
     private void begin(Exchange exchange) {
@@ -54,18 +59,18 @@ public final class TxnService implements Service {
     private void start(Exchange exchange, ByteBuffer body) {
         Command.Txn txn = TxnReader.read(body);
         if (responses.node.access().isOn()) {
-            exchange.concerns(Denials.keysOf(txn));
+            exchange.concerns(keysOf(txn));
         }
-        Write.start(responses, exchange, txn, outcome -> answer(exchange, txn, outcome));
+        gateway.write(exchange, txn, outcome -> answer(exchange, txn, outcome));
     }
 
     private static void answer(Exchange exchange, Command.Txn txn, Outcome outcome) {
         Outcome.Transacted transacted = (Outcome.Transacted) outcome;
         List<TxnOperation> operations = transacted.succeeded() ? txn.then() : txn.otherwise();
         if (operations.stream().allMatch(TxnOperation.Get.class::isInstance)) {
-            exchange.markReadOnly();
+            exchange.response().markReadOnly();
         }
-        JsonBuffer json = exchange.json();
+        JsonBuffer json = exchange.response().json();
         json.beginObject();
         json.field("succeeded", transacted.succeeded());
         json.field("revision", transacted.revision());
@@ -75,7 +80,7 @@ public final class TxnService implements Service {
         }
         json.endArray();
         json.endObject();
-        exchange.send(200, json);
+        exchange.response().send(200, json);
     }
 
     /** Writes what the request for this key alone would have been answered. */
@@ -100,5 +105,14 @@ public final class TxnService implements Service {
 
     private static void written(JsonBuffer json, Key key, long revision, long version, long createRevision) {
         KeyJson.fields(json, key, new Outcome.Written(revision, version, createRevision, null));
+    }
+
+    /** The keys of a transaction, as its target in the audit log. */
+    private static Set<Key> keysOf(Command.Txn txn) {
+        Set<Key> keys = new LinkedHashSet<>();
+        txn.conditions().forEach(condition -> keys.add(condition.key()));
+        txn.then().forEach(operation -> keys.add(operation.key()));
+        txn.otherwise().forEach(operation -> keys.add(operation.key()));
+        return keys;
     }
 }

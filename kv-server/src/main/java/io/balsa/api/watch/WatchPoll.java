@@ -74,10 +74,12 @@ final class WatchPoll implements Watcher {
     @Override
     public void lost(long oldest) {
         close();
-        exchange.send(Problem.of(
-                        COMPACTED,
-                        "some of the requested changes are no longer in the watch history; read the " + "keys again, then watch from the returned revision plus one")
-                .with("oldest", oldest));
+        exchange.response()
+                .send(Problem.of(
+                                COMPACTED,
+                                "some of the requested changes are no longer in the watch history; read the "
+                                        + "keys again, then watch from the returned revision plus one")
+                        .with("oldest", oldest));
     }
 
     @Override
@@ -105,7 +107,7 @@ final class WatchPoll implements Watcher {
             answer(told);
         } else {
             close();
-            exchange.send(problem);
+            exchange.response().send(problem);
         }
     }
 
@@ -124,7 +126,7 @@ final class WatchPoll implements Watcher {
         if (!events.isEmpty()) {
             body.position(body.position() - 1);
         }
-        exchange.send(200, Headers.JSON, body.put(end).flip());
+        exchange.response().send(200, Headers.JSON, body.put(end).flip());
     }
 
     private void close() {

@@ -1,9 +1,10 @@
 package io.balsa.api.watch;
 
 import io.balsa.api.keys.KeyService;
-import io.balsa.api.lease.LockService;
 import io.balsa.api.support.ClusterAuthorizer;
+import io.balsa.api.support.LeaseParameters;
 import io.balsa.api.support.Responses;
+import io.balsa.api.support.RoutePermission;
 import io.balsa.http.Accept;
 import io.balsa.http.Exchange;
 import io.balsa.http.Headers;
@@ -65,6 +66,7 @@ public final class WatchService implements Service {
         WatchLoop own = watches.on(routes::execute, responses.node);
         routes.every(WatchLoop.TICK_MILLIS, own::tick);
         routes.get("/v1/watch", exchange -> watch(exchange, own))
+                .requires(RoutePermission.WATCH)
                 .parameters(PREFIX, KEY, LOCK, FROM, INITIAL, WAIT)
                 .repeats(PREFIX, KEY, LOCK);
     }
@@ -81,8 +83,9 @@ public final class WatchService implements Service {
         Function<Watcher, @Nullable Watch> open = watcher -> own.watch(selection, from, initial, watcher);
         if (parameters.has(WAIT)) {
             if (initial) {
-                throw new Refused(Problem.badRequest(
-                        "the parameter 'wait' cannot be combined with 'initial'; read the keys " + "first, then wait from the returned revision plus one"));
+                throw new Refused(
+                        Problem.badRequest("the parameter 'wait' cannot be combined with 'initial'; read the keys "
+                                + "first, then wait from the returned revision plus one"));
             }
             long millis = parameters.millis(WAIT, WAIT_MILLIS_MAX, WAIT_MILLIS_MAX);
             WatchPoll poll = new WatchPoll(responses, texts, exchange, open);
@@ -94,10 +97,10 @@ public final class WatchService implements Service {
         WatchStream stream = new WatchStream(
                 texts, asEvents, () -> responses.deniedInPart(exchange, null, responses.user(exchange) != null), open);
         refuseIf(stream.isRefused());
-        exchange.mayStall(STALL_MILLIS_MAX);
-        exchange.dependsOnAccept();
-        exchange.header(BUFFERING, NO); // Else nginx keeps events until it has some kilobytes of them.
-        exchange.stream(200, asEvents ? EVENTS_TYPE : LINES_TYPE, stream);
+        exchange.response().mayStall(STALL_MILLIS_MAX);
+        exchange.response().dependsOnAccept();
+        exchange.response().header(BUFFERING, NO); // Else nginx keeps events until it has some kilobytes of them.
+        exchange.response().stream(200, asEvents ? EVENTS_TYPE : LINES_TYPE, stream);
     }
 
     private void refuseIf(boolean tooMany) {
@@ -112,10 +115,11 @@ public final class WatchService implements Service {
         List<byte[]> prefixes = parameters.all(PREFIX);
         List<byte[]> locks = parameters.all(LOCK);
         if (keys.size() + prefixes.size() + locks.size() > SELECTORS_MAX) {
-            throw new Refused(Problem.badRequest("a watch can select at most " + SELECTORS_MAX + " keys, prefixes and locks; open another watch for the rest"));
+            throw new Refused(Problem.badRequest("a watch can select at most " + SELECTORS_MAX
+                    + " keys, prefixes and locks; open another watch for the rest"));
         }
         keys.forEach(KeyService::key);
-        locks.forEach(LockService::name);
+        locks.forEach(LeaseParameters::lockName);
         for (byte[] prefix : prefixes) {
             if (prefix.length > Key.BYTES_MAX) {
                 throw new Refused(Problem.tooLarge("the parameter 'prefix'", Key.BYTES_MAX, prefix.length));

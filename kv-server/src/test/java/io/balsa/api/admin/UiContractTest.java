@@ -83,7 +83,7 @@ class UiContractTest {
 
     @Test
     void itNeedsNoToken() {
-        assertThat(RoutePermission.table())
+        assertThat(server.permissions)
                 .containsEntry("GET /ui/{file}", RoutePermission.NOTHING)
                 .containsEntry("GET /ui", RoutePermission.NOTHING);
     }

@@ -9,6 +9,7 @@ import io.balsa.api.EventReader;
 import io.balsa.api.TestServer;
 import io.balsa.api.TestServer.Answer;
 import io.balsa.api.support.RoutePermission;
+import io.balsa.http.Route;
 import io.balsa.kv.codec.CommandCodec;
 import java.util.List;
 import java.util.Map;
@@ -114,13 +115,13 @@ class AccessContractTest {
 
     @Test
     void eachRouteLetsInWhomItsNeedsSay() {
-        for (Map.Entry<String, RoutePermission> entry : new TreeMap<>(RoutePermission.table()).entrySet()) {
+        for (Map.Entry<String, Route.Permission> entry : new TreeMap<>(server.permissions).entrySet()) {
             String route = entry.getKey();
             boolean isOpen = entry.getValue() == RoutePermission.NOTHING;
             boolean isForViewers = isOpen || entry.getValue() == RoutePermission.VIEW;
             // Anybody may have a lease, or look for one that is not there.
             boolean isForUsers = isOpen || entry.getValue() == RoutePermission.USER || route.contains("/v1/leases");
-            boolean isForApps = isForUsers || entry.getValue() == RoutePermission.RIGHTS;
+            boolean isForApps = isForUsers || route.matches("\\w+ /v1/(kv|batch|txn|watch|locks).*");
             assertThat(isDenied(ask("stranger", route, "app/1")))
                     .as("%s, a stranger", route)
                     .isEqualTo(!isOpen);
@@ -149,9 +150,8 @@ class AccessContractTest {
         for (String template : server.document.templates()) {
             for (String method : server.document.methods(template)) {
                 String route = method + " " + template;
-                boolean isNamedInQuery =
-                        template.equals("/v1/kv") && !RoutePermission.table().containsKey(route);
-                assertThat(RoutePermission.table()).containsKey(isNamedInQuery ? route + "/{key}" : route);
+                boolean isNamedInQuery = template.equals("/v1/kv") && !server.permissions.containsKey(route);
+                assertThat(server.permissions).containsKey(isNamedInQuery ? route + "/{key}" : route);
             }
         }
     }

@@ -51,7 +51,7 @@ class HealthContractTest {
             assertThat(readyAs(before, Member.Standing.VOTER, "the lost directory"))
                     .isEqualTo(503);
             assertThat(readyAs(before, Member.Standing.JOINING, "d1")).isEqualTo(503);
-            assertThat(server.get("/readyz?verbose").text()).contains("[-] it has not finished joining");
+            assertThat(server.get("/readyz?verbose").text()).contains("[-] this server has not finished joining");
             assertThat(readyAs(before, Member.Standing.VOTER, "d1")).isEqualTo(200);
             assertThat(readyAs(before, Member.Standing.LEARNER, "d1")).isEqualTo(200);
         } finally {

@@ -102,7 +102,7 @@ class ConditionsContractTest {
                         .json()
                         .path("detail")
                         .asText())
-                .contains("one revision");
+                .contains("a single revision");
     }
 
     @ParameterizedTest
@@ -115,7 +115,7 @@ class ConditionsContractTest {
         assertThat(revision(refused)).isEqualTo(revision);
         assertThat(refused.header("etag")).isEqualTo("\"" + revision + "\"");
         assertThat(refused.json().path("detail").asText())
-                .contains(tag.startsWith("W/") ? "a weak one" : "the key is at modRevision " + revision);
+                .contains(tag.startsWith("W/") ? "a weak entity tag" : "the key is at modRevision " + revision);
         assertThat(server.delete("/v1/kv/weak", "If-Match", tag).status()).isEqualTo(412);
         assertThat(server.get("/v1/kv/weak?raw").text()).isEqualTo("1");
     }

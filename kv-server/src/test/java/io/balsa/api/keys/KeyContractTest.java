@@ -150,13 +150,13 @@ class KeyContractTest {
     @Test
     void anUnknownParameterIsRefusedWithTheKnownOnes() {
         assertThat(server.put("/v1/kv/a?expires=30s", "x").json().path("detail").asText())
-                .contains("'expires' is not known")
-                .contains("known are: forward, key, lease, prev, timeout, ttl");
+                .contains("unknown parameter 'expires'")
+                .contains("supported parameters: forward, key, lease, prev, timeout, ttl");
         assertThat(server.get("/v1/kv/a", "If-Fence", "lock=7")
                         .json()
                         .path("detail")
                         .asText())
-                .contains("takes no If-Fence");
+                .contains("does not accept If-Fence");
     }
 
     @Test
@@ -308,7 +308,7 @@ class KeyContractTest {
         Answer answer = server.put("/v1/kv/removed", "x");
         assertThat(answer.status()).isEqualTo(503);
         assertThat(answer.code()).isEqualTo("no_leader");
-        assertThat(answer.json().path("detail").asText()).contains("was removed from the cluster, says n2");
+        assertThat(answer.json().path("detail").asText()).contains("n2 reports that this server was removed");
         server.removedBy = null;
     }
 

@@ -62,7 +62,7 @@ class LeaseContractTest {
     @ParameterizedTest
     @ValueSource(strings = {"", "30", "1.5s", "999ms", "0s", "366d", "999999999d", "-1s", "30 s", "forever"})
     void whatIsNoTtlIsRefused(String ttl) {
-        assertThat(grant(ttl).text()).contains("a ttl is a time like 30s");
+        assertThat(grant(ttl).text()).contains("the ttl must be a duration");
     }
 
     @ParameterizedTest

@@ -142,7 +142,7 @@ class TxnContractTest {
                         .asInt())
                 .isEqualTo(limits.path("txnBytes").asInt());
         Answer longKey = txn("{'then':[{'get':{'key':'" + "k".repeat(481) + "'}}]}");
-        assertThat(longKey.json().path("detail").asText()).startsWith("then[0]: a key has at most 480 bytes");
+        assertThat(longKey.json().path("detail").asText()).startsWith("then[0]: a key exceeds the limit of 480 bytes");
         server.send("PUT", "/v1/kv/t/limit", new byte[1 << 20]);
         Answer large = txn("{'then':[{'put':{'key':'t/new','value':'x'}}," + get + "," + get + "]}");
         assertThat(large.status()).isEqualTo(413);

@@ -3,14 +3,13 @@ package io.balsa.api.support;
 import io.balsa.http.Exchange;
 import io.balsa.kv.Query;
 import io.balsa.kv.QueryResult;
-import io.balsa.node.Consistency;
 import io.balsa.node.ReadResult;
 import java.util.Objects;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** One query on its way to the node, which replies on Raft's thread, and back to its event loop. */
-public final class Read implements Consumer<ReadResult>, Runnable {
+/** Receives the result of a query on the Raft thread and sends the response on the request's event loop. */
+public final class ReadResponder implements Consumer<ReadResult>, Runnable {
     /** Answers with what was found. */
     @FunctionalInterface
     public interface Sink {
@@ -23,20 +22,11 @@ public final class Read implements Consumer<ReadResult>, Runnable {
     private final Sink sink;
     private @Nullable ReadResult result;
 
-    private Read(Responses responses, Exchange exchange, Query query, Sink sink) {
+    ReadResponder(Responses responses, Exchange exchange, Query query, Sink sink) {
         this.responses = responses;
         this.exchange = exchange;
         this.query = query;
         this.sink = sink;
-    }
-
-    /** Asks the node as the request's parameters say; {@code sink} goes on unless the node refuses. */
-    public static void start(Responses responses, Exchange exchange, Query query, Sink sink) {
-        exchange.admit();
-        long timeoutMillis = CommonParameters.timeoutMillis(exchange.parameters());
-        Consistency consistency = CommonParameters.consistency(exchange.parameters());
-        exchange.delegate();
-        responses.node(exchange).read(query, consistency, timeoutMillis, new Read(responses, exchange, query, sink));
     }
 
     @Override

@@ -1,0 +1,61 @@
+package io.balsa.api.keys;
+
+import io.balsa.api.support.EntityTags;
+import io.balsa.api.support.KeyJson;
+import io.balsa.api.support.LeaseParameters;
+import io.balsa.api.support.Responses;
+import io.balsa.api.support.WriteResponder;
+import io.balsa.http.Exchange;
+import io.balsa.http.Headers;
+import io.balsa.http.JsonBuffer;
+import io.balsa.http.Parameter;
+import io.balsa.kv.Key;
+import io.balsa.kv.KeyValue;
+import io.balsa.kv.Outcome;
+import io.balsa.node.WriteResult;
+import org.jspecify.annotations.Nullable;
+
+/** Sends the response to a put or delete of one key. */
+class KeyResponder extends WriteResponder {
+    /** Requests the previous value in the response. */
+    static final Parameter PREV = new Parameter("prev");
+
+    private final Key key;
+
+    KeyResponder(Responses responses, Exchange exchange, Key key, boolean idempotent) {
+        super(responses, exchange, idempotent);
+        this.key = key;
+    }
+
+    @Override
+    protected void succeeded(WriteResult.Applied applied) {
+        JsonBuffer json = exchange.response().json();
+        json.beginObject();
+        int status = 200;
+        if (applied.outcome() instanceof Outcome.Written written) {
+            exchange.response().header(Headers.ETAG, EntityTags.ofJson(written.modRevision()));
+            KeyJson.fields(json, key, written);
+            LeaseParameters.field(json, exchange.parameters(), written);
+            previous(json, written.previous());
+            status = written.created() ? 201 : 200;
+        } else if (applied.outcome() instanceof Outcome.Deleted deleted) {
+            KeyJson.fields(json, deleted);
+            previous(json, deleted.previous());
+        }
+        json.endObject();
+        exchange.response().send(status, json);
+    }
+
+    private void previous(JsonBuffer json, @Nullable KeyValue previous) {
+        if (!exchange.parameters().flag(PREV)) {
+            return;
+        }
+        if (previous == null) {
+            json.nullField("prev");
+        } else {
+            json.beginObject("prev");
+            KeyJson.fields(json, previous, true);
+            json.endObject();
+        }
+    }
+}

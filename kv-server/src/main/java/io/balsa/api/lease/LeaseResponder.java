@@ -1,0 +1,84 @@
+package io.balsa.api.lease;
+
+import io.balsa.api.support.CommonParameters;
+import io.balsa.api.support.NodeGateway;
+import io.balsa.api.support.Problems;
+import io.balsa.api.support.Responses;
+import io.balsa.api.support.WriteResponder;
+import io.balsa.http.Exchange;
+import io.balsa.kv.LeaseCommand;
+import io.balsa.kv.Outcome;
+import io.balsa.kv.codec.CommandCodec;
+import io.balsa.node.Refusal;
+import io.balsa.node.Uncertainty;
+import io.balsa.node.WriteResult;
+import java.util.function.Consumer;
+
+/** Sends a response that reports a lease's TTL. If part of the TTL may already have passed, it renews the lease first. */
+final class LeaseResponder extends WriteResponder {
+    private final NodeGateway gateway;
+    private final Consumer<Outcome> respond;
+
+    LeaseResponder(NodeGateway gateway, Exchange exchange, boolean idempotent, Consumer<Outcome> respond) {
+        super(gateway.responses, exchange, idempotent);
+        this.gateway = gateway;
+        this.respond = respond;
+    }
+
+    @Override
+    protected void succeeded(WriteResult.Applied applied) {
+        Outcome outcome = applied.outcome();
+        long lease = outcome instanceof Outcome.Granted granted
+                ? granted.lease()
+                : outcome instanceof Outcome.Waiting waiting ? waiting.lease() : 0;
+        // With Idempotency-Since, only a first attempt enters the log. Without it, a retry looks the same.
+        boolean hasSince = exchange.head().idempotencySince() >= 0;
+        if (lease == 0 || exchange.head().idempotencyKey() == null || (hasSince && applied.index() > 0)) {
+            respond.accept(outcome);
+        } else if (hasSince && exchange.parameters().has(LockRequest.QUEUE) && !exchange.wantsForwarding()) {
+            // Released Java clients abandon acquire() if joining the queue returns 404, and rejoin if polling does.
+            // So their form of the request gets an expired entry as a waiter, never as the holder.
+            Outcome expired = new Outcome.Waiting(outcome.revision(), lease, LeaseCommand.TTL_MILLIS_MIN);
+            renew(gateway, exchange, lease, () -> respond.accept(outcome), () -> respond.accept(expired));
+        } else {
+            renew(gateway, exchange, lease, () -> respond.accept(outcome));
+        }
+    }
+
+    /** Renews the lease and runs {@code respond}, or sends the error. */
+    static void renew(NodeGateway gateway, Exchange exchange, long lease, Runnable respond) {
+        renew(gateway, exchange, lease, respond, () -> exchange.response().send(Problems.leaseNotFound(lease)));
+    }
+
+    private static void renew(NodeGateway gateway, Exchange exchange, long lease, Runnable respond, Runnable expired) {
+        gateway.node(exchange)
+                .write(
+                        CommandCodec.encode(new LeaseCommand.KeepAlive(lease, 0)),
+                        CommonParameters.timeoutMillis(exchange.parameters()),
+                        exchange.then(result -> renewed(gateway.responses, exchange, result, respond, expired)));
+    }
+
+    private static void renewed(
+            Responses responses, Exchange exchange, WriteResult result, Runnable respond, Runnable expired) {
+        boolean retryable = exchange.head().idempotencyKey() != null;
+        if (result instanceof WriteResult.Applied applied) {
+            if (applied.outcome() instanceof Outcome.Granted) {
+                respond.run();
+            } else if (applied.outcome() instanceof Outcome.Denied denied) {
+                responses.denied(exchange, denied.known());
+            } else {
+                responses.revisionHeader(exchange, applied.outcome().revision());
+                expired.run();
+            }
+        } else if (result instanceof WriteResult.Unknown unknown) {
+            responses.raftHeaders(exchange, unknown.leader(), unknown.term());
+            exchange.response().send(Problems.of(unknown.reason(), unknown.leader(), retryable));
+        } else if (result instanceof WriteResult.NotApplied refused) {
+            // The request itself was applied, so the outcome must not be not_applied.
+            Uncertainty reason =
+                    refused.reason() == Refusal.BUSY ? Uncertainty.COMMIT_TIMEOUT : Uncertainty.LEADER_CHANGED;
+            responses.raftHeaders(exchange, refused.leader(), refused.term());
+            exchange.response().send(Problems.of(reason, refused.leader(), retryable));
+        }
+    }
+}

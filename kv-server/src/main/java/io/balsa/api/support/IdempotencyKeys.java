@@ -1,0 +1,30 @@
+package io.balsa.api.support;
+
+import io.balsa.http.Problem;
+import io.balsa.http.Refused;
+import io.balsa.http.Utf8;
+import io.balsa.kv.IdempotencyKey;
+import java.nio.charset.StandardCharsets;
+
+/** Parses and validates idempotency keys. */
+public final class IdempotencyKeys {
+    private IdempotencyKeys() {}
+
+    static IdempotencyKey parse(String text) {
+        // Headers come as Latin-1; the bytes are what counts.
+        byte[] bytes = StructuredString.read(text).getBytes(StandardCharsets.ISO_8859_1);
+        if (!Utf8.isValid(bytes)) {
+            throw new Refused(Problem.badRequest("the Idempotency-Key is not valid UTF-8"));
+        }
+        checkLength(bytes.length);
+        return new IdempotencyKey(new String(bytes, StandardCharsets.UTF_8));
+    }
+
+    /** Throws {@link Refused} for a length in bytes that is not allowed. */
+    public static void checkLength(int length) {
+        if (length == 0 || length > IdempotencyKey.BYTES_MAX) {
+            throw new Refused(Problem.badRequest(
+                    "an Idempotency-Key must have 1 to " + IdempotencyKey.BYTES_MAX + " bytes, not " + length));
+        }
+    }
+}

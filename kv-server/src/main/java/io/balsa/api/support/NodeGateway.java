@@ -1,0 +1,94 @@
+package io.balsa.api.support;
+
+import io.balsa.http.Exchange;
+import io.balsa.kv.Command;
+import io.balsa.kv.Credential;
+import io.balsa.kv.Outcome;
+import io.balsa.kv.Query;
+import io.balsa.kv.codec.CommandCodec;
+import io.balsa.node.Consistency;
+import io.balsa.node.Node;
+import io.balsa.node.NodeStatus;
+import io.balsa.node.Refusal;
+import io.balsa.node.WriteWeight;
+import java.nio.ByteBuffer;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+
+/** Submits the commands and queries of requests to the node, under the caller's identity. Owned by one event loop. */
+public final class NodeGateway {
+    public final Responses responses;
+
+    private final Node node;
+    private final Node anonymous;
+    private final Supplier<Node> forwarding;
+
+    public NodeGateway(Node node, Supplier<Node> forwarding, Responses responses) {
+        this.node = node;
+        this.anonymous = new AuthenticatedNode(node, Credential.NOBODY);
+        this.forwarding = forwarding;
+        this.responses = responses;
+    }
+
+    /** Submits a command. {@code respond} receives its outcome on the event loop, unless an error response was sent. */
+    public void write(Exchange exchange, Command command, Consumer<Outcome> respond) {
+        write(command, WriteResponder.of(responses, exchange, respond));
+    }
+
+    public void write(Command command, WriteResponder responder) {
+        write(node(responder.exchange), command, responder);
+    }
+
+    /** Submits a command to {@code target}, with the request's fencing token, idempotency key and timeout. */
+    public void write(Node target, Command command, WriteResponder responder) {
+        Exchange exchange = responder.exchange;
+        long timeoutMillis = CommonParameters.timeoutMillis(exchange.parameters());
+        String id = exchange.head().idempotencyKey();
+        Command fenced = FencingTokens.guard(exchange, command);
+        ByteBuffer encoded =
+                CommandCodec.encode(id == null ? fenced : new Command.Once(IdempotencyKeys.parse(id), fenced));
+        exchange.delegate();
+        if (exchange.wantsForwarding() || WriteWeight.isHeavy(command)) {
+            exchange.holdBackOthers(); // A pipelined write could overtake this one.
+        }
+        long since = id == null ? -1 : exchange.head().idempotencySince();
+        if (since >= 0) {
+            target.writeOnce(encoded, since, timeoutMillis, responder);
+        } else {
+            target.write(encoded, timeoutMillis, responder);
+        }
+    }
+
+    /** Submits a query with the request's consistency and timeout. {@code sink} receives its result, unless an error response was sent. */
+    public void read(Exchange exchange, Query query, ReadResponder.Sink sink) {
+        exchange.admit();
+        long timeoutMillis = CommonParameters.timeoutMillis(exchange.parameters());
+        Consistency consistency = CommonParameters.consistency(exchange.parameters());
+        exchange.delegate();
+        node(exchange).read(query, consistency, timeoutMillis, new ReadResponder(responses, exchange, query, sink));
+    }
+
+    /** Returns the node with the caller's permissions. It forwards to the leader if the request asks for that. */
+    public Node node(Exchange exchange) {
+        Credential caller = responses.callers.credential(exchange);
+        if (exchange.wantsForwarding()) {
+            return new AuthenticatedNode(forwarding.get(), caller);
+        }
+        return caller.equals(Credential.NOBODY) ? anonymous : new AuthenticatedNode(node, caller);
+    }
+
+    /** Returns the node with the server's own permissions, for cleaning up after this request. */
+    public Node nodeAsServer(Exchange exchange) {
+        return new AuthenticatedNode(exchange.wantsForwarding() ? forwarding.get() : node, Credential.SERVER);
+    }
+
+    /** Redirects the client if another server is the leader, and returns whether it did. */
+    public boolean redirects(Exchange exchange) {
+        NodeStatus status = node.status();
+        if (status.isLeader() || responses.url(status.leader()) == null || exchange.wantsForwarding()) {
+            return false;
+        }
+        responses.refused(exchange, Refusal.NOT_LEADER, status.leader(), status.term());
+        return true;
+    }
+}

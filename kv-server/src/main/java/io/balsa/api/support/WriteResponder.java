@@ -1,0 +1,94 @@
+package io.balsa.api.support;
+
+import io.balsa.http.Exchange;
+import io.balsa.http.Headers;
+import io.balsa.http.Problem;
+import io.balsa.kv.Outcome;
+import io.balsa.node.NodeStatus;
+import io.balsa.node.WriteResult;
+import java.util.Objects;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Receives the result of a command on the Raft thread and sends the response on the request's event loop. This class sends all error
+ * responses; a subclass sends the successful one.
+ */
+public abstract class WriteResponder implements Consumer<WriteResult>, Runnable {
+    protected final Exchange exchange;
+
+    private final Responses responses;
+    private final boolean idempotent;
+    private @Nullable WriteResult result;
+
+    /** @param idempotent whether a retry is safe even without an idempotency key */
+    protected WriteResponder(Responses responses, Exchange exchange, boolean idempotent) {
+        this.responses = responses;
+        this.exchange = exchange;
+        this.idempotent = idempotent;
+    }
+
+    public static WriteResponder of(Responses responses, Exchange exchange, Consumer<Outcome> respond) {
+        return new WriteResponder(responses, exchange, false) {
+            @Override
+            protected void succeeded(WriteResult.Applied applied) {
+                respond.accept(applied.outcome());
+            }
+        };
+    }
+
+    /** Sends the response for an outcome that is not an error. */
+    protected abstract void succeeded(WriteResult.Applied applied);
+
+    /** May submit another command instead of responding, and returns whether it did. */
+    protected boolean retries(Outcome outcome) {
+        return false;
+    }
+
+    @Override
+    public void accept(WriteResult reply) {
+        result = reply;
+        exchange.resume(this, reply instanceof WriteResult.Applied applied ? ResultSizes.of(applied.outcome()) : 0);
+    }
+
+    @Override
+    public void run() {
+        WriteResult reply = Objects.requireNonNull(result);
+        if (reply instanceof WriteResult.Applied applied) {
+            if (applied.outcome() instanceof Outcome.Denied denied) {
+                responses.denied(exchange, denied.known());
+            } else if (!retries(applied.outcome())) {
+                applied(applied);
+            }
+        } else if (reply instanceof WriteResult.NotApplied refused) {
+            responses.refused(exchange, refused.reason(), refused.leader(), refused.term());
+        } else if (reply instanceof WriteResult.Unknown unknown) {
+            boolean retryable = idempotent || exchange.head().idempotencyKey() != null;
+            responses.raftHeaders(exchange, unknown.leader(), unknown.term());
+            exchange.response().send(Problems.of(unknown.reason(), unknown.leader(), retryable));
+        }
+    }
+
+    private void applied(WriteResult.Applied applied) {
+        Outcome outcome = applied.outcome();
+        NodeStatus status = responses.node.status();
+        responses.raftHeaders(exchange, exchange.wantsForwarding() ? status.leader() : status.id(), applied.term());
+        responses.revisionHeader(exchange, outcome.revision());
+        Problem problem = Problems.of(outcome);
+        if (problem == null) {
+            succeeded(applied);
+        } else {
+            refused(problem, outcome instanceof Outcome.PreconditionFailed failed ? failed.modRevision() : 0);
+        }
+    }
+
+    /** @param modRevision the key's; 0: it does not exist, or that is not what is wrong */
+    private void refused(Problem problem, long modRevision) {
+        if (modRevision > 0) {
+            exchange.response().header(Headers.ETAG, EntityTags.ofJson(modRevision));
+        }
+        boolean looksRight =
+                modRevision > 0 && Conditions.namesWeakly(exchange.head().ifMatch(), modRevision);
+        exchange.response().send(looksRight ? Problems.weakTag(modRevision) : problem);
+    }
+}
