@@ -38,7 +38,7 @@ test('the first view says who leads, what may fail, and how leadership went', as
   const { leader } = await roles();
   const { page, picture, close } = await open(`${urlOf(follower)}/ui/`);
   await page.getByRole('heading', { name: `${leader} is the leader` }).waitFor();
-  await page.getByText('All 3 servers are up. 1 of them may fail.').waitFor();
+  await page.getByText('All 3 servers are up. The cluster can tolerate 1 voter failure.').waitFor();
   await page.getByText(/^since .*, in term \d+$/).waitFor();
   assert.equal(await page.locator('.servers tbody tr').count(), 3);
   assert.match(await page.locator('.servers tr.leads').innerText(), new RegExp(`^${leader}`));
@@ -235,7 +235,7 @@ test('a leader is killed while the page is open, then another server', async () 
   await page.getByRole('heading', { name: `${leader} is the leader` }).waitFor();
   await cluster('kill', leader);
   await page.getByRole('heading', { name: new RegExp(`^(${own}|${other}) is the leader`) }).waitFor();
-  await page.getByText(`${leader} is down. No other voter may fail now.`).waitFor();
+  await page.getByText(`${leader} is down. The cluster can tolerate no more voter failures.`).waitFor();
   await page.locator('.timeline li', { hasText: `took over from ${leader}` }).waitFor();
   await picture('one-away');
   await cluster('kill', other);

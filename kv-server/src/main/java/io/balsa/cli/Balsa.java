@@ -17,7 +17,7 @@ import picocli.CommandLine.UnmatchedArgumentException;
  */
 @Command(
         name = "balsa",
-        description = "Balsa: a key-value store that stays right and available while servers fail.",
+        description = "Balsa: a consistent, fault-tolerant key-value store.",
         mixinStandardHelpOptions = true,
         versionProvider = Version.class,
         synopsisSubcommandLabel = "COMMAND",
@@ -26,11 +26,11 @@ import picocli.CommandLine.UnmatchedArgumentException;
             "  balsa put greeting hello",
             "  balsa get greeting",
             "",
-            "Exit codes: 0 it worked, 1 not found, 2 wrong command line, 3 condition not met,"
-                    + " 4 not applied, not allowed or no server available, 5 unknown whether applied."
+            "Exit codes: 0 success, 1 not found, 2 usage error, 3 condition not met, 4 not applied"
+                    + " (rejected, permission denied or no server available), 5 outcome unknown."
         })
 public final class Balsa implements StandardStreams {
-    private static final String BEHIND_DASHES = "; a key or value that begins with - stands behind --";
+    private static final String BEHIND_DASHES = "; put -- before a key or value that starts with a hyphen";
 
     private final InputStream in;
     private final PrintStream out;

@@ -7,6 +7,6 @@ final class Version implements IVersionProvider {
     @Override
     public String[] getVersion() {
         String version = Version.class.getPackage().getImplementationVersion();
-        return new String[] {"balsa " + (version == null ? "(not from a jar)" : version)};
+        return new String[] {"balsa " + (version == null ? "(development build)" : version)};
     }
 }

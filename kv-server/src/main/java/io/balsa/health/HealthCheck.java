@@ -63,9 +63,9 @@ public final class HealthCheck {
             findings.add(new Finding(
                     "no-leader",
                     observer,
-                    "it is waiting for the other servers",
-                    "Start all servers in --peers. If it was started with --join: balsa member add " + observer
-                            + "=HOST:PORT"));
+                    "the server is waiting for the other servers",
+                    "Start all servers listed in --peers. If this server was started with --join, run: balsa member add "
+                            + observer + "=HOST:PORT"));
             return result(Verdict.UNAVAILABLE, 0, observer + " is not a member of a cluster yet.");
         }
         if (leader != null && !hasMembersOf(leader)) {
@@ -97,7 +97,7 @@ public final class HealthCheck {
 
     private MemberState withoutReport(Member member) {
         String failure = seen.failures().get(member.id());
-        String what = failure == null ? "it was not queried" : "no response (" + failure + ")";
+        String what = failure == null ? "the server was not queried" : "no response (" + failure + ")";
         JsonObject progress = followers.get(member.id());
         if (progress == null && (isLeaderMissing || failure == null)) {
             return unknown(member, what);
@@ -109,13 +109,14 @@ public final class HealthCheck {
                 "member-down",
                 member.id(),
                 progress == null ? what : what + "; " + lastContact(progress),
-                "Start it, or repair its network. If it is lost permanently: balsa member remove " + member.id()));
+                "Start the server, or restore its network connection. If it"
+                        + " is permanently lost, run: balsa member remove " + member.id()));
         return MemberState.DOWN;
     }
 
     private MemberState withReport(Member member, JsonObject status) {
         if (status.has("dataDirectoryId") && !status.text("dataDirectoryId").equals(member.directoryId())) {
-            return behind(member, "it has a new data directory, and cannot vote until it has caught up");
+            return behind(member, "the server has a new data directory, and cannot vote until it has caught up");
         }
         JsonObject progress = followers.get(member.id());
         if (progress == null) {
@@ -125,21 +126,21 @@ public final class HealthCheck {
             findings.add(new Finding(
                     "member-cut-off",
                     member.id(),
-                    "it is running, but " + lastContact(progress),
+                    "the server is running, but " + lastContact(progress),
                     "Check the network between " + member.raftAddress()
-                            + " and the leader. Their logs name the error."));
+                            + " and the leader. See the logs of both servers for the error."));
             return MemberState.CUT_OFF;
         }
         if (member.isJoining()) {
-            return behind(member, "it is joining, and cannot vote until it has caught up");
+            return behind(member, "the server is joining, and cannot vote until it has caught up");
         }
         long lag = progress.number("lag", 0);
         if (lag > LAG_MAX) {
-            return behind(member, "it is " + lag + " entries behind the leader");
+            return behind(member, "the server is " + lag + " entries behind the leader");
         }
         return hasAcknowledged(progress) && status.has("leader")
                 ? MemberState.UP
-                : unknown(member, "it is running, but does not replicate the leader's log yet");
+                : unknown(member, "the server is running, but is not yet replicating the leader's log");
     }
 
     /** A new leader counts the time without contact from its election, so that time alone is no sign of life. */
@@ -166,7 +167,7 @@ public final class HealthCheck {
                 "member-behind",
                 member.id(),
                 what,
-                "If it has just started, wait. Otherwise check its disk and its network."));
+                "If the server has just started, wait for it to catch up. Otherwise, check its disk and network."));
         return MemberState.BEHIND;
     }
 
@@ -180,7 +181,7 @@ public final class HealthCheck {
             findings.add(new Finding(
                     Finding.NOT_CHECKED,
                     CLUSTER,
-                    "only the leader knows which members keep up",
+                    "replication progress is available only from the leader",
                     "Query the leader, or check again in a few seconds."));
             return result(Verdict.UNKNOWN, 0, "The leader could not be checked.");
         }
@@ -188,9 +189,10 @@ public final class HealthCheck {
             findings.add(new Finding(
                     "no-leader",
                     CLUSTER,
-                    "it accepts no writes, because there is no leader",
+                    "writes are unavailable because there is no leader",
                     up >= majority
-                            ? "An election usually takes less than a second. balsa elections shows why one fails."
+                            ? "An election usually takes less than a second. Run 'balsa"
+                                    + " elections' to see why elections are failing."
                             : "Start a majority of the voters. If they are running, " + seen.observer()
                                     + " is partitioned from them: query another server."));
             return result(
@@ -215,9 +217,14 @@ public final class HealthCheck {
                 .collect(Collectors.joining(", "));
         if (notUp.isEmpty()) {
             return (states.size() == 1 ? "The only server is up. " : "All " + states.size() + " servers are up. ")
-                    + (tolerance == 0 ? "No voter may fail." : tolerance + " of them may fail.");
+                    + toleranceText(tolerance, "voter");
         }
-        return notUp + ". " + (tolerance == 0 ? "No other voter" : tolerance + " more") + " may fail now.";
+        return notUp + ". " + toleranceText(tolerance, "more voter");
+    }
+
+    private static String toleranceText(int tolerance, String what) {
+        return "The cluster can tolerate " + (tolerance == 0 ? "no" : tolerance) + " " + what
+                + (tolerance == 1 ? " failure." : " failures.");
     }
 
     private ClusterHealth result(Verdict verdict, int tolerance, String summary) {

@@ -24,14 +24,14 @@ final class ServerChecks {
             findings.add(new Finding(
                     OUT_OF_ROOM,
                     id,
-                    "it rejects writes that add data, because the quota or a voter's disk is full",
+                    "the server rejects writes that add data, because the quota is exceeded or a voter's disk is full",
                     "Delete keys, free disk space, or raise --quota-mb on all servers."));
         }
         if (status.number("setAsideStores", 0) > 0) {
             findings.add(new Finding(
                     "store-set-aside",
                     id,
-                    "it has quarantined a corrupt store",
+                    "the server has quarantined a corrupt store",
                     "Check its disk for errors, then delete set-aside-TIME/ in its data directory."));
         }
         if (status.has("certificateExpiresAt")) {
@@ -50,7 +50,8 @@ final class ServerChecks {
                         "authentication-off",
                         "the cluster",
                         "authentication was turned off with 'balsa access off', which overrides --auth; anyone can read and write",
-                        "Run balsa access on. If this is intended, remove --auth from the servers' settings."));
+                        "Run 'balsa access on'. To keep authentication off,"
+                                + " remove --auth from the servers' settings instead."));
     }
 
     /** Returns a finding if a certificate has expired or is about to. */
@@ -63,7 +64,7 @@ final class ServerChecks {
                 hasExpired ? CERTIFICATE_EXPIRED : "certificate-expires",
                 server,
                 "its TLS certificate " + (hasExpired ? "expired" : "expires") + " at " + expiry,
-                "Renew it with balsa cert --renew " + server + ", or through your CA. No restart is needed."));
+                "Renew it with 'balsa cert --renew " + server + "' or through your CA. No restart is needed."));
     }
 
     /** Returns whether requests already fail because of this finding. The others are warnings. */

@@ -9,30 +9,31 @@ final class ClientLimitOptions {
             names = "--client-connections",
             defaultValue = "11000",
             paramLabel = "N",
-            description = "Connections from one address; the server has 12000 in all. Default: ${DEFAULT-VALUE}")
+            description = "Maximum number of connections per client address. The server"
+                    + " accepts 12000 in total. Default: ${DEFAULT-VALUE}")
     private int connections;
 
     @Option(
             names = "--client-requests-per-s",
             defaultValue = "0",
             paramLabel = "N",
-            description = "Requests from one address; more are refused (429). 0: no limit. Default: ${DEFAULT-VALUE}")
+            description = "Request rate limit per client address, or 0 for no limit. Excess"
+                    + " requests are rejected with HTTP 429. Default: ${DEFAULT-VALUE}")
     private long requestsPerSecond;
 
     @Option(
             names = "--client-mb-per-s",
             defaultValue = "0",
             paramLabel = "MIB",
-            description =
-                    "What one address may send and be answered, watches left out. 0: no limit. Default: ${DEFAULT-VALUE}")
+            description = "Bandwidth limit per client address in MiB/s, or 0 for no limit. Counts"
+                    + " requests and responses, excluding watches. Default: ${DEFAULT-VALUE}")
     private long mibPerSecond;
 
     /** Throws an IllegalArgumentException for what cannot be. */
     ClientLimits limits() {
         if (connections < 1 || requestsPerSecond < 0 || mibPerSecond < 0 || mibPerSecond > 1 << 20) {
-            throw new IllegalArgumentException(
-                    "--client-connections must be at least 1, --client-requests-per-s at least 0, and"
-                            + " --client-mb-per-s 0 to " + (1 << 20));
+            throw new IllegalArgumentException("--client-connections must be at least 1,"
+                    + " --client-requests-per-s at least 0, and --client-mb-per-s between 0 and " + (1 << 20));
         }
         return new ClientLimits(connections, requestsPerSecond, mibPerSecond << 20);
     }

@@ -31,20 +31,24 @@ import picocli.CommandLine.Spec;
         name = "recover",
         mixinStandardHelpOptions = true,
         description = {
-            "Make a data directory the beginning of a new cluster of one server, when most of the old cluster is lost for good.",
-            "The server must be stopped. What this directory does not hold is lost; what it holds and was never confirmed"
-                    + " counts from now on. Choose the directory whose log ends with the highest term, then the highest"
-                    + " entry. The new cluster has a new id, so what is left of the old one can never mix with it.",
-            "Locks, leases and keys with a TTL are removed, and revisions jump ahead so that none is issued twice."
+            "Create a new single-server cluster from a surviving data"
+                    + " directory, after the permanent loss of a majority.",
+            "Stop the server first. Writes that are missing from this directory are lost, and"
+                    + " uncommitted writes in its log become committed. Choose the directory whose last"
+                    + " log entry has the highest term, then the highest index. The new cluster gets a"
+                    + " new id, so servers of the old cluster cannot connect to it.",
+            "Locks, leases and keys with a TTL are removed. The revision is"
+                    + " advanced so that no revision or fencing token is issued twice."
         },
         footer = {
             "",
             "Example:",
             "  balsa recover --data-dir data/n2 --raft 127.0.0.1:9082 --yes",
             "  balsa server --id n2 --data-dir data/n2 --raft 127.0.0.1:9082",
-            "Then take other servers in, with empty directories, by balsa member add.",
+            "Then start the other servers with --join and empty data"
+                    + " directories, and add them with 'balsa member add'.",
             "",
-            "Exit codes: 0 it worked, 2 wrong usage, 4 the directory cannot be used."
+            "Exit codes: 0 success, 2 usage error, 4 the directory cannot be used."
         })
 public final class RecoverCommand implements Callable<Integer> {
     private static final int EXIT_UNUSABLE = 4;
@@ -59,20 +63,23 @@ public final class RecoverCommand implements Callable<Integer> {
             required = true,
             paramLabel = "DIR",
             converter = RawArguments.Directory.class,
-            description = "The surviving data directory.")
+            description = "Data directory of the surviving server.")
     private Path dataDirectory = Path.of("");
 
     @Option(
             names = "--raft",
             required = true,
             paramLabel = "HOST:PORT",
-            description = "Where other servers will reach this one.")
+            description = "Address at which other servers will connect to this server.")
     private String raft = "";
 
-    @Option(names = "--new-cluster-id", paramLabel = "NAME", description = "Default: the old one with a random suffix.")
+    @Option(
+            names = "--new-cluster-id",
+            paramLabel = "NAME",
+            description = "Id of the new cluster. Default: the old id with a random suffix")
     private @Nullable String newClusterId;
 
-    @Option(names = "--yes", description = "Really do it; without it, only say what would be done.")
+    @Option(names = "--yes", description = "Perform the recovery. Without this option, the command is a dry run.")
     private boolean yes;
 
     @Mixin
@@ -101,14 +108,15 @@ public final class RecoverCommand implements Callable<Integer> {
         State state = store.state();
         KvStateMachine machine = new KvStateMachine(state);
         out.println(directory.node() + " of cluster " + directory.clusterId() + " in " + directory.path());
-        out.println("  the state is at revision " + machine.revision() + ", as of log entry " + state.lastApplied());
-        out.println("  the log ends with entry " + log.last().index() + ", term "
-                + log.last().term() + "; recovery treats all entries as committed");
+        out.println(
+                "  the stored data is at revision " + machine.revision() + ", as of log entry " + state.lastApplied());
+        out.println("  the log ends with entry " + log.last().index() + " of term "
+                + log.last().term() + "; recovery commits all of its entries");
         // Before any change, so that a dry run also reports a wrong clock or minimum.
         long unused = revisions.firstRevision(machine.revision(), Instant.EPOCH, Instant.now());
         if (!yes) {
-            out.println("Nothing was changed. Pass --yes to convert this directory into the single-server cluster "
-                    + cluster.id());
+            out.println(
+                    "Nothing was changed. Run again with --yes to create the single-server cluster " + cluster.id());
             return;
         }
         IncompleteMarker.RECOVER.set(directory.path());
@@ -118,6 +126,8 @@ public final class RecoverCommand implements Callable<Integer> {
         long term = Math.max(log.hardState().currentTerm(), log.last().term()) + 1;
         cluster.begin(store, machine, firstRevision, term);
         IncompleteMarker.RECOVER.clear(directory.path());
+        SingleNodeCluster.warnOfRevocations(
+                spec.commandLine().getErr(), machine.access(), "this server's last log entry");
         RevisionOptions.report(out, firstRevision);
         cluster.tellHowToStart(out, directory.node(), dataDirectory);
     }

@@ -3,6 +3,7 @@ package io.balsa.launch;
 import io.balsa.backup.BackupHead;
 import io.balsa.backup.BackupReader;
 import io.balsa.cli.support.RawArguments;
+import io.balsa.kv.Access;
 import io.balsa.kv.machine.KvStateMachine;
 import io.balsa.node.SnapshotDecoder;
 import io.balsa.node.StorageException;
@@ -30,18 +31,20 @@ import picocli.CommandLine.Spec;
         name = "restore",
         mixinStandardHelpOptions = true,
         description = {
-            "Make a new data directory of a backup, for a new cluster of one server; others join it.",
-            "Users, roles and tokens are restored. Locks, leases and keys with a TTL are not, and revisions jump ahead"
-                    + " so that none is issued twice."
+            "Restore a backup into a new data directory, creating a new single-server cluster.",
+            "Users, roles and tokens are restored, including any that were revoked after"
+                    + " the backup. Locks, leases and keys with a TTL are not restored. The revision"
+                    + " is advanced so that no revision or fencing token is issued twice."
         },
         footer = {
             "",
             "Example:",
             "  balsa restore balsa.backup --check",
             "  balsa restore balsa.backup --data-dir data/n1 --id n1 --raft 127.0.0.1:9081",
-            "Then start the server as it says, and take others in, with empty directories, by balsa member add.",
+            "Then start the server with the printed command. Start the other servers with"
+                    + " --join and empty data directories, and add them with 'balsa member add'.",
             "",
-            "Exit codes: 0 it worked, 2 wrong usage, 4 the backup or the directory cannot be used."
+            "Exit codes: 0 success, 2 usage error, 4 the backup or the directory cannot be used."
         })
 public final class RestoreCommand implements Callable<Integer> {
     private static final int EXIT_UNUSABLE = 4;
@@ -52,29 +55,33 @@ public final class RestoreCommand implements Callable<Integer> {
     @SuppressWarnings("NullAway.Init") // Set by picocli.
     private CommandSpec spec;
 
-    @Parameters(paramLabel = "FILE", description = "What 'balsa backup' wrote.")
+    @Parameters(paramLabel = "FILE", description = "Backup file created by 'balsa backup'.")
     private String file = "";
 
-    @Option(names = "--check", description = "Only read all of it, and say whether it is whole.")
+    @Option(names = "--check", description = "Verify the integrity of the backup without restoring it.")
     private boolean checkOnly;
 
     @Option(
             names = "--data-dir",
             paramLabel = "DIR",
             converter = RawArguments.Directory.class,
-            description = "The new server's directory; not there yet, or empty.")
+            description = "Data directory for the new server. It must be empty or not exist.")
     private @Nullable Path dataDirectory;
 
-    @Option(names = "--id", paramLabel = "nN", description = "The new server's id. Default: n1")
+    @Option(names = "--id", paramLabel = "nN", description = "Id of the new server. Default: n1")
     private String id = "n1";
 
-    @Option(names = "--raft", paramLabel = "HOST:PORT", description = "Where other servers will reach this one.")
+    @Option(
+            names = "--raft",
+            paramLabel = "HOST:PORT",
+            description = "Address at which other servers will connect to this server.")
     private @Nullable String raft;
 
     @Option(
             names = "--new-cluster-id",
             paramLabel = "NAME",
-            description = "Default: that of the backup with a random suffix, so that the two clusters never mix.")
+            description = "Id of the new cluster, which must differ from the old one."
+                    + " Default: the id in the backup with a random suffix")
     private @Nullable String newClusterId;
 
     @Mixin
@@ -103,7 +110,8 @@ public final class RestoreCommand implements Callable<Integer> {
 
     private void restore(PrintWriter out) throws IOException, SnapshotDecoder.RefusedException {
         if (dataDirectory == null || raft == null || !SingleNodeCluster.isAddress(raft)) {
-            throw new ParameterException(spec.commandLine(), "restoring requires --data-dir DIR and --raft HOST:PORT");
+            throw new ParameterException(
+                    spec.commandLine(), "restoring requires --data-dir DIR and a valid --raft HOST:PORT");
         }
         NodeId node;
         try {
@@ -116,15 +124,19 @@ public final class RestoreCommand implements Callable<Integer> {
         try (BackupReader backup = BackupReader.open(RawArguments.file(file))) {
             BackupHead head = backup.head();
             cluster = SingleNodeCluster.of(head.cluster(), newClusterId, raft, spec);
+            Access access;
             try (RestoreTarget target = RestoreTarget.claim(dataDirectory)) {
                 try (Store store = Store.openNew(dataDirectory, cluster.id(), node)) {
                     fill(store, backup);
                     KvStateMachine machine = new KvStateMachine(store.state());
                     firstRevision = revisions.firstRevision(machine.revision(), head.time(), Instant.now());
                     cluster.begin(store, machine, firstRevision, TERM);
+                    access = machine.access();
                 }
                 target.commit();
             }
+            SingleNodeCluster.warnOfRevocations(
+                    spec.commandLine().getErr(), access, "the backup (" + head.time() + ")");
         }
         RevisionOptions.report(out, firstRevision);
         cluster.tellHowToStart(out, node, dataDirectory);

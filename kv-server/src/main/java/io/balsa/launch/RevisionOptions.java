@@ -31,9 +31,8 @@ final class RevisionOptions {
     @Option(
             names = "--min-revision",
             paramLabel = "N",
-            description =
-                    "All new revisions and fencing tokens are greater than N. They are always greater than the Unix"
-                            + " time in microseconds, which is enough unless a clock is or was wrong.")
+            description = "Make all new revisions and fencing tokens greater than N. They always exceed the Unix"
+                    + " time in microseconds, so this option is needed only if a clock is or was wrong.")
     private @Nullable Long minimum;
 
     /**
@@ -45,7 +44,7 @@ final class RevisionOptions {
     long firstRevision(long stored, Instant written, Instant now) {
         long clock = micros(now);
         if (clock > FIRST_REVISION_MAX) {
-            throw usage("this machine's clock shows " + now + "; correct it");
+            throw usage("this machine's clock shows " + now + ", which is too far in the future; correct it");
         }
         if (minimum != null && (minimum < 0 || minimum > FIRST_REVISION_MAX)) {
             throw usage("--min-revision must be between 0 and " + FIRST_REVISION_MAX);
@@ -54,8 +53,8 @@ final class RevisionOptions {
                 clock <= stored || now.isBefore(EARLIEST) || now.plus(SKEW_MAX).isBefore(written);
         if (clockIsBehind && (minimum == null || minimum <= stored)) {
             throw usage("this machine's clock (" + now + ") is behind the data (revision " + stored
-                    + "), so fencing tokens could be issued twice. Correct the clock, or pass --min-revision with a number"
-                    + " above every revision that the old cluster can have issued");
+                    + "), so fencing tokens could be issued twice. Correct the clock, or pass"
+                    + " --min-revision with a number above every revision that the old cluster may have issued");
         }
         return minimum == null ? clock : Math.max(clock, minimum);
     }
@@ -65,8 +64,8 @@ final class RevisionOptions {
         out.println("Revisions and fencing tokens continue above " + firstRevision
                 + ". Locks, leases and keys with a TTL were removed.");
         if (firstRevision > micros(Instant.now())) {
-            out.println("Warning: this revision is ahead of the clock. Record it: every later restore or"
-                    + " recovery needs a greater --min-revision.");
+            out.println("Warning: this revision is ahead of the clock. Record it: every"
+                    + " later restore or recovery needs a greater --min-revision.");
         }
     }
 

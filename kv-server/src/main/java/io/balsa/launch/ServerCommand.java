@@ -29,31 +29,31 @@ import picocli.CommandLine.Spec;
 /** {@code balsa server}: runs one server until it is told to end (SIGTERM, SIGINT) or has to halt. */
 @Command(
         name = "server",
-        description =
-                "Run one server of a cluster until SIGTERM or SIGINT, on which it hands its leadership over first.",
+        description = "Run a server. On SIGTERM or SIGINT, a leader transfers leadership before it shuts down.",
         mixinStandardHelpOptions = true,
         footer = {
             "",
-            "Example: a server that others can reach, and use with a token; 'balsa cert' makes the files:",
+            "Example: a server with TLS and authentication, using certificates from 'balsa cert':",
             "  balsa server --id n1 --data-dir data/n1 --auth \\",
             "    --http 10.0.0.1:8081 --raft 10.0.0.1:9081 --tls-ca certs/ca.pem \\",
             "    --tls-cert certs/n1.pem --tls-key certs/n1-key.pem",
             "",
-            "Example: a cluster of one, for this machine alone:",
+            "Example: a single-server cluster that accepts only local connections:",
             "  balsa server --id n1 --data-dir data/n1",
             "",
-            "Example: the first of three:",
+            "Example: the first server of a three-server cluster:",
             "  balsa server --id n1 --data-dir data/n1 \\",
             "    --http 127.0.0.1:8081 --raft 127.0.0.1:9081 \\",
             "    --peers n1=127.0.0.1:9081,n2=127.0.0.1:9082,n3=127.0.0.1:9083",
             "",
-            "Example: one more server of a cluster that exists:",
+            "Example: add a server to an existing cluster:",
             "  balsa server --id n4 --data-dir data/n4 \\",
             "    --http 127.0.0.1:8084 --raft 127.0.0.1:9084 --join",
             "  balsa member add n4=127.0.0.1:9084",
             "",
-            "@FILE stands for the arguments in that file.",
-            "Exit codes: 0 ended as told, 2 wrong usage, 4 could not start, 70 halted: a failed disk or a broken invariant."
+            "An argument of the form @FILE is replaced by the arguments in that file.",
+            "Exit codes: 0 clean shutdown, 2 usage error, 4 startup failed,"
+                    + " 70 halted after a disk failure or an internal error."
         })
 public final class ServerCommand implements Callable<Integer> {
 
@@ -61,7 +61,11 @@ public final class ServerCommand implements Callable<Integer> {
     @SuppressWarnings("NullAway.Init") // Set by picocli.
     private CommandSpec spec;
 
-    @Option(names = "--id", required = true, paramLabel = "nN", description = "This server's id: n1, n2, n3, ...")
+    @Option(
+            names = "--id",
+            required = true,
+            paramLabel = "nN",
+            description = "Unique id of this server, such as n1, n2 or n3.")
     private String id = "";
 
     @Option(
@@ -69,194 +73,202 @@ public final class ServerCommand implements Callable<Integer> {
             required = true,
             paramLabel = "DIR",
             converter = RawArguments.Directory.class,
-            description = "Where this server keeps its log and state; created when missing, never shared.")
+            description = "Directory for this server's log and data. It is created if"
+                    + " missing, and must not be shared with another server.")
     private Path dataDirectory = Path.of("");
 
     @Option(
             names = Settings.FILE_OPTION,
             paramLabel = "FILE",
             description = {
-                "Settings, one a line, like: data-dir = /var/lib/balsa. Also from BALSA_CONFIG.",
-                "They are called as the options here without their hyphens in front. Variables like BALSA_SERVER_DATA_DIR count more"
-                        + " than the file, options more than variables."
+                "Configuration file with one setting per line, such as 'data-dir"
+                        + " = /var/lib/balsa'. Can also be set with BALSA_CONFIG.",
+                "Setting names are the option names without the leading hyphens. Options override"
+                        + " environment variables such as BALSA_SERVER_DATA_DIR, which override the file."
             })
     private @Nullable Path settings;
 
     @Option(
             names = "--check",
-            description =
-                    "Validate the settings, the files they name and the data directory as a start does, then exit. Changes nothing,"
-                            + " and works while the server is running.")
+            description = "Run the startup checks on the settings, the files they refer to and the data"
+                    + " directory, then exit. This changes nothing, and works while the server is running.")
     private boolean checkOnly;
 
     @Option(
             names = "--http",
             defaultValue = "127.0.0.1:8081",
             paramLabel = "HOST:PORT",
-            description = "Where to serve clients. Default: ${DEFAULT-VALUE}")
+            description = "Address to listen on for client requests. Default: ${DEFAULT-VALUE}")
     private String http = "";
 
     @Option(
             names = "--advertise-http",
             paramLabel = "URL",
-            description =
-                    "Where clients reach this server, for redirects. Default: http://HOST:PORT of --http, and when"
-                            + " that is every address, 0.0.0.0, the HOST at which the other servers reach this one;"
-                            + " https:// with --tls-cert, unless --tls-optional")
+            description = "URL at which clients reach this server, used in redirects. If --http listens on"
+                    + " 0.0.0.0, the default URL uses the advertised Raft host. It uses https:// if"
+                    + " --tls-cert is set without --tls-optional. Default: derived from --http")
     private @Nullable String httpUrl;
 
     @Option(
             names = "--raft",
             defaultValue = "127.0.0.1:9081",
             paramLabel = "HOST:PORT",
-            description = "Where to listen for the other servers. Default: ${DEFAULT-VALUE}")
+            description = "Address to listen on for connections from other servers. Default: ${DEFAULT-VALUE}")
     private String raft = "";
 
     @Option(
             names = "--peers",
             paramLabel = "nN=HOST:PORT,...",
-            description =
-                    "Every server of a new cluster with its --raft address; all must be up once for it to begin. Later"
-                            + " the cluster itself remembers who belongs to it. Default: this server alone")
+            description = "Ids and Raft addresses of all initial members. All of them must be running for the cluster"
+                    + " to form. After that, the stored membership is used. Default: only this server")
     private @Nullable String peers;
 
     @Option(
             names = "--advertise-raft",
             paramLabel = "HOST:PORT",
-            description = "Where the other servers reach this one. Default: as --peers says, else --raft")
+            description = "Address at which other servers connect to this server."
+                    + " Default: its address in --peers, otherwise --raft")
     private @Nullable String advertiseRaft;
 
     @Option(
             names = "--join",
-            description = "The cluster exists: wait, without a vote, until its leader takes this server in"
-                    + " (balsa member add). Not together with --peers.")
+            description = "Join an existing cluster. The server waits, without voting, until it is"
+                    + " added with 'balsa member add'. Cannot be combined with --peers.")
     private boolean join;
 
     @Option(
             names = "--cluster-id",
             paramLabel = "NAME",
-            description = "The cluster's name; servers of another cluster are rejected. Default: that of the data"
-                    + " directory; with --join, that of the cluster that adds this server; otherwise balsa.")
+            description = "Name of the cluster. Servers with a different cluster id are rejected."
+                    + " With --join, a new server adopts the id of the cluster that adds it."
+                    + " Default: the id in the data directory, otherwise balsa")
     private @Nullable String clusterId;
 
     @Option(
             names = "--preset",
             defaultValue = "standard",
             paramLabel = "lan|standard|wan",
-            description =
-                    "Timeouts: lan (heartbeat 50 ms, election 150-300), standard (50, 500-1000, and from 150 on while"
-                            + " nothing delays what the leader sends), wan (500, 2500-5000). Default: ${DEFAULT-VALUE}")
+            description = "Preset for the heartbeat interval and the election timeout: lan (50 ms,"
+                    + " 150-300 ms), standard (50 ms, 500-1000 ms) or wan (500 ms, 2500-5000 ms)."
+                    + " With standard, the election timeout drops to as little as 150 ms while the"
+                    + " leader's messages arrive on time. Default: ${DEFAULT-VALUE}")
     private String preset = "";
 
     @Option(
             names = "--scrub",
             defaultValue = "always",
             paramLabel = "always|never",
-            description =
-                    "Whether to read and check all of the store before serving. Without it damage is found where it"
-                            + " is read, or it ends the process. Default: ${DEFAULT-VALUE}")
+            description = "Whether to check the entire store for corruption at startup. With never, corruption is"
+                    + " detected only when the data is read, and may crash the server. Default: ${DEFAULT-VALUE}")
     private String scrub = "";
 
-    @Option(names = "--heartbeat-ms", paramLabel = "MS", description = "Overrides the preset's heartbeat interval.")
+    @Option(
+            names = "--heartbeat-ms",
+            paramLabel = "MS",
+            description = "Heartbeat interval in milliseconds. Default: set by --preset")
     private @Nullable Integer heartbeatMillis;
 
     @Option(
             names = "--election-ms",
             paramLabel = "MIN-MAX",
-            description = "Fixed election timeout, for example 150-300; turns automatic adjustment off.")
+            description = "Fixed range for the election timeout in milliseconds, such as"
+                    + " 150-300. Disables automatic adjustment. Default: set by --preset")
     private @Nullable String electionMillis;
 
     @Option(
             names = "--read-leases",
-            description =
-                    "The leader answers reads with ?consistency=lease alone. Set it on all servers. A killed leader is replaced"
-                            + " later, after the shortest election timeout.")
+            description = "Let the leader serve reads with ?consistency=lease without contacting"
+                    + " a majority. Set this option on all servers. Failover after a leader"
+                    + " crash then takes at least the minimum election timeout.")
     private boolean readLeases;
 
     @Option(
             names = "--log-map-gb",
             defaultValue = "64",
             paramLabel = "GIB",
-            description = "Address space for the log: it can grow no larger. Default: ${DEFAULT-VALUE}")
+            description = "Size of the memory map for the Raft log, which is also the"
+                    + " maximum size of the log. Default: ${DEFAULT-VALUE}")
     private int logMapGib;
 
     @Option(
             names = "--state-map-gb",
             defaultValue = "256",
             paramLabel = "GIB",
-            description = "Address space for the state: it can grow no larger. Default: ${DEFAULT-VALUE}")
+            description = "Size of the memory map for the stored data, which is also the"
+                    + " maximum size of the data. Default: ${DEFAULT-VALUE}")
     private int stateMapGib;
 
     @Option(
             names = "--quota-mb",
             defaultValue = "" + ServerConfig.QUOTA_MIB_DEFAULT,
             paramLabel = "MIB",
-            description =
-                    "What the state may take: beyond it writes are refused (507) until deletes have made room. The same"
-                            + " on all servers. Default: ${DEFAULT-VALUE}")
+            description = "Storage quota. Above it, writes that add data are rejected with HTTP 507 until keys"
+                    + " are deleted. Use the same value on all servers. Default: ${DEFAULT-VALUE}")
     private long quotaMib;
 
     @Option(
             names = "--min-free-mb",
             defaultValue = "64",
             paramLabel = "MIB",
-            description =
-                    "What must stay free on this server's disk, pages that it can use again included: with less, the"
-                            + " leader refuses writes (507). Default: ${DEFAULT-VALUE}")
+            description = "Minimum free disk space on this server, including reusable pages in the store. Below it,"
+                    + " the leader rejects writes that add data with HTTP 507. Default: ${DEFAULT-VALUE}")
     private long minFreeMib;
 
     @Option(
             names = "--slow-commit-ms",
             defaultValue = "100",
             paramLabel = "MS",
-            description = "Log and count each commit to the log that takes longer. Default: ${DEFAULT-VALUE}")
+            description = "Log and count every disk commit of the Raft log that"
+                    + " takes longer than this. Default: ${DEFAULT-VALUE}")
     private int slowCommitMillis;
 
     @Option(
             names = "--watch-mb",
             defaultValue = "64",
             paramLabel = "MIB",
-            description =
-                    "Memory for the last changes, from which watches that were cut off go on. Default: ${DEFAULT-VALUE}")
+            description = "Memory for the history of recent changes, which lets watches"
+                    + " resume after a disconnect. Default: ${DEFAULT-VALUE}")
     private long watchMib;
 
     @Option(
             names = "--compact-entries",
             defaultValue = "" + Compaction.Limits.ENTRIES_DEFAULT,
             paramLabel = "N",
-            description = "The log is cut when it has more entries; the last few MiB may stay longer."
-                    + " Default: ${DEFAULT-VALUE}")
+            description = "Compact the Raft log when it exceeds this number of entries. The"
+                    + " last few MiB may be kept longer. Default: ${DEFAULT-VALUE}")
     private long compactEntries;
 
     @Option(
             names = "--compact-mb",
             defaultValue = "" + (Compaction.Limits.BYTES_DEFAULT >> 20),
             paramLabel = "MIB",
-            description =
-                    "The log is cut when its entries take more; above 16 MiB also when they take more than the state."
-                            + " Default: ${DEFAULT-VALUE}")
+            description = "Compact the Raft log when it exceeds this size. A log above 16 MiB is also"
+                    + " compacted when it is larger than the stored data. Default: ${DEFAULT-VALUE}")
     private long compactMib;
 
     @Option(
             names = "--compact-minutes",
             defaultValue = "" + Compaction.Limits.AGE_MINUTES_DEFAULT,
             paramLabel = "MIN",
-            description = "Older entries are cut; counted from this server's start. Default: ${DEFAULT-VALUE}")
+            description = "Compact log entries older than this. Age is counted from the start"
+                    + " of the server at the earliest. Default: ${DEFAULT-VALUE}")
     private long compactMinutes;
 
     @Option(
             names = "--compact-tail",
             defaultValue = "" + Compaction.Limits.TAIL_DEFAULT,
             paramLabel = "N",
-            description = "Entries that stay when the log is cut, for followers that are a little late; never more than"
-                    + " half of the entries, and of the MiB, that it is cut at. Default: ${DEFAULT-VALUE}")
+            description = "Number of log entries to keep after compaction, so that lagging followers"
+                    + " can catch up without a snapshot. Limited to half of the entry count and"
+                    + " size that trigger compaction. Default: ${DEFAULT-VALUE}")
     private long compactTail;
 
     @Option(
             names = "--snapshot-mb-per-s",
             defaultValue = "64",
             paramLabel = "MIB",
-            description = "How fast this server sends snapshots, to all followers together. Default: ${DEFAULT-VALUE}")
+            description =
+                    "Total bandwidth limit in MiB/s for sending snapshots to followers. Default: ${DEFAULT-VALUE}")
     private int snapshotMibPerSecond;
 
     @Mixin
@@ -267,30 +279,30 @@ public final class ServerCommand implements Callable<Integer> {
 
     @Option(
             names = "--auth",
-            description =
-                    "Turn authentication on, unless it was turned off with 'balsa access off'. Set it on all servers."
-                            + " The leader prints the operator's token once.")
+            description = "Enable authentication, unless it was disabled with 'balsa access off'. Set"
+                    + " this option on all servers. The leader prints the operator token once.")
     private boolean auth;
 
     @Option(
             names = "--operator-token",
             paramLabel = "FILE",
-            description =
-                    "File with a token for the user operator, instead of the one that --auth prints, or to replace a lost one."
-                            + " Reloaded when it changes. A deleted token stays revoked.")
+            description = "File containing a token for the user 'operator'. Use it instead of the"
+                    + " token that --auth generates, or to replace a lost token. The file is"
+                    + " reloaded when it changes. A deleted token stays revoked.")
     private @Nullable Path operatorToken;
 
     @Option(
             names = "--audit-log",
             paramLabel = "FILE",
-            description =
-                    "Who changed the cluster, and who was refused; lines of JSON. Default: audit.log in --data-dir")
+            description = "Audit log file, which records administrative changes, backups and"
+                    + " denied requests as JSON lines. Default: audit.log in --data-dir")
     private @Nullable Path auditLog;
 
     @Option(
             names = "--log-format",
             paramLabel = "text|json",
-            description = "The format of the log on standard output; json is one object per line. Default: text")
+            description =
+                    "Format of the log on standard output. The json format has one object per line. Default: text")
     private Logging.Format logFormat = Logging.Format.TEXT;
 
     @Override
@@ -334,7 +346,7 @@ public final class ServerCommand implements Callable<Integer> {
         if (!report.of(StartupReport.Severity.ERROR).isEmpty()) {
             return ServerRunner.EXIT_COULD_NOT_START;
         }
-        spec.commandLine().getOut().println("the settings are valid" + (settings == null ? "" : ": " + settings));
+        spec.commandLine().getOut().println("the configuration is valid" + (settings == null ? "" : ": " + settings));
         return 0;
     }
 
@@ -344,9 +356,8 @@ public final class ServerCommand implements Callable<Integer> {
             HostAndPort raftAddress = address("--raft", raft);
             HostAndPort httpAddress = address("--http", http);
             if (join && peers != null) {
-                throw new IllegalArgumentException(
-                        "--join and --peers are mutually exclusive: use --join for an existing cluster, or"
-                                + " --peers for a new one");
+                throw new IllegalArgumentException("--join and --peers cannot be combined: use --peers to"
+                        + " create a cluster, or --join to join an existing one");
             }
             SortedMap<NodeId, HostAndPort> told = peers(self, raftAddress);
             return new ServerConfig(
@@ -457,7 +468,7 @@ public final class ServerCommand implements Callable<Integer> {
 
     private static long within(String option, long value, long min, long max) {
         if (value < min || value > max) {
-            throw new IllegalArgumentException(option + " must be " + min + " to " + max + ", not " + value);
+            throw new IllegalArgumentException(option + " must be between " + min + " and " + max + ", not " + value);
         }
         return value;
     }

@@ -1,5 +1,6 @@
 package io.balsa.launch;
 
+import io.balsa.kv.Access;
 import io.balsa.kv.Outcome;
 import io.balsa.kv.codec.CommandCodec;
 import io.balsa.kv.machine.KvStateMachine;
@@ -37,7 +38,9 @@ record SingleNodeCluster(String id, String raft) {
     static SingleNodeCluster of(String oldId, @Nullable String newId, String raft, CommandSpec command) {
         String id = newId == null ? oldId + "-" + suffix() : newId;
         if (id.isBlank() || id.equals(oldId)) {
-            throw new ParameterException(command.commandLine(), "--new-cluster-id must differ from '" + oldId + "'");
+            throw new ParameterException(
+                    command.commandLine(),
+                    "--new-cluster-id must not be blank and must differ from the old id '" + oldId + "'");
         }
         return new SingleNodeCluster(id, raft);
     }
@@ -83,11 +86,20 @@ record SingleNodeCluster(String id, String raft) {
         return new LogEntry(index, term, LogEntry.Kind.MEMBERSHIP, MembershipCodec.encode(alone));
     }
 
+    /** Warns that the data may predate revocations, unless it contains no users. */
+    static void warnOfRevocations(PrintWriter err, Access access, String since) {
+        if (!access.users().isEmpty()) {
+            err.println(
+                    "Warning: any tokens, users and permissions that were revoked after " + since + " are valid again."
+                            + " Review them with 'balsa token list', 'balsa user list' and 'balsa role list'.");
+        }
+    }
+
     void tellHowToStart(PrintWriter out, NodeId node, Path dataDirectory) {
         out.println("To add a server, start it with --join on an empty directory, then run 'balsa member add'.");
         out.println("On every server, remove the old peers and cluster-id settings. Setting the new id is optional.");
         out.println("Created the single-server cluster " + id
-                + ". Start it with the command below, adding its usual --config or its HTTP and TLS options:");
+                + ". Start the server with its usual --config, or add its HTTP and TLS options to this command:");
         out.println("  "
                 + ShellWords.command(
                         "balsa",

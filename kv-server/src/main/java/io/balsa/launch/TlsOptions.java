@@ -13,63 +13,67 @@ final class TlsOptions {
     @Option(
             names = "--tls-cert",
             paramLabel = "FILE",
-            description = "Serve clients by HTTPS with this certificate; PEM, with those of its issuers behind it.")
+            description = "PEM file with the server certificate, followed by any"
+                    + " intermediate certificates. Enables HTTPS for clients.")
     private @Nullable Path certificate;
 
     @Option(
             names = "--tls-key",
             paramLabel = "FILE",
-            description = "The private key of --tls-cert; PEM, not encrypted. May be the same file.")
+            description =
+                    "PEM file with the unencrypted private key for --tls-cert. Both options may name the same file.")
     private @Nullable Path key;
 
     @Option(
             names = "--tls-ca",
             paramLabel = "FILE",
-            description =
-                    "Whose certificates are taken from clients that show one. With it, --tls-cert and --tls-key also"
-                            + " encrypt what the servers say to each other, unless there are --raft-tls options.")
+            description = "CA file for verifying client certificates. It also enables mutual TLS between"
+                    + " servers, using --tls-cert and --tls-key unless the --raft-tls options are set.")
     private @Nullable Path authorities;
 
-    @Option(names = "--tls-client-auth", description = "Let in only clients that show a certificate of --tls-ca.")
+    @Option(
+            names = "--tls-client-auth",
+            description = "Require clients to present a certificate signed by --tls-ca (mutual TLS).")
     private boolean clientAuth;
 
     @Option(
             names = "--raft-tls-cert",
             paramLabel = "FILE",
-            description = "The certificate that this server shows to the others. Default: --tls-cert")
+            description = "Certificate that this server presents to other servers. Default: --tls-cert")
     private @Nullable Path raftCertificate;
 
     @Option(
             names = "--raft-tls-key",
             paramLabel = "FILE",
-            description = "The private key of --raft-tls-cert. Default: --tls-key")
+            description = "Private key for --raft-tls-cert. Default: --tls-key")
     private @Nullable Path raftKey;
 
     @Option(
             names = "--raft-tls-ca",
             paramLabel = "FILE",
-            description = "Who must have issued the other servers' certificates. Default: --tls-ca")
+            description = "CA file for verifying the certificates of other servers. Default: --tls-ca")
     private @Nullable Path raftAuthorities;
 
     @Option(
             names = "--raft-tls-names",
             paramLabel = "NAME",
             split = ",",
-            description =
-                    "Only servers whose certificates are for one of these names may join; *.example.com stands for"
-                            + " all names of one more part. Default: every certificate of the authority")
+            description = "Accept only servers whose certificate matches one of these"
+                    + " comma-separated names. A wildcard, as in *.example.com, matches"
+                    + " one DNS label. Default: any certificate signed by the CA")
     private @Nullable List<String> raftNames;
 
     @Option(
             names = "--tls-optional",
-            description = "Take plain text, too, on both ports: for a cluster on its way to TLS or back.")
+            description = "Also accept unencrypted connections on both ports. Use this"
+                    + " while enabling or disabling TLS on a running cluster.")
     private boolean optional;
 
     /** Throws an IllegalArgumentException when they do not fit together. */
     ServerConfig.Tls config() {
         if ((certificate == null) != (key == null) || (certificate == null && authorities != null)) {
             throw new IllegalArgumentException(
-                    "--tls-cert and --tls-key must be set together, and --tls-ca needs both");
+                    "--tls-cert and --tls-key must be set together, and --tls-ca requires both");
         }
         if (clientAuth && authorities == null) {
             throw new IllegalArgumentException("--tls-client-auth needs --tls-ca to verify client certificates");
@@ -100,8 +104,8 @@ final class TlsOptions {
             return TlsConfig.forPeers(certificate, key, authorities, names, optional);
         }
         if (raftNames != null) {
-            throw new IllegalArgumentException(
-                    "--raft-tls-names needs peer TLS; set the --tls or --raft-tls certificate options");
+            throw new IllegalArgumentException("--raft-tls-names needs TLS between servers: set a"
+                    + " certificate, key and CA with the --tls or --raft-tls options");
         }
         return null;
     }

@@ -136,7 +136,7 @@ final class TlsOptionsTest {
         assertThat(terminal.err()).hasLineCount(1).contains("none.pem does not exist");
         terminal.clear();
         assertThat(terminal.run("get", "k", "--key", file("none.pem"))).isEqualTo(2);
-        assertThat(terminal.err()).contains("--key needs its certificate");
+        assertThat(terminal.err()).contains("--key requires --cert");
         assertThat(terminal.seen()).isEmpty();
     }
 

@@ -136,6 +136,9 @@ final class RecoveryTest {
     private Path backupOfLostCluster() throws Exception {
         InProcess lost = n1.start("lost");
         try (lost) {
+            assertThat(n1.send("PUT", "/v1/users/admin", "{\"roles\":[\"operator\"]}")
+                            .statusCode())
+                    .isEqualTo(201);
             assertThat(n1.send("PUT", "/v1/kv/kept", "x".repeat(1_000)).statusCode())
                     .isEqualTo(201);
             return HTTP.send(
@@ -186,7 +189,7 @@ final class RecoveryTest {
     @Test
     void aBackupRestoredTwiceIssuesNothingTwice() throws Exception {
         Path backup = backupOfLostCluster();
-        restore(0, backup, "first");
+        assertThat(restore(0, backup, "first")).contains("revoked after the backup", "are valid again");
         InProcess first = n1.start("first");
         Work old = work(n1, "A");
         assertThat(n1.send("PUT", "/v1/kv/cfg-lost", "A").statusCode()).isEqualTo(201);

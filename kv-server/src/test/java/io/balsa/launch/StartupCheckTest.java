@@ -52,7 +52,7 @@ final class StartupCheckTest {
     private void assertRejected(String finding, String cause, String... options) throws IOException {
         List<String> before = files();
         LocalNode.Run check = node.check(options);
-        assertThat(check.output()).contains(cause).doesNotContain("settings are valid");
+        assertThat(check.output()).contains(cause).doesNotContain("configuration is valid");
         assertThat(check.exit()).isEqualTo(4);
         assertThatThrownBy(() -> node.start(options))
                 .isInstanceOf(IOException.class)
@@ -106,7 +106,7 @@ final class StartupCheckTest {
     @Test
     void aCertificateThatExpiresSoon() throws IOException {
         issue("n1", 2);
-        assertThat(node.check(tls("n1", "n1")).output()).contains("warning: --tls-cert", "settings are valid");
+        assertThat(node.check(tls("n1", "n1")).output()).contains("warning: --tls-cert", "configuration is valid");
         LocalNode.Run doctor = node.doctor(tls("n1", "n1"));
         assertThat(doctor.output()).containsOnlyOnce("certificate-expires");
         assertThat(doctor.exit()).isEqualTo(1);
@@ -127,7 +127,7 @@ final class StartupCheckTest {
         assertRejected("unusable-file", "at least 32", "--auth", "--operator-token=" + token);
         assertRejected("unusable-file", "does not exist", "--auth", "--operator-token=" + token + ".missing");
         Files.writeString(token, "long".repeat(8));
-        assertThat(node.check("--operator-token=" + token).output()).contains("add --auth", "settings are valid");
+        assertThat(node.check("--operator-token=" + token).output()).contains("add --auth", "configuration is valid");
     }
 
     @Test
@@ -153,7 +153,7 @@ final class StartupCheckTest {
         assertThat(node.check().exit()).isZero();
         assertThat(node.data).doesNotExist();
         node.start();
-        assertThat(node.check().output().lines()).containsExactly("the settings are valid: " + node.file);
+        assertThat(node.check().output().lines()).containsExactly("the configuration is valid: " + node.file);
         assertThat(node.check("--join").exit()).isEqualTo(4);
         node.stop();
         assertRejected(
@@ -173,7 +173,7 @@ final class StartupCheckTest {
         "--peers, n1=127.0.0.1:1"
     })
     void aValueThatCannotTakeEffectGivesAWarning(String option, String value) {
-        assertThat(node.check(option, value).output()).contains("warning: " + option + ": ", "settings are valid");
+        assertThat(node.check(option, value).output()).contains("warning: " + option + ": ", "configuration is valid");
     }
 
     @Test
@@ -192,11 +192,11 @@ final class StartupCheckTest {
         try (DataDirectory data = DataDirectory.open(node.data, "home", N1)) {
             data.form(new Membership(0, "home", List.of(self)));
             data.noteVoters(new Membership(1, "home", List.of(self, learner)));
-            assertThat(node.check(peers).output()).startsWith("the settings are valid");
+            assertThat(node.check(peers).output()).startsWith("the configuration is valid");
             data.noteVoters(Membership.of(N1));
-            assertThat(node.check(peers).output()).contains("warning: --peers", "settings are valid");
+            assertThat(node.check(peers).output()).contains("warning: --peers", "configuration is valid");
             data.noteVoters(Membership.of(learner.id()));
-            assertThat(node.check(peers).output()).contains("n1 was removed", "settings are valid");
+            assertThat(node.check(peers).output()).contains("n1 was removed", "configuration is valid");
             data.rename("recovered");
             assertThat(node.check(peers).exit()).isEqualTo(4);
         }

@@ -74,7 +74,7 @@ final class BackupTest {
             ServerProcess.Run run = balsa("backup", file.toString(), "--endpoints", String.join(",", urls(cluster)));
             over.set(true);
             writer.join();
-            assertThat(run.output()).contains("is valid");
+            assertThat(run.output()).contains("wrote and verified");
             assertThat(run.exit()).isZero();
             client.put("later", "x");
         }

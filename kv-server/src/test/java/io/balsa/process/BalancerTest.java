@@ -153,7 +153,7 @@ final class BalancerTest {
             assertThat(balsa(0, "member add --learner " + peer("n4"))).contains("learner");
             balsa(3, "member promote n4 --if-revision 99999");
             assertThat(balsa(0, "member remove n4")).doesNotContain("n4");
-            assertThat(balsa(0, "leader transfer " + other)).contains(other + " leads");
+            assertThat(balsa(0, "leader transfer " + other)).contains(other + " is the leader");
             balsa(0, "member remove " + other);
             await(() -> !other.equals(client.status(url()).leader()));
             balsa(0, "put last 1");

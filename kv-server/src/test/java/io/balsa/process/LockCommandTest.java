@@ -136,7 +136,7 @@ final class LockCommandTest {
             String before = said();
             Process waits = balsa("lock", "queue", "--", "balsa", "put", "late", "x");
             await().atMost(LATE_MAX)
-                    .until(() -> said().substring(before.length()).contains("held with fence " + held.fence()));
+                    .until(() -> said().substring(before.length()).contains("held with fencing token " + held.fence()));
             signal("TERM", waits.pid());
             assertThat(exit(waits)).isEqualTo(143);
         }
@@ -221,7 +221,7 @@ final class LockCommandTest {
         signalAll("CONT", machine);
         // It leads again now, as nobody else does, and its service ends by itself.
         exit(first);
-        assertThat(said()).contains("the command is stopped").doesNotContain("wrote-" + old + " 0");
+        assertThat(said()).contains("stopping the command").doesNotContain("wrote-" + old + " 0");
     }
 
     private Process elect(Paused servers, String service, String name) throws IOException {

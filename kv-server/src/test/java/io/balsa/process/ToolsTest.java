@@ -107,7 +107,7 @@ final class ToolsTest {
         command.addAll(List.of("doctor", "--data-dir", directory.resolve("new").toString()));
         Process doctor = new ProcessBuilder(command).redirectErrorStream(true).start();
         String output = new String(doctor.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-        assertThat(output).contains("slow-disk: ", "few-open-files: ", "after 150 ms without a word", "2 findings");
+        assertThat(output).contains("slow-disk: ", "few-open-files: ", "after 150 ms without a message", "2 findings");
         assertThat(doctor.waitFor()).isEqualTo(1);
     }
 
@@ -177,9 +177,9 @@ final class ToolsTest {
         restarts.interrupt();
         restarts.join();
         assertThat(run.output())
-                .contains("No violation in this run.", "This is no proof")
-                .containsPattern("leadership was handed over .*the hook did 'restart' ")
-                .doesNotContain("trouble");
+                .contains("No violation in this run.", "does not prove correctness")
+                .containsPattern("leadership was transferred .*the hook ran 'restart' ")
+                .doesNotContain("\nwarning    ");
         assertThat(run.exit()).isZero();
         assertThat(report.resolve("history.jsonl")).content().contains("\"operation\":\"put\"", "\"found\":\"");
         assertThat(report.resolve("locks.jsonl")).content().contains("\"fence\":");
@@ -239,8 +239,7 @@ final class ToolsTest {
             for (int more = 0; more < 9 && run.exit() != 1; more++) { // A busy machine does little in that time.
                 run = ServerProcess.balsa("verify", arguments);
             }
-            assertThat(run.output())
-                    .contains("VIOLATION", "No store that does one thing after the other gives these answers:");
+            assertThat(run.output()).contains("VIOLATION", "These responses are not linearizable");
             assertThat(run.exit()).isEqualTo(1);
         }
         try (Stream<String> lines = Files.lines(report.resolve("violation.txt"))) {

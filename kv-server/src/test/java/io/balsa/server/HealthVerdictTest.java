@@ -124,15 +124,21 @@ class HealthVerdictTest {
         expect(balsa("status", n1), 4, "unavailable: n1 is not a member of a cluster yet.");
         String n2 = start("n2", raft[1], peers);
         start("n3", raft[2], peers);
-        awaitEverywhere("healthy 1 All 3 servers are up. 1 of them may fail.", n1);
+        awaitEverywhere("healthy 1 All 3 servers are up. The cluster can tolerate 1 voter failure.", n1);
+        for (String url : List.of(n1, n2)) { // At least one is a follower.
+            eventually(() -> assertThat(JSON.readTree(
+                                    balsa("member list", url, "-o", "json").output())
+                            .findValuesAsText("lag"))
+                    .containsExactly("0", "0", "0"));
+        }
 
         servers.get(2).kill();
         assertThat(cluster(n1).path("currentFailureTolerance").asInt(-1)).isZero();
-        awaitEverywhere("degraded 0 n3 is down. No other voter may fail now.", n1, n2);
+        awaitEverywhere("degraded 0 n3 is down. The cluster can tolerate no more voter failures.", n1, n2);
         eventually(() -> expect(balsa("status", n1), 0, "down (connection refused)", "member-down: n3"));
 
         start("n3", raft[2], peers); // With an empty directory.
-        awaitEverywhere("healthy 1 All 3 servers are up. 1 of them may fail.", n2);
+        awaitEverywhere("healthy 1 All 3 servers are up. The cluster can tolerate 1 voter failure.", n2);
 
         servers.get(3).kill();
         servers.get(1).kill();
@@ -170,7 +176,7 @@ class HealthVerdictTest {
         String peers = "--peers=n1=127.0.0.1:" + raft[0] + ",n2=127.0.0.1:" + raft[1];
         String n1 = start("n1", raft[0], peers, "--advertise-http=http://127.0.0.1:" + Ports.free());
         String n2 = start("n2", raft[1], peers, "--advertise-http=http://127.0.0.1:" + Ports.free());
-        awaitEverywhere("healthy 0 All 2 servers are up. No voter may fail.", n1, n2);
+        awaitEverywhere("healthy 0 All 2 servers are up. The cluster can tolerate no voter failures.", n1, n2);
         for (String url : List.of(n1, n2)) {
             eventually(() -> expect(
                     balsa("status", url),

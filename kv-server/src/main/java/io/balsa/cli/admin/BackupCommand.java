@@ -28,9 +28,10 @@ import picocli.CommandLine.Parameters;
         name = "backup",
         mixinStandardHelpOptions = true,
         description = {
-            "Write everything that the cluster holds to a file, while it works on.",
-            "All that was acknowledged before is in it. The file is checked, and has its name only once it is whole.",
-            "In a directory, it is named by its time."
+            "Back up a running cluster to a file.",
+            "The backup contains every write acknowledged before it started. The"
+                    + " file gets its final name only after it has been verified.",
+            "If FILE is a directory, the backup is created there with a timestamp in its name."
         },
         footerHeading = "%nExample:%n",
         footer = {
@@ -41,23 +42,25 @@ import picocli.CommandLine.Parameters;
 public final class BackupCommand extends ClientCommand {
     private static final long PROGRESS_NANOS = TimeUnit.SECONDS.toNanos(5);
 
-    @Parameters(paramLabel = "FILE", description = "The new file, readable by you alone, or the directory for it.")
+    @Parameters(
+            paramLabel = "FILE",
+            description = "Backup file to create, or a directory to create it in. Only the owner can read the file.")
     private String name = "";
 
-    @Option(names = "--force", description = "Replace a file that is there.")
+    @Option(names = "--force", description = "Overwrite an existing file.")
     private boolean force;
 
     @Option(
             names = "--keep",
             paramLabel = "COUNT",
-            description = "Then delete those in the directory that are older than the last COUNT.")
+            description = "After a successful backup, delete all but the newest COUNT backups in the directory.")
     private @Nullable Integer keep;
 
     @Override
     protected int call(BalsaClient client) throws IOException, InterruptedException {
         Path file = RawArguments.file(name);
         if (keep != null && keep < 1) {
-            throw new IllegalArgumentException("--keep needs a count of 1 or more");
+            throw new IllegalArgumentException("--keep must be at least 1");
         }
         if (Files.isDirectory(file)) {
             BackupDirectory shelf = new BackupDirectory(file);
@@ -66,7 +69,7 @@ public final class BackupCommand extends ClientCommand {
             return write(client, next, next.toString(), () -> count == null ? 0 : shelf.keep(count, next));
         }
         if (keep != null) {
-            throw new IllegalArgumentException("--keep needs a directory, and " + name + " is none");
+            throw new IllegalArgumentException("--keep needs a directory, but " + name + " is not a directory");
         }
         return write(client, file, name, () -> 0);
     }
@@ -79,7 +82,7 @@ public final class BackupCommand extends ClientCommand {
     private int write(BalsaClient client, Path file, String shown, TidyUp tidyUp)
             throws IOException, InterruptedException {
         if (Files.exists(file) && !force) {
-            throw new IllegalArgumentException(shown + " exists, and is not replaced without --force");
+            throw new IllegalArgumentException(shown + " already exists; use --force to overwrite it");
         }
         Path part = file.resolveSibling(file.getFileName() + ".part");
         Files.deleteIfExists(part);
@@ -99,8 +102,8 @@ public final class BackupCommand extends ClientCommand {
             Files.deleteIfExists(part);
         }
         int deleted = tidyUp.run();
-        String older = deleted == 0 ? "" : "; deleted " + deleted + " older";
-        print(shown + " has " + bytes + " bytes and is whole" + older, json -> {
+        String older = deleted == 0 ? "" : "; older backups deleted: " + deleted;
+        print(shown + ": wrote and verified " + bytes + " bytes" + older, json -> {
             json.writeStringField("file", shown);
             json.writeNumberField("bytes", bytes);
             json.writeNumberField("records", records);
@@ -132,7 +135,7 @@ public final class BackupCommand extends ClientCommand {
             bytes += length;
             if (System.nanoTime() - toldAtNanos > PROGRESS_NANOS) {
                 toldAtNanos = System.nanoTime();
-                line().getErr().println((bytes >> 20) + " MiB so far");
+                line().getErr().println((bytes >> 20) + " MiB downloaded");
             }
         }
     }

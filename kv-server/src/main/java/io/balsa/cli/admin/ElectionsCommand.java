@@ -25,7 +25,7 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "elections",
         mixinStandardHelpOptions = true,
-        description = "Explain the last elections, or one term's with its votes.",
+        description = "Explain recent Raft elections, or show the votes in one term.",
         footerHeading = "%nExample:%n",
         footer = {"  balsa elections --limit 5", "  balsa elections 8", "  balsa elections 8 --output json"})
 public final class ElectionsCommand implements Callable<Integer> {
@@ -35,16 +35,22 @@ public final class ElectionsCommand implements Callable<Integer> {
     @Mixin
     private final ClientOptions options = new ClientOptions();
 
-    @Parameters(arity = "0..1", paramLabel = "TERM", description = "Only this term's election. Default: the last ones")
+    @Parameters(
+            arity = "0..1",
+            paramLabel = "TERM",
+            description = "Raft term to show. Default: the most recent elections")
     private @Nullable Long term;
 
-    @Option(names = "--limit", paramLabel = "N", description = "At most so many, up to 1000. Default: ${DEFAULT-VALUE}")
+    @Option(
+            names = "--limit",
+            paramLabel = "N",
+            description = "Maximum number of elections to show, up to 1000. Default: ${DEFAULT-VALUE}")
     private int limit = 20;
 
     @Override
     public Integer call() throws IOException {
         if (limit < 1 || limit > 1_000) {
-            throw new IllegalArgumentException("--limit is 1 to 1000");
+            throw new IllegalArgumentException("--limit must be between 1 and 1000");
         }
         CommandLine line = Objects.requireNonNull(spec).commandLine();
         Elections answer;
@@ -52,7 +58,7 @@ public final class ElectionsCommand implements Callable<Integer> {
             answer = term == null ? client.elections(limit) : client.election(term);
         } catch (NotAppliedException refused) {
             if (term != null && refused.code().equals("not_found")) {
-                line.getErr().println("balsa: nobody remembers an election of term " + term);
+                line.getErr().println("balsa: no election is recorded for term " + term);
                 return ExitCodes.NOT_FOUND;
             }
             throw refused;
@@ -66,8 +72,8 @@ public final class ElectionsCommand implements Callable<Integer> {
         }
         for (Elections.Unreachable missing : answer.unreachable()) {
             line.getErr()
-                    .println(
-                            "balsa: " + missing.node() + " could not be asked: " + ExitCodes.oneLine(missing.reason()));
+                    .println("balsa: " + missing.node() + " could not be queried: "
+                            + ExitCodes.oneLine(missing.reason()));
         }
         return ExitCodes.OK;
     }

@@ -27,7 +27,7 @@ public final class LeaderCommand {
     @Command(
             name = "transfer",
             mixinStandardHelpOptions = true,
-            description = "Hand leadership over, to the given voter or to the one that has caught up best.",
+            description = "Transfer leadership to another voter.",
             footerHeading = "%nExample:%n",
             footer = {"  balsa leader transfer", "  balsa leader transfer n2"})
     static final class Transfer implements Callable<Integer> {
@@ -37,7 +37,10 @@ public final class LeaderCommand {
         @Mixin
         private final ClientOptions options = new ClientOptions();
 
-        @Parameters(paramLabel = "nN", arity = "0..1", description = "The server that shall lead.")
+        @Parameters(
+                paramLabel = "nN",
+                arity = "0..1",
+                description = "Id of the new leader. Default: the most up-to-date voter")
         private @Nullable String target;
 
         @Override
@@ -50,7 +53,7 @@ public final class LeaderCommand {
             if (options.json()) {
                 Json.line(out, json -> json.writeStringField("leader", leader));
             } else {
-                out.println(leader + " leads");
+                out.println(leader + " is the leader");
             }
             return ExitCodes.OK;
         }

@@ -23,14 +23,14 @@ import picocli.CommandLine.Spec;
         name = "member",
         mixinStandardHelpOptions = true,
         synopsisSubcommandLabel = "COMMAND",
-        description = "Show the servers of the cluster, add or remove one, make a learner a voter.",
+        description = "List, add, remove or promote cluster members.",
         subcommands = {
             MemberCommand.ListMembers.class,
             MemberCommand.AddMember.class,
             MemberCommand.RemoveMember.class,
             MemberCommand.PromoteMember.class
         },
-        footerHeading = "%nExample: replace n3 by n4%n",
+        footerHeading = "%nExample: replace n3 with n4%n",
         footer = {
             "  balsa server --id n4 --data-dir data/n4 \\",
             "    --http 127.0.0.1:8084 --raft 127.0.0.1:9084 --join",
@@ -64,7 +64,8 @@ public final class MemberCommand {
         @Option(
                 names = "--if-revision",
                 paramLabel = "N",
-                description = "Only if the members are at revision N, as 'member list' shows it; else exit code 3.")
+                description = "Apply the change only if the membership revision, shown by"
+                        + " 'balsa member list', is N. Otherwise exit with 3.")
         @Nullable
         Long revision;
 
@@ -82,18 +83,19 @@ public final class MemberCommand {
     @Command(
             name = "list",
             mixinStandardHelpOptions = true,
-            description = "Show the members, their health, and how many more may fail right now.",
+            description = "Show the members, their health, and how many more failures the cluster can tolerate.",
             footerHeading = "%nExample:%n",
             footer = {"  balsa member list", "  balsa member list --output json"})
     static final class ListMembers extends Members {
         @Override
         public Integer call() throws IOException, InterruptedException {
-            Survey survey = Surveyor.ofEndpoints(options).surveyUntil(Survey::hasCluster);
+            Surveyor surveyor = Surveyor.ofEndpoints(options);
+            Survey survey = surveyor.surveyUntil(Survey::hasCluster);
             if (!survey.hasCluster()) {
                 throw new IOException("could not check the cluster at " + String.join(", ", options.endpoints()) + ": "
                         + survey.failures());
             }
-            print(MemberTable.of(survey));
+            print(MemberTable.of(survey, surveyor.lags(survey)));
             return survey.hasConflicts() ? ExitCodes.NOT_APPLIED : ExitCodes.OK;
         }
     }
@@ -105,19 +107,20 @@ public final class MemberCommand {
             footerHeading = "%nExample:%n",
             footer = {"  balsa member add n4=127.0.0.1:9084", "  balsa member add n5=10.0.0.5:9081 --learner"})
     static final class AddMember extends Change {
-        @Parameters(
-                paramLabel = "nN=HOST:PORT",
-                description = "The new server and where it listens for others (--raft).")
+        @Parameters(paramLabel = "nN=HOST:PORT", description = "Id and Raft address of the new server.")
         private String server = "";
 
-        @Option(names = "--learner", description = "It stays a learner until 'member promote'.")
+        @Option(
+                names = "--learner",
+                description = "Keep the server as a non-voting learner until you run 'balsa member promote'.")
         private boolean learner;
 
         @Override
         ClusterStatus call(BalsaClient client) {
             int equals = server.indexOf('=');
             if (equals < 0) {
-                throw new IllegalArgumentException("'" + server + "' does not look like n4=127.0.0.1:9084");
+                throw new IllegalArgumentException(
+                        "'" + server + "' is not a valid member; expected ID=HOST:PORT, such as n4=127.0.0.1:9084");
             }
             return client.addMember(server.substring(0, equals), server.substring(equals + 1), !learner, revision);
         }
@@ -126,12 +129,12 @@ public final class MemberCommand {
     @Command(
             name = "remove",
             mixinStandardHelpOptions = true,
-            description =
-                    "Remove a server, and stop it afterwards. Refused if the live voters left would be no majority.",
+            description = "Remove a server from the cluster. You must then stop the server yourself. The removal is"
+                    + " rejected if it would leave the cluster without a majority of reachable voters.",
             footerHeading = "%nExample:%n",
             footer = {"  balsa member remove n3", "  balsa member remove n3 --if-revision 57"})
     static final class RemoveMember extends Change {
-        @Parameters(paramLabel = "nN", description = "The server.")
+        @Parameters(paramLabel = "nN", description = "Id of the server to remove.")
         private String id = "";
 
         @Override
@@ -143,11 +146,11 @@ public final class MemberCommand {
     @Command(
             name = "promote",
             mixinStandardHelpOptions = true,
-            description = "Make a learner that has caught up a voter.",
+            description = "Promote a learner to a voter. The learner must have caught up with the leader.",
             footerHeading = "%nExample:%n",
             footer = "  balsa member promote n5")
     static final class PromoteMember extends Change {
-        @Parameters(paramLabel = "nN", description = "The learner.")
+        @Parameters(paramLabel = "nN", description = "Id of the learner to promote.")
         private String id = "";
 
         @Override

@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.io.PrintWriter;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -19,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * @param health null after a membership change, whose response does not include it
  */
 record MemberTable(ClusterStatus cluster, @Nullable ClusterHealth health) {
-    static MemberTable of(Survey survey) {
+    static MemberTable of(Survey survey, Map<String, Long> lags) {
         var cluster = survey.cluster();
         List<ClusterStatus.Member> members = survey.members().stream()
                 .map(member -> new ClusterStatus.Member(
@@ -27,7 +28,7 @@ record MemberTable(ClusterStatus cluster, @Nullable ClusterHealth health) {
                         member.text("role"),
                         member.textOrNull("raftAddress"),
                         member.textOrNull("httpUrl"),
-                        member.number("lag", -1)))
+                        lags.getOrDefault(member.text("id"), -1L)))
                 .toList();
         return new MemberTable(
                 new ClusterStatus(

@@ -33,8 +33,8 @@ import picocli.CommandLine.Spec;
         name = "status",
         mixinStandardHelpOptions = true,
         description = {
-            "Show every server's role and progress, and the health of the cluster.",
-            "Exit code 4 if no leader is found, or if the endpoints do not form one cluster."
+            "Show the role and replication progress of each server, and the health of the cluster.",
+            "Exits with 4 if no leader is found, or if the endpoints do not form one cluster."
         },
         footerHeading = "%nExample:%n",
         footer = {"  balsa status", "  balsa status --output json"})
@@ -97,8 +97,8 @@ public final class StatusCommand implements Callable<Integer> {
                 .toList();
         if (!plain.isEmpty()) {
             out.println();
-            out.println("Not encrypted, and open to everybody on that network (docs/SECURITY.md): "
-                    + String.join(", ", plain));
+            out.println("Not encrypted: anyone on the network can read the"
+                    + " traffic to these endpoints (see docs/SECURITY.md): " + String.join(", ", plain));
         }
     }
 

@@ -17,9 +17,9 @@ import picocli.CommandLine.Command;
         name = "access",
         mixinStandardHelpOptions = true,
         synopsisSubcommandLabel = "COMMAND",
-        description = "Turn access control on or off. While it is off, everybody may do everything.",
+        description = "Enable or disable authentication. While it is disabled, every client has full access.",
         subcommands = {AccessCommand.On.class, AccessCommand.Off.class, AccessCommand.Status.class},
-        footerHeading = "%nExample: let the application app use the keys below app/, and nobody else%n",
+        footerHeading = "%nExample: give the user app access to keys with the prefix app/%n",
         footer = {
             "  balsa role set app --grant read,write,watch:app/",
             "  balsa user set app --role app",
@@ -35,8 +35,8 @@ public final class AccessCommand {
             name = "on",
             mixinStandardHelpOptions = true,
             description = {
-                "Turn access control on, and print a token of the user operator, who may do everything.",
-                "Nobody shows it again. Nothing is printed if access control was on before."
+                "Enable authentication and print a token for the user 'operator', which has all permissions.",
+                "The token is shown only once. No token is created if authentication is already enabled."
             },
             footerHeading = "%nExample:%n",
             footer = {
@@ -53,7 +53,8 @@ public final class AccessCommand {
                 Json.line(line().getOut(), json -> json.writeBooleanField("enabled", true));
             } else if (made == null) {
                 line().getErr()
-                        .println("balsa: access control was on before; for a new token: balsa token new operator");
+                        .println(
+                                "balsa: authentication is already on; to create an operator token, run 'balsa token new operator'");
             }
             return made;
         }
@@ -77,14 +78,15 @@ public final class AccessCommand {
     @Command(
             name = "off",
             mixinStandardHelpOptions = true,
-            description = "Turn authentication off, even on servers started with --auth. Roles, users and tokens stay.",
+            description =
+                    "Disable authentication, even on servers started with --auth. Roles, users and tokens are kept.",
             footerHeading = "%nExample:%n",
             footer = "  balsa access off --token-file operator.token")
     static final class Off extends ClientCommand {
         @Override
         protected int call(BalsaClient client) throws IOException {
             client.access().disable();
-            print("access control is off", json -> json.writeBooleanField("enabled", false));
+            print("authentication is off", json -> json.writeBooleanField("enabled", false));
             return ExitCodes.OK;
         }
     }
@@ -93,7 +95,7 @@ public final class AccessCommand {
     @Command(
             name = "status",
             mixinStandardHelpOptions = true,
-            description = "Print whether access control is on, and who you are to the servers.",
+            description = "Show whether authentication is enabled, and your user and roles.",
             footerHeading = "%nExample:%n",
             footer = "  balsa access status --token-file app.token")
     static final class Status extends ClientCommand {
@@ -110,13 +112,13 @@ public final class AccessCommand {
 
         private static String text(AccessStatus status) {
             String who = status.user() == null
-                    ? "the servers do not know you"
+                    ? "you are not authenticated"
                     : "you are " + status.user() + ", with "
                             + (status.roles().isEmpty()
                                     ? "no role"
                                     : (status.roles().size() == 1 ? "the role " : "the roles ")
                                             + String.join(", ", status.roles()));
-            return Table.cell("access control is " + (status.enabled() ? "on" : "off") + "; " + who, Integer.MAX_VALUE);
+            return Table.cell("authentication is " + (status.enabled() ? "on" : "off") + "; " + who, Integer.MAX_VALUE);
         }
     }
 }

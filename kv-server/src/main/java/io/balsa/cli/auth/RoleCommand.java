@@ -25,7 +25,7 @@ import picocli.CommandLine.TypeConversionException;
         name = "role",
         mixinStandardHelpOptions = true,
         synopsisSubcommandLabel = "COMMAND",
-        description = "Show, set or delete roles: what the users that have them may do.",
+        description = "List, set or delete roles. A role is a named set of permissions.",
         subcommands = {RoleCommand.ListRoles.class, RoleCommand.SetRole.class, RoleCommand.DeleteRole.class},
         footerHeading = "%nExample:%n",
         footer = {
@@ -64,7 +64,8 @@ public final class RoleCommand {
     @Command(
             name = "list",
             mixinStandardHelpOptions = true,
-            description = "Show all roles, a line for each prefix. With --output json, one document a line.",
+            description =
+                    "List all roles, with one row per prefix. With --output json, prints one JSON object per line.",
             footerHeading = "%nExample:%n",
             footer = "  balsa role list")
     static final class ListRoles extends Roles {
@@ -79,14 +80,16 @@ public final class RoleCommand {
     @Command(
             name = "set",
             mixinStandardHelpOptions = true,
-            description = "Make a role, or replace it: what is not granted here is not allowed any more.",
+            description = "Create a role, or replace all permissions of an existing role.",
             footerHeading = "%nExample:%n",
             footer = {
                 "  balsa role set app --grant read,write:app/ --grant lock:jobs/ --cluster view",
                 "  balsa role set auditor --grant read,watch:      # every key"
             })
     static final class SetRole extends Roles {
-        @Parameters(paramLabel = "ROLE", description = "Its name: letters, digits and . _ - @")
+        @Parameters(
+                paramLabel = "ROLE",
+                description = "Role name, consisting of letters, digits and the characters . _ - @")
         private String name = "";
 
         @Option(
@@ -94,8 +97,9 @@ public final class RoleCommand {
                 paramLabel = "RIGHTS:PREFIX",
                 converter = GrantConverter.class,
                 description = {
-                    "What is allowed for keys that begin with PREFIX: read, write or watch them, lock to take locks whose",
-                    "names do. Separated by commas; may be repeated."
+                    "Grant comma-separated permissions on PREFIX: read, write and"
+                            + " watch apply to keys, and lock applies to lock names.",
+                    "This option can be repeated."
                 })
         private List<Role.Grant> grants = List.of();
 
@@ -103,8 +107,9 @@ public final class RoleCommand {
                 names = "--cluster",
                 paramLabel = "view|backup|operate",
                 description = {
-                    "view: status, metrics, members, elections. backup: also download backups.",
-                    "operate: also change members, leadership, roles and users."
+                    "Cluster permission. 'view' allows reading status, metrics, members"
+                            + " and elections. 'backup' also allows downloading backups.",
+                    "'operate' also allows changing members, leadership, roles and users."
                 })
         private ClusterRight cluster = ClusterRight.NONE;
 
@@ -122,11 +127,11 @@ public final class RoleCommand {
     @Command(
             name = "delete",
             mixinStandardHelpOptions = true,
-            description = "Delete a role that no user has.",
+            description = "Delete a role. The role must not be assigned to any user.",
             footerHeading = "%nExample:%n",
             footer = "  balsa role delete app")
     static final class DeleteRole extends ClientCommand {
-        @Parameters(paramLabel = "ROLE", description = "Its name.")
+        @Parameters(paramLabel = "ROLE", description = "Role name.")
         private String name = "";
 
         @Override
@@ -141,7 +146,7 @@ public final class RoleCommand {
         public Role.Grant convert(String text) {
             int colon = text.indexOf(':');
             if (colon < 0) {
-                throw new TypeConversionException("a grant looks like read,write:app/, not '" + text + "'");
+                throw new TypeConversionException("expected a grant such as read,write:app/, not '" + text + "'");
             }
             Set<Right> rights = EnumSet.noneOf(Right.class);
             for (String word : text.substring(0, colon).split(",", -1)) {
@@ -156,7 +161,7 @@ public final class RoleCommand {
                     return right;
                 }
             }
-            throw new TypeConversionException("a right is read, write, lock or watch, not '" + word + "'");
+            throw new TypeConversionException("a permission must be read, write, lock or watch, not '" + word + "'");
         }
     }
 }

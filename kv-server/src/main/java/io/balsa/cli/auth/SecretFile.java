@@ -29,9 +29,9 @@ final class SecretFile implements AutoCloseable {
                     Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE),
                     PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
         } catch (FileAlreadyExistsException taken) {
-            throw new IllegalArgumentException(name + " exists, and is not overwritten", taken);
+            throw new IllegalArgumentException(name + " already exists; choose another file name", taken);
         } catch (IOException impossible) {
-            throw new IllegalArgumentException("cannot make " + name + ": " + impossible, impossible);
+            throw new IllegalArgumentException("cannot create " + name + ": " + impossible, impossible);
         }
     }
 

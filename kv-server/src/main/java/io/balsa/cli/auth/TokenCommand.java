@@ -28,11 +28,11 @@ import picocli.CommandLine.Parameters;
         synopsisSubcommandLabel = "COMMAND",
         description = "Create, list or revoke tokens. Pass a token to any command with --token-file.",
         subcommands = {TokenCommand.New.class, TokenCommand.ListTokens.class, TokenCommand.Delete.class},
-        footerHeading = "%nExample: replace a token while both work%n",
+        footerHeading = "%nExample: rotate a token without downtime%n",
         footer = {
-            "  balsa token list app          # shows the id of the old one",
+            "  balsa token list app            # find the id of the old token",
             "  balsa token new app --write new.token",
-            "  mv new.token app.token        # running clients of Java read it in seconds",
+            "  mv new.token app.token          # Java clients reload it within seconds",
             "  balsa token delete 3f2a90c1b2d4e5f6"
         })
 public final class TokenCommand {
@@ -42,21 +42,21 @@ public final class TokenCommand {
     @Command(
             name = "new",
             mixinStandardHelpOptions = true,
-            description = "Make a token for a user and print it. Nobody shows it again.",
+            description = "Create a token for a user and print it. The token is shown only once.",
             footerHeading = "%nExample:%n",
             footer = {"  balsa token new app --write app.token", "  (umask 077 && balsa token new app > app.token)"})
     static final class New extends TokenIssuingCommand {
-        @Parameters(paramLabel = "USER", description = "Whose it is.")
+        @Parameters(paramLabel = "USER", description = "User to create the token for.")
         private String user = "";
 
-        @Option(names = "--label", paramLabel = "TEXT", description = "Where the token is used; up to 64 bytes.")
+        @Option(names = "--label", paramLabel = "TEXT", description = "Description of the token, up to 64 bytes.")
         private String label = "";
 
         @Option(
                 names = "--ttl",
                 paramLabel = "TIME",
                 converter = TtlConverter.class,
-                description = "Expire after this time, like 12h or 90d; at most 365d. Default: never.")
+                description = "Lifetime of the token, such as 12h or 90d, up to 365d. Default: no expiry")
         private @Nullable Duration ttl;
 
         @Override
@@ -80,11 +80,12 @@ public final class TokenCommand {
     @Command(
             name = "list",
             mixinStandardHelpOptions = true,
-            description = "List tokens with their labels and dates. With --output json, one document per line.",
+            description = "List tokens with their labels, creation times and expiry times."
+                    + " With --output json, prints one JSON object per line.",
             footerHeading = "%nExample:%n",
             footer = "  balsa token list operator")
     static final class ListTokens extends ClientCommand {
-        @Parameters(paramLabel = "USER", arity = "0..1", description = "Only this user's tokens.")
+        @Parameters(paramLabel = "USER", arity = "0..1", description = "List only the tokens of this user.")
         private @Nullable String only;
 
         @Override
@@ -137,7 +138,9 @@ public final class TokenCommand {
             footerHeading = "%nExample:%n",
             footer = "  balsa token delete 3f2a90c1b2d4e5f6")
     static final class Delete extends ClientCommand {
-        @Parameters(paramLabel = "ID", description = "Its id, as 'balsa token list' shows it; not the token itself.")
+        @Parameters(
+                paramLabel = "ID",
+                description = "Token id, as shown by 'balsa token list'. Do not pass the token itself.")
         private String id = "";
 
         @Override

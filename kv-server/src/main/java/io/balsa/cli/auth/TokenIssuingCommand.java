@@ -54,7 +54,7 @@ abstract class TokenIssuingCommand extends ClientCommand {
             takeBack(client, made);
             throw new IOException("the token could not be written, so nothing has changed: " + lost.getMessage(), lost);
         }
-        print("the " + made + " is in " + Table.cell(written.toString(), Integer.MAX_VALUE), json -> {
+        print("the " + made + " was written to " + Table.cell(written.toString(), Integer.MAX_VALUE), json -> {
             describe(json, made);
             json.writeStringField("file", written.toString());
         });
@@ -67,10 +67,10 @@ abstract class TokenIssuingCommand extends ClientCommand {
             json.writeStringField("token", made.secret());
         });
         if (out.checkError()) {
-            throw new IOException("standard output takes nothing");
+            throw new IOException("cannot write to standard output");
         }
         if (!json() && isTerminal()) {
-            out.println("This " + made + " is not shown again.");
+            out.println("Save this " + made + " now. It will not be shown again.");
         }
     }
 

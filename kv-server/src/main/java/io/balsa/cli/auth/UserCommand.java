@@ -18,8 +18,9 @@ import picocli.CommandLine.Parameters;
         mixinStandardHelpOptions = true,
         synopsisSubcommandLabel = "COMMAND",
         description = {
-            "Show, set or delete users.",
-            "A user is known by a token, see 'balsa token', or by a client certificate for its name."
+            "List, set or delete users.",
+            "A user authenticates with a token (see 'balsa token') or"
+                    + " with a client certificate issued for the user name."
         },
         subcommands = {UserCommand.ListUsers.class, UserCommand.SetUser.class, UserCommand.DeleteUser.class},
         footerHeading = "%nExample:%n",
@@ -57,7 +58,7 @@ public final class UserCommand {
             name = "list",
             mixinStandardHelpOptions = true,
             description = {
-                "Show all users, with their roles and the ids of their tokens. With --output json, one document a line."
+                "List all users with their roles and token ids. With --output json, prints one JSON object per line."
             },
             footerHeading = "%nExample:%n",
             footer = "  balsa user list")
@@ -73,18 +74,20 @@ public final class UserCommand {
     @Command(
             name = "set",
             mixinStandardHelpOptions = true,
-            description = "Make a user, or replace its roles. Its tokens stay.",
+            description = "Create a user, or replace the roles of an existing user. Existing tokens remain valid.",
             footerHeading = "%nExample:%n",
             footer = {"  balsa user set app --role app", "  balsa user set ann@example.org --role app --role auditor"})
     static final class SetUser extends Users {
-        @Parameters(paramLabel = "USER", description = "Its name: letters, digits and . _ - @")
+        @Parameters(
+                paramLabel = "USER",
+                description = "User name, consisting of letters, digits and the characters . _ - @")
         private String name = "";
 
         @Option(
                 names = "--role",
                 required = true,
                 paramLabel = "ROLE",
-                description = "What it may do; may be repeated.")
+                description = "Role to assign to the user. This option can be repeated.")
         private List<String> roles = List.of();
 
         @Override
@@ -98,11 +101,11 @@ public final class UserCommand {
     @Command(
             name = "delete",
             mixinStandardHelpOptions = true,
-            description = "Delete a user with all its tokens.",
+            description = "Delete a user and revoke all of its tokens.",
             footerHeading = "%nExample:%n",
             footer = "  balsa user delete app")
     static final class DeleteUser extends ClientCommand {
-        @Parameters(paramLabel = "USER", description = "Its name.")
+        @Parameters(paramLabel = "USER", description = "User name.")
         private String name = "";
 
         @Override

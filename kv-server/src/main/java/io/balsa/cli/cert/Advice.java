@@ -19,14 +19,14 @@ final class Advice {
     }
 
     void tell(List<Subject> subjects) throws IOException {
-        tell("ca", "the authority (CA)");
+        tell("ca", "certificate authority (CA)");
         for (Subject subject : subjects) {
-            tell(subject.name(), subject.isServer() ? String.join(", ", subject.hosts()) : "a client");
+            tell(subject.name(), subject.isServer() ? String.join(", ", subject.hosts()) : "client certificate");
         }
         List<Subject> servers = subjects.stream().filter(Subject::isServer).toList();
         if (!servers.isEmpty()) {
             out.println();
-            out.println("Each server needs its own two files and " + files.certificate("ca") + ":");
+            out.println("Each server needs its own certificate, its private key and " + files.certificate("ca") + ":");
             for (Subject server : servers) {
                 out.println("  balsa server --id " + server.name()
                         + options(server, "--tls-cert", "--tls-key", "--tls-ca") + " ...");
@@ -43,13 +43,13 @@ final class Advice {
             }
         }
         out.println();
-        out.println("Keep " + files.key("ca") + " to yourself: whoever has it can pass for any server or client.");
+        out.println("Keep " + files.key("ca") + " secret: anyone who has it can impersonate any server or client.");
         out.flush();
     }
 
     private void tell(String name, String purpose) throws IOException {
         X509Certificate certificate = Objects.requireNonNull(files.readCertificate(name), name);
-        out.println(files.certificate(name) + " ends on " + end(certificate) + ": " + purpose);
+        out.println(files.certificate(name) + " expires on " + end(certificate) + ": " + purpose);
     }
 
     static LocalDate end(X509Certificate certificate) {

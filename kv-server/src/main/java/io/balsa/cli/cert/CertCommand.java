@@ -28,15 +28,15 @@ import picocli.CommandLine.Spec;
         name = "cert",
         mixinStandardHelpOptions = true,
         description = {
-            "Make certificates for TLS, and the authority (CA) that signs them if there is none yet.",
-            "Each name gets NAME.pem and NAME-key.pem. A server's certificate is for the hosts given and for localhost."
-                    + " What is there is never replaced without --renew."
+            "Create TLS certificates, and a certificate authority (CA) to sign them if none exists.",
+            "For each name, the command writes NAME.pem and NAME-key.pem. A server certificate is valid for"
+                    + " the given hosts and for localhost. Existing files are replaced only with --renew."
         },
         footerHeading = "%nExample:%n",
         footer = {
             "  balsa cert n1=10.0.0.1 n2=10.0.0.2,db2.example.org n3=10.0.0.3",
-            "  balsa cert --client ada --client backup   # more clients",
-            "  balsa cert --renew n1 n2 n3               # for the same hosts, a year more"
+            "  balsa cert --client ada --client backup   # add client certificates",
+            "  balsa cert --renew n1 n2 n3               # same hosts, valid for one year"
         })
 public final class CertCommand implements Callable<Integer> {
     private static final String AUTHORITY = "ca";
@@ -48,13 +48,14 @@ public final class CertCommand implements Callable<Integer> {
     @Parameters(
             paramLabel = "NAME=HOST[,HOST]",
             arity = "0..*",
-            description = "A server, with the names and addresses at which others reach it.")
+            description = "Server name, followed by the host names and IP addresses for its certificate.")
     private List<String> servers = List.of();
 
     @Option(
             names = "--client",
             paramLabel = "NAME",
-            description = "A person or program. Default: 'client', together with a new authority")
+            description = "Create a client certificate for this user. This option can be"
+                    + " repeated. Default: 'client' when a new CA is created")
     private List<String> clients = List.of();
 
     @Option(
@@ -62,26 +63,27 @@ public final class CertCommand implements Callable<Integer> {
             paramLabel = "DIR",
             defaultValue = "certs",
             converter = RawArguments.Directory.class,
-            description = "Where the files are. Default: ${DEFAULT-VALUE}")
+            description = "Directory for the certificates and keys. Default: ${DEFAULT-VALUE}")
     private Path directory = Path.of("certs");
 
     @Option(
             names = "--renew",
-            description = "Replace the certificates and keys of the names given, keeping owner and mode.")
+            description = "Replace the named certificates and their keys, preserving file ownership and permissions.")
     private boolean renew;
 
     @Option(
             names = "--days",
             paramLabel = "DAYS",
             defaultValue = "365",
-            description = "How long they are valid; never longer than the authority. Default: ${DEFAULT-VALUE}")
+            description =
+                    "Validity period of new certificates, limited by the expiry of the CA. Default: ${DEFAULT-VALUE}")
     private int days = 365;
 
     @Option(
             names = "--ca-days",
             paramLabel = "DAYS",
             defaultValue = "3650",
-            description = "The same of a new authority. Default: ${DEFAULT-VALUE}")
+            description = "Validity period of a new CA. Default: ${DEFAULT-VALUE}")
     private int authorityDays = 3_650;
 
     @Override
@@ -91,8 +93,8 @@ public final class CertCommand implements Callable<Integer> {
         PemDirectory files = new PemDirectory(directory);
         X509Certificate authority = files.readCertificate(AUTHORITY);
         if (authority == null && files.hasKey(AUTHORITY)) {
-            throw new IllegalArgumentException(files.key(AUTHORITY) + " is there without its certificate, "
-                    + files.certificate(AUTHORITY) + "; bring that back, or take another --dir");
+            throw new IllegalArgumentException(files.key(AUTHORITY) + " exists without its certificate, "
+                    + files.certificate(AUTHORITY) + "; restore the certificate, or choose another --dir");
         }
         List<Subject> wanted = wanted(files, authority == null);
         List<Subject> missing = new ArrayList<>();
@@ -111,7 +113,7 @@ public final class CertCommand implements Callable<Integer> {
 
     private static void within(String option, int number) {
         if (number < 1 || number > DAYS_MAX) {
-            throw new IllegalArgumentException(option + " takes 1 to " + DAYS_MAX + ", not " + number);
+            throw new IllegalArgumentException(option + " must be between 1 and " + DAYS_MAX + ", not " + number);
         }
     }
 
@@ -129,11 +131,11 @@ public final class CertCommand implements Callable<Integer> {
         Set<String> names = new HashSet<>();
         for (Subject subject : wanted) {
             if (!names.add(subject.name())) {
-                throw new IllegalArgumentException("'" + subject.name() + "' is named twice");
+                throw new IllegalArgumentException("'" + subject.name() + "' is specified twice");
             }
         }
         if (wanted.isEmpty()) {
-            throw new IllegalArgumentException("for whom? Name servers, like n1=10.0.0.1, or a --client");
+            throw new IllegalArgumentException("specify at least one server, such as n1=10.0.0.1, or --client NAME");
         }
         return wanted;
     }
@@ -147,15 +149,15 @@ public final class CertCommand implements Callable<Integer> {
             if (!files.hasKey(subject.name())) {
                 return false;
             }
-            why = files.key(subject.name()) + " is there already";
+            why = files.key(subject.name()) + " already exists";
         } else if (authority == null || !isSignedBy(authority, present)) {
-            why = files.certificate(subject.name()) + " is there already, signed by another authority";
+            why = files.certificate(subject.name()) + " already exists and is signed by another CA";
         } else if (!subject.isCoveredBy(present)) {
-            why = files.certificate(subject.name()) + " is there already, for other hosts";
+            why = files.certificate(subject.name()) + " already exists and is for other hosts";
         } else {
             return true;
         }
-        throw new IllegalArgumentException(why + "; --renew replaces it");
+        throw new IllegalArgumentException(why + "; use --renew to replace it");
     }
 
     private static boolean isSignedBy(X509Certificate authority, X509Certificate signed) {
@@ -182,8 +184,8 @@ public final class CertCommand implements Callable<Integer> {
             X509Certificate signer = authority.certificate();
             long left = Instant.now().until(signer.getNotAfter().toInstant(), ChronoUnit.DAYS);
             if (left < 1) {
-                throw new IOException(files.certificate(AUTHORITY) + " ends on " + Advice.end(signer)
-                        + "; make a new authority in another --dir");
+                throw new IOException(files.certificate(AUTHORITY) + " expires on " + Advice.end(signer)
+                        + "; create a new CA in another --dir");
             }
             for (Subject subject : missing) {
                 made.put(subject.name(), keytool.make(subject, (int) Math.min(days, left)));

@@ -35,8 +35,8 @@ final class Keytool implements AutoCloseable {
 
     Keytool() throws IOException {
         if (!Files.isExecutable(program)) {
-            throw new IOException("this needs the JDK's keytool, and there is no " + program
-                    + "; run it with another JDK 17 or later, on any machine, and copy the files");
+            throw new IOException("this command requires the JDK's keytool, which was not found at " + program
+                    + "; run the command on any machine with a full JDK 17 or later, and copy the files");
         }
         byte[] random = new byte[PASSWORD_BYTES];
         new SecureRandom().nextBytes(random);
@@ -62,7 +62,7 @@ final class Keytool implements AutoCloseable {
                 keys.store(out, password.toCharArray());
             }
         } catch (GeneralSecurityException unfit) {
-            throw new IOException("the authority's key cannot be used: " + unfit.getMessage(), unfit);
+            throw new IOException("the CA key cannot be used: " + unfit.getMessage(), unfit);
         }
     }
 
@@ -94,8 +94,8 @@ final class Keytool implements AutoCloseable {
             process.getOutputStream().close();
             String said = new String(process.getInputStream().readAllBytes(), Charset.defaultCharset());
             if (process.waitFor() != 0) {
-                throw new IOException("keytool has failed: "
-                        + said.strip().lines().findFirst().orElse("it says nothing"));
+                throw new IOException(
+                        "keytool failed: " + said.strip().lines().findFirst().orElse("no output"));
             }
         } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();
@@ -113,7 +113,8 @@ final class Keytool implements AutoCloseable {
                     (X509Certificate) Objects.requireNonNull(keys.getCertificate(alias), alias),
                     (PrivateKey) Objects.requireNonNull(keys.getKey(alias, password.toCharArray()), alias));
         } catch (GeneralSecurityException unreadable) {
-            throw new IOException("keytool has written what cannot be read: " + unreadable.getMessage(), unreadable);
+            throw new IOException(
+                    "cannot read the keystore created by keytool: " + unreadable.getMessage(), unreadable);
         }
     }
 

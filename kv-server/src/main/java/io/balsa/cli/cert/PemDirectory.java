@@ -56,8 +56,8 @@ final class PemDirectory {
     PrivateKey readKey(String name, X509Certificate certificate) throws IOException {
         Path file = key(name);
         if (Files.notExists(file)) {
-            throw new IOException(
-                    certificate(name) + " is there without its key, " + file + "; run this where that is kept");
+            throw new IOException(certificate(name) + " exists without its key, " + file
+                    + "; run this command on the machine that has the key");
         }
         return CertifiedKey.match(PemFile.read(file).privateKey(), List.of(certificate))
                 .orElseThrow(() -> new IOException(file + " is not the key of " + certificate(name)))
@@ -112,7 +112,8 @@ final class PemDirectory {
             attributes.setGroup(old.group());
         } catch (FileSystemException denied) {
             throw new IOException(
-                    "cannot keep the owner " + old.owner() + ":" + old.group() + " of " + file + "; run this as root",
+                    "cannot preserve the owner " + old.owner() + ":" + old.group() + " of " + file
+                            + "; run this command as root",
                     denied);
         }
         attributes.setPermissions(old.permissions());

@@ -74,7 +74,7 @@ record Subject(String name, List<String> hosts) {
             }
         } catch (CertificateParsingException malformed) {
             throw new IllegalArgumentException(
-                    "a certificate with malformed names: " + malformed.getMessage(), malformed);
+                    "the certificate contains malformed names: " + malformed.getMessage(), malformed);
         }
         return hosts;
     }
@@ -82,10 +82,11 @@ record Subject(String name, List<String> hosts) {
     private static String checked(String name) {
         if (!NAME.matcher(name).matches()) {
             throw new IllegalArgumentException(
-                    "'" + name + "' is no name for a certificate: it takes letters, digits, '.', '_' and '-'");
+                    "'" + name + "' is not a valid certificate name: use letters, digits, '.', '_' and '-'");
         }
         if (name.equals("ca") || name.endsWith("-key")) {
-            throw new IllegalArgumentException("'" + name + "' is no name for a certificate: another file is named so");
+            throw new IllegalArgumentException(
+                    "'" + name + "' is not a valid certificate name: 'ca' and names ending in '-key' are reserved");
         }
         return name;
     }
@@ -105,8 +106,8 @@ record Subject(String name, List<String> hosts) {
         }
         if (!DNS.matcher(host).matches()) {
             throw new IllegalArgumentException(
-                    "'" + host + "' is no host for a certificate; it takes names and addresses"
-                            + " without a port, like " + name + "=10.0.0.1,db1.example.org");
+                    "'" + host + "' is not a valid host; use host names or IP addresses without a port, such as " + name
+                            + "=10.0.0.1,db1.example.org");
         }
         return host.toLowerCase(Locale.ROOT);
     }

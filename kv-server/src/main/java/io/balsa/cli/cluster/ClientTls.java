@@ -24,7 +24,7 @@ final class ClientTls {
         try {
             return ClientContext.read(authorities, certificate, key).getSocketFactory();
         } catch (IOException unusable) {
-            throw new IllegalArgumentException("the files for TLS cannot be used: " + unusable.getMessage(), unusable);
+            throw new IllegalArgumentException("cannot load the TLS files: " + unusable.getMessage(), unusable);
         }
     }
 }

@@ -31,17 +31,19 @@ final class IdentityCheck {
                             .map(server -> server.id() + " " + clusterId(server))
                             .distinct()
                             .collect(Collectors.joining(", ")),
-                    "they belong to different clusters",
-                    "Name the servers of one cluster with --endpoints."));
+                    "these servers belong to different clusters",
+                    "List only the servers of one cluster in --endpoints."));
         }
         int clusters = countMemberships(formed);
         if (clusters > 1) {
             return List.of(new Finding(
                     "two-clusters",
                     formed.stream().map(Server::name).collect(Collectors.joining(", ")),
-                    "they form " + clusters + " separate clusters with the same id, each with its own data and locks",
-                    "Name the servers of one cluster with --endpoints. To make them one cluster, keep one, restart the other"
-                            + " servers with --join and a new data directory, and add them with balsa member add."));
+                    "these servers form " + clusters
+                            + " separate clusters with the same id, each with its own data and locks",
+                    "List only the servers of one cluster in --endpoints. To form a single"
+                            + " cluster, choose one to keep, restart the other servers with --join and"
+                            + " a new data directory, and add them with 'balsa member add'."));
         }
         return duplicateIds(responding);
     }
@@ -78,12 +80,11 @@ final class IdentityCheck {
         for (Server server : servers) {
             Server other = byId.putIfAbsent(server.id(), server);
             if (other != null && areDifferentProcesses(server, other)) {
-                findings.add(
-                        new Finding(
-                                "same-name",
-                                server.id(),
-                                "two servers have this id, at " + other.url() + " and " + server.url(),
-                                "Stop the one that does not belong there. A new server needs a new --id and an empty directory."));
+                findings.add(new Finding(
+                        "same-name",
+                        server.id(),
+                        "two servers have this id, at " + other.url() + " and " + server.url(),
+                        "Stop the duplicate server. A new server needs a new --id and an empty data directory."));
             }
         }
         return findings;

@@ -91,15 +91,16 @@ final class ServerQuery {
             return new Response(body, "", false, sent, received, connection.getDate());
         }
         if (!body.has("code")) {
-            return Response.failed("HTTP " + status + ", but not a response of a Balsa server");
+            return Response.failed("HTTP " + status + ", but the response is not from a Balsa server");
         }
         String problem = status + " " + body.text("code") + ": ";
         return switch (status) {
             case HttpURLConnection.HTTP_UNAUTHORIZED ->
-                Response.denied(problem
-                        + (token == null
-                                ? "pass a token with --token-file, or a certificate with --cert"
-                                : "the token is not valid"));
+                Response.denied(
+                        problem
+                                + (token == null
+                                        ? "pass a token with --token-file, or a certificate with --cert"
+                                        : "the token is not valid: it has expired, was deleted, or was not issued by this cluster"));
             case HttpURLConnection.HTTP_FORBIDDEN ->
                 Response.denied(problem + "the user needs the cluster permission 'view'");
             default -> Response.failed(ExitCodes.oneLine(problem + body.text("detail")));

@@ -159,7 +159,7 @@ public final class Survey {
                             servers.stream().map(Server::url).collect(Collectors.joining(", ")),
                             failures(),
                             failures().contains("connection refused")
-                                    ? "Start the servers, or name them with --endpoints."
+                                    ? "Start the servers, or specify their URLs with --endpoints."
                                     : "Check --endpoints, --timeout and the TLS options.")));
         }
         ClusterHealth own =
@@ -192,12 +192,12 @@ public final class Survey {
                 .toList();
         return findings.size() < 2 || findings.size() < up.size()
                 ? findings
-                : List.of(
-                        new Finding(
-                                "url-silent",
-                                "the cluster",
-                                "no member is reachable at its advertised URL, so redirects to the leader fail from here",
-                                "Behind a load balancer or a port-forward this is expected, and HTTP clients need ?forward. Otherwise correct --advertise-http."));
+                : List.of(new Finding(
+                        "url-silent",
+                        "the cluster",
+                        "no member is reachable at its advertised URL, so redirects to the leader fail from this machine",
+                        "This is expected behind a load balancer or a port-forward, where HTTP"
+                                + " clients must use ?forward. Otherwise, correct --advertise-http."));
     }
 
     private static Optional<Finding> wrongUrl(String id, Server server) {
@@ -206,9 +206,9 @@ public final class Survey {
                 : Optional.of(new Finding(
                         "url-silent",
                         id,
-                        "it is up, but not reachable at its advertised URL " + server.url() + ": "
+                        "the server is up, but not reachable at its advertised URL " + server.url() + ": "
                                 + (server.status().isOk()
-                                        ? server.id() + " responds there"
+                                        ? server.id() + " responds at that URL"
                                         : server.status().failure()),
                         "Correct its --advertise-http, or allow clients to connect to that address."));
     }
@@ -218,8 +218,8 @@ public final class Survey {
                 ? new Finding(
                         "not-a-member",
                         server.name(),
-                        "it is not a member of the cluster",
-                        "Add it with balsa member add, or remove it from --endpoints.")
+                        "the server is not a member of the cluster",
+                        "Add it with 'balsa member add', or remove it from --endpoints.")
                 : new Finding(
                         Finding.NOT_CHECKED,
                         server.name(),

@@ -74,12 +74,40 @@ public final class Surveyor {
         if (survey.members().stream()
                 .anyMatch(member -> health.stateOf(member.text("id")) == ClusterHealth.MemberState.UP
                         && !survey.serverOf(member).status().isOk())) {
-            Response all = query.get(survey.source().orElseThrow().url(), "/v1/cluster/servers", "servers");
-            for (JsonObject report : all.body().objects("servers")) {
+            for (JsonObject report : relayedReports(survey)) {
                 statuses.put(report.object("status").text("id"), report.object("status"));
             }
         }
         return statuses;
+    }
+
+    /** Returns each member's replication lag by id. Only the leader knows it, so a follower has to relay the leader's report. */
+    public Map<String, Long> lags(Survey survey) {
+        Map<String, Long> lags = new LinkedHashMap<>();
+        addLags(survey.members(), lags);
+        String leader = survey.cluster().text("leader");
+        if (lags.isEmpty() && !leader.isEmpty()) {
+            for (JsonObject report : relayedReports(survey)) {
+                JsonObject status = report.object("status");
+                if (status.text("id").equals(leader) && status.text("role").equals("leader")) {
+                    lags.put(leader, 0L);
+                    addLags(report.objects("followers"), lags);
+                }
+            }
+        }
+        return lags;
+    }
+
+    private static void addLags(List<JsonObject> members, Map<String, Long> lags) {
+        members.stream()
+                .filter(member -> member.has("lag"))
+                .forEach(member -> lags.put(member.text("id"), member.number("lag", 0)));
+    }
+
+    private List<JsonObject> relayedReports(Survey survey) {
+        return query.get(survey.source().orElseThrow().url(), "/v1/cluster/servers", "servers")
+                .body()
+                .objects("servers");
     }
 
     /** Queries {@code /v1/access}. */
@@ -121,7 +149,8 @@ public final class Surveyor {
                 return;
             }
             if (isDowngrade(url)) {
-                Response skipped = Response.failed("not queried: it is plain HTTP, and --endpoints uses https://");
+                Response skipped =
+                        Response.failed("not queried: the URL uses plain HTTP, but --endpoints uses https://");
                 record(url, skipped, skipped);
                 return;
             }

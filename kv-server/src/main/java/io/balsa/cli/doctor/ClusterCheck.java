@@ -37,8 +37,8 @@ final class ClusterCheck {
             JsonObject cluster = survey.cluster();
             diagnosis.fact(
                     "cluster",
-                    cluster.text("clusterId") + ", led by "
-                            + (cluster.has("leader") ? cluster.text("leader") : "nobody"));
+                    cluster.text("clusterId") + ", leader: "
+                            + (cluster.has("leader") ? cluster.text("leader") : "none"));
         }
         if (!there.isEmpty()) {
             diagnosis.fact("asked", there.stream().map(Server::name).collect(Collectors.joining(", ")));
@@ -58,8 +58,8 @@ final class ClusterCheck {
                             .map(server -> server.id() + " " + version(server))
                             .distinct()
                             .collect(Collectors.joining(", ")),
-                    "they run different versions",
-                    "Finish the upgrade, one server after the other.");
+                    "the servers run different versions",
+                    "Finish the upgrade, one server at a time.");
         }
     }
 
@@ -75,8 +75,8 @@ final class ClusterCheck {
             diagnosis.finding(
                     "even-voters",
                     "the cluster",
-                    voters.size() + " servers vote: no more of them may fail than of " + (voters.size() - 1),
-                    "Add a server, or remove one: balsa member");
+                    voters.size() + " voters tolerate no more failures than " + (voters.size() - 1),
+                    "Use 'balsa member' to add or remove a server, so that the number of voters is odd.");
         }
         Set<String> hosts = voters.stream()
                 .map(voter -> voter.text("raftAddress").replaceFirst(":[0-9]*$", ""))
@@ -85,8 +85,8 @@ final class ClusterCheck {
             diagnosis.finding(
                     "one-host",
                     "the cluster",
-                    "all its servers are on " + hosts.iterator().next() + ", and fail together with it",
-                    "Run each on a machine of its own.");
+                    "all servers run on " + hosts.iterator().next() + ", which is a single point of failure",
+                    "Run each server on a separate machine.");
         }
     }
 
@@ -101,8 +101,8 @@ final class ClusterCheck {
             diagnosis.finding(
                     "plain-text",
                     String.join(", ", plain),
-                    "whoever is on the way can read everything, tokens too",
-                    "balsa cert makes certificates; docs/OPERATING.md has the way from plain text to TLS.");
+                    "traffic is not encrypted, so anyone on the network path can read data and tokens",
+                    "Create certificates with 'balsa cert', and enable TLS as described in docs/SECURITY.md.");
         }
         if (exposed.isEmpty()) {
             return;
@@ -112,14 +112,14 @@ final class ClusterCheck {
             diagnosis.finding(
                     Finding.NOT_CHECKED,
                     there.get(0).name(),
-                    "it did not report whether authentication is on: " + authentication.failure(),
-                    "Run balsa access status.");
+                    "the server did not report whether authentication is on: " + authentication.failure(),
+                    "Run 'balsa access status'.");
         } else if (!authentication.body().isTrue("enabled")) {
             diagnosis.finding(
                     "open-access",
                     String.join(", ", exposed),
-                    "whoever reaches these addresses can read and write everything",
-                    "balsa access on; see docs/SECURITY.md.");
+                    "authentication is off, so anyone who can reach these addresses can read and write all data",
+                    "Enable authentication with 'balsa access on'; see docs/SECURITY.md.");
         }
     }
 
@@ -139,8 +139,9 @@ final class ClusterCheck {
             diagnosis.finding(
                     "clocks-differ",
                     String.join(", ", wrong),
-                    "so far from this machine's clock; logs, certificates and the times of elections go by it",
-                    "Have all machines follow one time service (chrony, systemd-timesyncd).");
+                    "the server clock differs from this machine's clock, which"
+                            + " affects certificate validation, token expiry and timestamps",
+                    "Synchronize the clocks of all machines, for example with chrony or systemd-timesyncd.");
         }
     }
 }

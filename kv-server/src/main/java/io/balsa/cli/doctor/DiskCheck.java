@@ -57,7 +57,10 @@ final class DiskCheck {
         while (!Files.isDirectory(there)) { // The server creates what is missing.
             if (Files.exists(there) || there.getParent() == null) {
                 diagnosis.finding(
-                        "data-not-writable", there.toString(), "is no directory", "Choose another --data-dir.");
+                        "data-not-writable",
+                        there.toString(),
+                        "the path is not a directory",
+                        "Choose another --data-dir.");
                 return;
             }
             there = there.getParent();
@@ -72,10 +75,10 @@ final class DiskCheck {
                     there.toString(),
                     String.format(
                             Locale.ROOT,
-                            "%,d MiB are free, and with less than %,d MiB the cluster refuses writes that add data",
+                            "only %,d MiB are free; below %,d MiB, the cluster rejects writes that add data",
                             free >> 20,
                             minFreeBytes >> 20),
-                    "Make room, or move the directory to a larger disk. --min-free-mb is the limit.");
+                    "Free disk space, or move the directory to a larger disk. The threshold is set by --min-free-mb.");
         }
         if (Files.isDirectory(directory)) {
             rights(diagnosis);
@@ -88,15 +91,15 @@ final class DiskCheck {
             diagnosis.finding(
                     "disk-in-memory",
                     directory.toString(),
-                    type
-                            + " forgets everything at a reboot, so that servers that reboot together lose what they acknowledged",
-                    "Choose a directory on a disk.");
+                    type + " is an in-memory file system, so acknowledged writes are"
+                            + " lost if the servers reboot at the same time",
+                    "Choose a directory on persistent storage.");
         } else if (OF_OTHERS.contains(type)) {
             diagnosis.finding(
                     "disk-of-others",
                     directory.toString(),
-                    type + " is shared through a network or a host, and its flushes and mappings cannot be relied on",
-                    "Choose a directory on a disk of this machine, or on a block device.");
+                    type + " is a network or shared file system, on which fsync and memory mapping are unreliable",
+                    "Choose a directory on a local disk or a block device.");
         }
     }
 
@@ -107,7 +110,7 @@ final class DiskCheck {
                 diagnosis.finding(
                         "data-readable",
                         store.toString(),
-                        "every user of this machine can read it, values and all",
+                        "every user of this machine can read the stored keys and values",
                         "chmod 700 " + store);
             }
         }
@@ -119,8 +122,8 @@ final class DiskCheck {
                     diagnosis.finding(
                             "mixed-owners",
                             file.toString(),
-                            "belongs to " + other + ", and the directory to " + owner
-                                    + ", perhaps since the server was once run as " + other,
+                            "the file belongs to " + other + ", but the data directory belongs to " + owner
+                                    + "; the server may have been run as " + other,
                             "chown -R " + owner + " " + directory);
                     return;
                 }
@@ -129,8 +132,8 @@ final class DiskCheck {
             diagnosis.finding(
                     "data-not-writable",
                     directory.toString(),
-                    "this user may not read all of it: " + unreadable.getCause(),
-                    "Run this as the server's user, " + owner + ".");
+                    "the current user cannot read the entire directory: " + unreadable.getCause(),
+                    "Run this command as the server's user, " + owner + ".");
         }
     }
 
@@ -147,22 +150,25 @@ final class DiskCheck {
             diagnosis.finding(
                     "data-not-writable",
                     there.toString(),
-                    "no file can be written here: " + refused,
-                    "Run this as the server's user, or give the directory to that user.");
+                    "cannot write to the directory: " + refused,
+                    "Run this command as the server's user, or make that user the owner of the directory.");
             return;
         }
         Arrays.sort(nanos);
         long median = nanos[nanos.length / 2];
         long slow = nanos[nanos.length * 99 / 100];
-        String took = String.format(Locale.ROOT, "%.2f ms, one in a hundred %.2f ms or more", median / 1e6, slow / 1e6);
-        String limit = "after " + silenceMillis + " ms without a word from the leader, others may elect a new one";
+        String took =
+                String.format(Locale.ROOT, "%.2f ms (median), %.2f ms (99th percentile)", median / 1e6, slow / 1e6);
+        String limit =
+                "followers may start an election after " + silenceMillis + " ms without a message from the leader";
         diagnosis.fact("a flush takes", took + "; " + limit);
         if (median > SLOW_MEDIAN_NANOS || 2 * slow > TimeUnit.MILLISECONDS.toNanos(silenceMillis)) {
             diagnosis.finding(
                     "slow-disk",
                     directory.toString(),
-                    "a flush takes " + took + ". Each write waits for one, and " + limit,
-                    "Move away what else writes to this disk, or take a faster one. --preset wan waits longer before it elects.");
+                    "fsync takes " + took + ". Every write waits for an fsync, and " + limit,
+                    "Move other workloads off this disk, or use a faster disk."
+                            + " Alternatively, --preset wan increases the election timeout.");
         }
     }
 

@@ -33,16 +33,17 @@ import picocli.CommandLine.Spec;
         name = "doctor",
         mixinStandardHelpOptions = true,
         description = {
-            "Find what is wrong with a server's machine or with a cluster, and say how to mend it.",
-            "With --config, --data-dir or a server's options, it looks at this machine; with --endpoints, or nothing, at a running cluster. It changes nothing."
+            "Diagnose problems with a server's machine or with a cluster, and suggest fixes.",
+            "With --config, --data-dir or server options, the command checks this machine. With"
+                    + " --endpoints or no options, it checks a running cluster. It changes nothing."
         },
         footerHeading = "%nExample:%n",
         footer = {
-            "  balsa doctor --config balsa.conf       # before the server starts, or later",
+            "  balsa doctor --config balsa.conf       # the server need not be running",
             "  balsa doctor -- --id n1 --data-dir data/n1 --raft 10.0.0.1:9081",
             "  balsa doctor --endpoints http://10.0.0.1:8081 --backups /var/backups/balsa",
             "",
-            "Exit codes: 0 nothing is wrong, 1 findings, 2 wrong command line, 4 it could not check."
+            "Exit codes: 0 no problems found, 1 problems found, 2" + " usage error, 4 the check could not be performed."
         })
 public abstract class Doctor implements Callable<Integer> {
     private static final int EXIT_FINDINGS = 1;
@@ -59,28 +60,29 @@ public abstract class Doctor implements Callable<Integer> {
     @Mixin
     private final ClientOptions options = new ClientOptions();
 
-    @Option(names = "--config", paramLabel = "FILE", description = "The settings of a server on this machine.")
+    @Option(names = "--config", paramLabel = "FILE", description = "Configuration file of a server on this machine.")
     private @Nullable String config;
 
     @Option(
             names = "--data-dir",
             paramLabel = "DIR",
-            description = "Its data directory; alone, only the disk and the machine are looked at.")
+            description = "Data directory of the server. Without other server"
+                    + " settings, only the disk and the machine are checked.")
     private @Nullable String dataDirectory;
 
     @Option(
             names = "--backups",
             paramLabel = "DIR",
-            description = "Where balsa backup puts its files: is the last one younger than a day and a half?")
+            description = "Check that this directory contains a backup less than 36 hours old.")
     private @Nullable String backups;
 
-    @Option(names = "--json", description = "The same as --output json.")
+    @Option(names = "--json", description = "Same as --output json.")
     private boolean json;
 
     @Parameters(
             paramLabel = "SERVER-OPTION",
             arity = "0..*",
-            description = "What balsa server is started with, behind --.")
+            description = "Options of 'balsa server' to check, given after --.")
     private List<String> serverOptions = List.of();
 
     /**
@@ -159,8 +161,8 @@ public abstract class Doctor implements Callable<Integer> {
             diagnosis.finding(
                     "old-backup",
                     directory.toString(),
-                    newest.map(time -> "the last backup is of " + time).orElse("there is no backup"),
-                    "Run this each night: balsa backup --keep 14 " + directory);
+                    newest.map(time -> "the last backup was created at " + time).orElse("there is no backup"),
+                    "Schedule a daily backup: balsa backup --keep 14 " + directory);
         }
     }
 }

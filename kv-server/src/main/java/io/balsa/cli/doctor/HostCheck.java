@@ -47,8 +47,8 @@ final class HostCheck {
             diagnosis.finding(
                     "little-memory",
                     "this machine",
-                    "it has " + (bytes >> 20) + " MiB for the server, its heap and the pages of its files",
-                    "Give it 512 MiB or more: the machine, or the container's limit (memory.max).");
+                    "only " + (bytes >> 20) + " MiB of memory is available for the server's heap and the page cache",
+                    "Provide at least 512 MiB of memory. In a container, raise the memory limit (memory.max).");
         }
     }
 
@@ -65,17 +65,18 @@ final class HostCheck {
                 .filter(parts -> parts.length == 2 && !parts[0].equals("max"))
                 .ifPresent(parts -> {
                     double share = Double.parseDouble(parts[0]) / Double.parseDouble(parts[1]);
-                    diagnosis.fact("processors", String.format(Locale.ROOT, "%.2f, by its control group", share));
+                    diagnosis.fact("processors", String.format(Locale.ROOT, "%.2f (cgroup limit)", share));
                     if (share < 1) {
                         diagnosis.finding(
                                 "little-cpu",
                                 "this machine",
                                 String.format(
                                         Locale.ROOT,
-                                        "the server's control group gives it %.2f of a processor: it stands still for the rest of each %s ms",
+                                        "the server's cgroup limits it to %.2f of a CPU, so it"
+                                                + " can be throttled for part of every %s ms period",
                                         share,
                                         Long.parseLong(parts[1]) / 1_000),
-                                "Allow one processor or more (cpu.max, CPUQuota=, limits.cpu).");
+                                "Allow at least one CPU (cpu.max, CPUQuota= or limits.cpu).");
                     }
                 });
     }
@@ -91,8 +92,9 @@ final class HostCheck {
                 diagnosis.finding(
                         "few-open-files",
                         process.equals("self") ? "this shell" : "process " + process,
-                        "it may have " + files + " files and connections open, and a server takes 12,000 clients",
-                        "ulimit -n 65536 before it starts, or LimitNOFILE=65536 in its unit.");
+                        "the limit on open files is " + files
+                                + ", but a server accepts up to 12,000 client connections",
+                        "Run 'ulimit -n 65536' before starting the server, or set LimitNOFILE=65536 in its systemd unit.");
             }
         });
     }
@@ -104,20 +106,20 @@ final class HostCheck {
             diagnosis.finding(
                     "bad-java",
                     "Java " + version,
-                    "its garbage collector G1 can crash the process (JDK-8329528)",
-                    "Take the newest update of Java 25, 21 or 17.");
+                    "the G1 garbage collector in this version can crash the process (JDK-8329528)",
+                    "Install the latest update of Java 25, 21 or 17.");
         } else if (version.pre().isPresent()) {
             diagnosis.finding(
                     "bad-java",
                     "Java " + version,
-                    "it was never released",
-                    "Take the newest update of Java 25, 21 or 17.");
+                    "this is a pre-release build",
+                    "Install the latest update of Java 25, 21 or 17.");
         } else if (feature < FIRST || (feature < 25 && (feature - FIRST) % LONG_TERM != 0)) {
             diagnosis.finding(
                     "old-java",
                     "Java " + version,
-                    "this release gets no fixes any more",
-                    "Take the newest update of Java 25, 21 or 17.");
+                    "this release no longer receives updates",
+                    "Install the latest update of Java 25, 21 or 17.");
         }
     }
 

@@ -33,8 +33,8 @@ final class NetworkCheck {
                 diagnosis.finding(
                         "peer-unknown",
                         peer.getKey() + "=" + host,
-                        "this machine cannot look that name up",
-                        "Correct it in --peers, or add it to the DNS or to /etc/hosts.");
+                        "this machine cannot resolve the host name",
+                        "Correct the name in --peers, or add it to DNS or /etc/hosts.");
             }
         }
         diagnosis.fact(
@@ -49,19 +49,20 @@ final class NetworkCheck {
                 diagnosis.finding(
                         "peer-loopback",
                         id + "=" + plan.peers().get(id),
-                        "that is an address of this machine for itself; others would look for " + id + " at home",
+                        "this is a loopback address, so servers on other machines cannot reach " + id + " through it",
                         id.equals(plan.id())
-                                ? "Name the address at which the others reach this server. /etc/hosts may have its name as 127.0.1.1."
-                                : "Name that server's own address.");
+                                ? "Use an address that the other servers can reach. Check"
+                                        + " whether /etc/hosts maps the host name to 127.0.1.1."
+                                : "Use the network address of that server in --peers.");
             }
         });
         if (isSpread && isLoopback(plan.raft().host()) && !loopback.getOrDefault(plan.id(), true)) {
             diagnosis.finding(
                     "raft-loopback",
                     "--raft " + plan.raft(),
-                    "the others look for this server at " + plan.advertised()
-                            + ", and it listens for this machine alone",
-                    "--raft " + plan.advertised() + ":" + plan.raft().port() + ", or 0.0.0.0");
+                    "other servers connect to this server at " + plan.advertised()
+                            + ", but it listens only on a loopback address",
+                    "Use --raft " + plan.advertised() + ":" + plan.raft().port() + ", or listen on 0.0.0.0.");
         }
     }
 

@@ -38,31 +38,31 @@ public final class DelCommand implements Callable<Integer> {
     @Mixin
     private final FenceOptions fence = new FenceOptions();
 
-    @Parameters(paramLabel = "KEY", arity = "0..1", description = "The key.")
+    @Parameters(paramLabel = "KEY", arity = "0..1", description = "Key to delete.")
     private @Nullable String key;
 
-    @Option(names = "--prefix", paramLabel = "PREFIX", description = "Every key that begins with this.")
+    @Option(names = "--prefix", paramLabel = "PREFIX", description = "Delete all keys with this prefix.")
     private @Nullable String prefix;
 
-    @Option(names = "--if-revision", paramLabel = "N", description = "Only if the key's modRevision is N.")
+    @Option(names = "--if-revision", paramLabel = "N", description = "Delete only if the key's modRevision is N.")
     private @Nullable Long revision;
 
     @Option(
             names = "--exactly-once",
-            description = "Send a random Idempotency-Key, and repeat after an unknown outcome.")
+            description = "Send a random Idempotency-Key, and retry safely if the outcome is unknown.")
     private boolean exactlyOnce;
 
     @Override
     public Integer call() throws IOException {
         CommandLine line = Objects.requireNonNull(spec).commandLine();
         if ((key == null) == (prefix == null)) {
-            throw new IllegalArgumentException("give a key or --prefix, one of them");
+            throw new IllegalArgumentException("specify either a key or --prefix");
         }
         if (prefix != null && revision != null) {
-            throw new IllegalArgumentException("--if-revision is about one key, not a prefix");
+            throw new IllegalArgumentException("--if-revision cannot be combined with --prefix");
         }
         if (revision != null && revision < 1) {
-            throw new IllegalArgumentException("--if-revision takes a revision from 1 on");
+            throw new IllegalArgumentException("--if-revision must be at least 1");
         }
         long deleted;
         try (BalsaClient client = options.open()) {

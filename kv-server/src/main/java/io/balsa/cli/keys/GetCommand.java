@@ -25,7 +25,7 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "get",
         mixinStandardHelpOptions = true,
-        description = "Print the value of a key, and a line's end.",
+        description = "Print the value of a key, followed by a newline.",
         footerHeading = "%nExample:%n",
         footer = {"  balsa get greeting", "  balsa get picture --raw > picture.png"})
 public final class GetCommand implements Callable<Integer> {
@@ -38,10 +38,10 @@ public final class GetCommand implements Callable<Integer> {
     @Mixin
     private final ClientOptions options = new ClientOptions();
 
-    @Parameters(paramLabel = "KEY", description = "The key.")
+    @Parameters(paramLabel = "KEY", description = "Key to read.")
     private String key = "";
 
-    @Option(names = "--raw", description = "Only the value's bytes, without a line's end.")
+    @Option(names = "--raw", description = "Print the exact bytes of the value, without a trailing newline.")
     private boolean raw;
 
     @Override

@@ -28,7 +28,7 @@ final class Input {
     static byte[] all(InputStream from, String name) throws IOException {
         byte[] bytes = from.readNBytes(BYTES_MAX + 1);
         if (bytes.length > BYTES_MAX) {
-            throw new IllegalArgumentException(name + " holds more than " + BYTES_MAX + " bytes");
+            throw new IllegalArgumentException(name + " is larger than " + BYTES_MAX + " bytes");
         }
         return bytes;
     }

@@ -25,7 +25,7 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "list",
         mixinStandardHelpOptions = true,
-        description = "List keys in their order. With --output json, one document a line.",
+        description = "List keys in sorted order. With --output json, prints one JSON object per line.",
         footerHeading = "%nExample:%n",
         footer = {"  balsa list --prefix config/", "  balsa list --prefix config/ --keys-only --limit 10"})
 public final class ListCommand implements Callable<Integer> {
@@ -38,22 +38,22 @@ public final class ListCommand implements Callable<Integer> {
     @Mixin
     private final ClientOptions options = new ClientOptions();
 
-    @Option(names = "--prefix", paramLabel = "PREFIX", description = "Only keys that begin with this.")
+    @Option(names = "--prefix", paramLabel = "PREFIX", description = "List only keys with this prefix.")
     private String prefix = "";
 
-    @Option(names = "--limit", paramLabel = "N", description = "At most so many. Default: all")
+    @Option(names = "--limit", paramLabel = "N", description = "Maximum number of keys to list. Default: no limit")
     private long limit = Long.MAX_VALUE;
 
-    @Option(names = "--keys-only", description = "Without values: one key a line.")
+    @Option(names = "--keys-only", description = "Print one key per line, without values.")
     private boolean keysOnly;
 
-    @Option(names = "--reverse", description = "From the last key to the first.")
+    @Option(names = "--reverse", description = "List keys in descending order.")
     private boolean reverse;
 
     @Override
     public Integer call() throws IOException {
         if (limit < 1) {
-            throw new IllegalArgumentException("--limit is at least 1");
+            throw new IllegalArgumentException("--limit must be at least 1");
         }
         CommandLine line = Objects.requireNonNull(spec).commandLine();
         ListQuery query = ListQuery.prefix(prefix).withPageSize((int) Math.min(limit, PAGE_SIZE));

@@ -52,14 +52,14 @@ public final class PutCommand implements Callable<Integer> {
     @Mixin
     private final ClientOptions options = new ClientOptions();
 
-    @Parameters(index = "0", paramLabel = "KEY", description = "The key.")
+    @Parameters(index = "0", paramLabel = "KEY", description = "Key to write.")
     private String key = "";
 
     @Parameters(
             index = "1",
             paramLabel = "VALUE",
             arity = "0..1",
-            description = "The value; - or nothing reads standard input.")
+            description = "Value to write. If omitted or -, the value is read from standard input.")
     private @Nullable String value;
 
     @Option(names = "--file", paramLabel = "FILE", description = "Read the value from a file.")
@@ -76,18 +76,18 @@ public final class PutCommand implements Callable<Integer> {
 
     @Option(
             names = "--exactly-once",
-            description = "Send a random Idempotency-Key, and repeat after an unknown outcome.")
+            description = "Send a random Idempotency-Key, and retry safely if the outcome is unknown.")
     private boolean exactlyOnce;
 
     /** What must hold for the put to take place. */
     static final class Condition {
-        @Option(names = "--if-revision", paramLabel = "N", description = "Only if the key's modRevision is N.")
+        @Option(names = "--if-revision", paramLabel = "N", description = "Write only if the key's modRevision is N.")
         private @Nullable Long revision;
 
-        @Option(names = "--create-only", description = "Only if the key does not exist.")
+        @Option(names = "--create-only", description = "Write only if the key does not exist.")
         private boolean createOnly;
 
-        @Option(names = "--update-only", description = "Only if the key exists.")
+        @Option(names = "--update-only", description = "Write only if the key exists.")
         private boolean updateOnly;
     }
 
@@ -97,13 +97,15 @@ public final class PutCommand implements Callable<Integer> {
                 names = "--ttl",
                 paramLabel = "TIME",
                 converter = TtlConverter.class,
-                description = "The key ends after this time, like 30s, 15m or 24h, unless it is put again.")
+                description =
+                        "Time to live, such as 30s, 15m or 24h. The key expires after this time unless it is written again.")
         private @Nullable Duration ttl;
 
         @Option(
                 names = "--lease",
                 paramLabel = "ID",
-                description = "The key ends with this lease; see balsa lease. Exits with 1 when that is over.")
+                description = "Attach the key to this lease (see 'balsa lease'). Exits"
+                        + " with 1 if the lease has expired or does not exist.")
         private @Nullable Long lease;
 
         /** The number of the key's lease; 0: it has none. */
@@ -142,7 +144,7 @@ public final class PutCommand implements Callable<Integer> {
         if (condition.revision != null) {
             if (condition.revision < 1) {
                 throw new IllegalArgumentException(
-                        "--if-revision takes a revision from 1 on; for a key that must not exist there is --create-only");
+                        "--if-revision must be at least 1; use --create-only to require that the key does not exist");
             }
             return client.compareAndSet(to, value, condition.revision, call);
         }
@@ -169,7 +171,7 @@ public final class PutCommand implements Callable<Integer> {
     private byte[] readValue() throws IOException {
         if (file != null) {
             if (value != null) {
-                throw new IllegalArgumentException("give the value or --file, not both");
+                throw new IllegalArgumentException("specify either a value or --file, not both");
             }
             return Input.file(file);
         }

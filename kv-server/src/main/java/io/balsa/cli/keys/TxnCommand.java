@@ -31,8 +31,9 @@ import picocli.CommandLine.Spec;
         name = "txn",
         mixinStandardHelpOptions = true,
         description = {
-            "Do a transaction: if all conditions hold, everything in 'then', else everything in 'else'.",
-            "Exits with 0 after 'then' and with 3 after 'else'."
+            "Run a transaction. If all conditions are met, the 'then'"
+                    + " operations are applied; otherwise, the 'else' operations.",
+            "Exits with 0 if the conditions were met, and with 3 if they were not."
         },
         footerHeading = "%nExample:%n",
         footer = {
@@ -59,7 +60,8 @@ public final class TxnCommand implements Callable<Integer> {
     @Parameters(
             paramLabel = "FILE",
             arity = "0..1",
-            description = "JSON as POST /v1/txn takes it; - or nothing reads standard input.")
+            description = "JSON file in the request format of POST /v1/txn. If omitted"
+                    + " or -, the transaction is read from standard input.")
     private @Nullable String file;
 
     @Override

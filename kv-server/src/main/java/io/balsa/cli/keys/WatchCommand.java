@@ -31,10 +31,12 @@ import picocli.CommandLine.Spec;
         name = "watch",
         mixinStandardHelpOptions = true,
         description = {
-            "Print each change of keys with a prefix, one a line, until Ctrl-C.",
-            "No change is missed or printed twice, whichever servers fail. With --output json each line is a"
-                    + " document; its 'type' is put, delete, progress (from here on the keys of --initial are complete) or"
-                    + " reset (changes behind 'revision' were lost; with --initial all keys follow)."
+            "Print changes to keys with a prefix, one per line, until interrupted with Ctrl-C.",
+            "If a server fails, the watch resumes without duplicates and reports any changes"
+                    + " that are no longer available as lost. With --output json, each line is an"
+                    + " object whose 'type' is put, delete, progress or reset. A progress event marks"
+                    + " the end of the --initial keys. A reset event means that changes after"
+                    + " 'revision' were lost; with --initial, all keys are then printed again."
         },
         footerHeading = "%nExample:%n",
         footer = {
@@ -51,13 +53,16 @@ public final class WatchCommand implements Callable<Integer> {
     @Mixin
     private final ClientOptions options = new ClientOptions();
 
-    @Parameters(paramLabel = "PREFIX", arity = "0..1", description = "Keys that begin with this. Default: all")
+    @Parameters(paramLabel = "PREFIX", arity = "0..1", description = "Key prefix to watch. Default: all keys")
     private String prefix = "";
 
-    @Option(names = "--initial", description = "First print the keys that are there.")
+    @Option(names = "--initial", description = "Print the existing keys first.")
     private boolean initial;
 
-    @Option(names = "--from", paramLabel = "N", description = "Begin with the changes of revision N. Default: now")
+    @Option(
+            names = "--from",
+            paramLabel = "N",
+            description = "Start at revision N, inclusive. Default: only new changes")
     private @Nullable Long from;
 
     @Override
@@ -122,8 +127,8 @@ public final class WatchCommand implements Callable<Integer> {
             } else {
                 err.println((revision == 0
                                 ? "balsa: earlier changes may have been missed"
-                                : "balsa: changes behind revision " + revision + " were lost")
-                        + (initial ? "; all keys follow" : ""));
+                                : "balsa: changes after revision " + revision + " were lost")
+                        + (initial ? "; printing all keys again" : ""));
             }
             endIfReaderIsGone();
         }
@@ -142,7 +147,7 @@ public final class WatchCommand implements Callable<Integer> {
 
         @Override
         public void disconnected(String reason) {
-            err.println("balsa: no server to watch at, trying on: " + ExitCodes.oneLine(reason));
+            err.println("balsa: the watch is disconnected, retrying: " + ExitCodes.oneLine(reason));
         }
 
         @Override

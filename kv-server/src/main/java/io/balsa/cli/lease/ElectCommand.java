@@ -15,16 +15,17 @@ import picocli.CommandLine.Command;
         name = "elect",
         mixinStandardHelpOptions = true,
         description = {
-            "Run a service while this machine leads.",
-            "If leadership is lost, the service is stopped as by balsa lock, and this machine rejoins the election after a"
-                    + " delay. If the service exits, its remaining processes are stopped and balsa exits."
+            "Join a leader election, and run a service while elected.",
+            "If leadership is lost, balsa stops the service in the same way as"
+                    + " 'balsa lock', and rejoins the election after a delay. If the"
+                    + " service exits, balsa stops its remaining processes and exits."
         },
         footerHeading = "%nExample:%n",
         footer = {
             "  balsa elect scheduler --value 10.0.0.7:8080 -- ./scheduler",
-            "  curl http://127.0.0.1:8081/v1/locks/scheduler      # who leads, and where",
+            "  curl http://127.0.0.1:8081/v1/locks/scheduler      # show the leader",
             "",
-            "Exit codes: that of the service; others as of balsa lock."
+            "Exit codes: the exit code of the service, or one of those listed by 'balsa lock --help'."
         })
 public final class ElectCommand extends LockedCommand {
     private static final long DELAY_MILLIS_MIN = 250;

@@ -24,8 +24,9 @@ import picocli.CommandLine.Parameters;
         mixinStandardHelpOptions = true,
         synopsisSubcommandLabel = "COMMAND",
         description = {
-            "Create, inspect, list, renew or revoke leases. Keys that are put with --lease expire with it.",
-            "Exits with 1 when the lease is over."
+            "Create, inspect, list, renew or revoke leases. A key written"
+                    + " with --lease is deleted when the lease expires.",
+            "Exits with 1 if the lease has expired or does not exist."
         },
         subcommands = {
             LeaseCommand.Grant.class,
@@ -48,12 +49,12 @@ public final class LeaseCommand {
     @Command(
             name = "grant",
             mixinStandardHelpOptions = true,
-            description = "Make a lease that ends after this time unless it is kept alive, and print its number.")
+            description = "Create a lease and print its id. The lease expires after its TTL unless it is renewed.")
     static final class Grant extends ClientCommand {
         @Parameters(
                 paramLabel = "TTL",
                 converter = TtlConverter.class,
-                description = "A time like 30s, 15m or 24h, from 1s to 365d.")
+                description = "Time to live between 1s and 365d, such as 30s, 15m or 24h.")
         private Duration ttl = Duration.ZERO;
 
         @Override
@@ -71,9 +72,9 @@ public final class LeaseCommand {
     @Command(
             name = "get",
             mixinStandardHelpOptions = true,
-            description = "Print when a lease ends, and how many keys end with it.")
+            description = "Show the remaining time of a lease and the number of attached keys.")
     static final class Get extends ClientCommand {
-        @Parameters(paramLabel = "ID", description = "The lease's number.")
+        @Parameters(paramLabel = "ID", description = "Lease id.")
         private long lease;
 
         @Override
@@ -82,7 +83,7 @@ public final class LeaseCommand {
             // The servers count in steps, of which the first has hardly begun.
             Duration left = info.remaining().compareTo(info.ttl()) > 0 ? info.ttl() : info.remaining();
             print(
-                    "ends in " + seconds(left) + " of " + seconds(info.ttl()) + ", with " + keys(info.keys()),
+                    "expires in " + seconds(left) + " (TTL " + seconds(info.ttl()) + "), with " + keys(info.keys()),
                     json -> describe(json, info));
             return ExitCodes.OK;
         }
@@ -93,8 +94,8 @@ public final class LeaseCommand {
             name = "list",
             mixinStandardHelpOptions = true,
             description = {
-                "List leases, including those of locks and of keys with a ttl.",
-                "Only operators see other users' leases. With --output json, one document per line."
+                "List leases, including those of lock holders, lock waiters and keys with a TTL.",
+                "Only operators see other users' leases. With --output json, prints one JSON object per line."
             })
     static final class ListLeases extends ClientCommand {
         /** Fixed widths, so that each page can be printed as it arrives. */
@@ -148,21 +149,21 @@ public final class LeaseCommand {
             name = "keepalive",
             mixinStandardHelpOptions = true,
             description = {
-                "Keep a lease alive until Ctrl-C; after that it ends when its time is over.",
-                "Goes on whichever servers fail. Exits with 1 when the lease is lost."
+                "Renew a lease until interrupted with Ctrl-C. The lease then expires after its TTL.",
+                "If a server fails, renewal continues on another server. Exits with 1 if the lease is lost."
             })
     static final class KeepAlive extends ClientCommand {
-        @Parameters(paramLabel = "ID", description = "The lease's number.")
+        @Parameters(paramLabel = "ID", description = "Lease id.")
         private long id;
 
-        @Option(names = "--once", description = "Give it its whole time again, and end.")
+        @Option(names = "--once", description = "Renew the lease once and exit.")
         private boolean once;
 
         @Override
         protected int call(BalsaClient client) throws IOException, InterruptedException {
             Lease lease = client.keepAlive(id); // Not closed: that would end it.
             print(
-                    "lease " + id + (once ? " has its whole time again" : " is kept alive until Ctrl-C"),
+                    "lease " + id + (once ? " was renewed" : " will be renewed until you press Ctrl-C"),
                     json -> json.writeNumberField("lease", id));
             if (once) {
                 return ExitCodes.OK;
@@ -178,15 +179,15 @@ public final class LeaseCommand {
     }
 
     /** {@code balsa lease revoke}. */
-    @Command(name = "revoke", mixinStandardHelpOptions = true, description = "End a lease now, and delete its keys.")
+    @Command(name = "revoke", mixinStandardHelpOptions = true, description = "Revoke a lease and delete its keys.")
     static final class Revoke extends ClientCommand {
-        @Parameters(paramLabel = "ID", description = "The lease's number.")
+        @Parameters(paramLabel = "ID", description = "Lease id.")
         private long lease;
 
         @Override
         protected int call(BalsaClient client) throws IOException {
             long deleted = client.endLease(lease);
-            print("ended, with " + keys(deleted), json -> {
+            print("revoked the lease and deleted " + keys(deleted), json -> {
                 json.writeNumberField("lease", lease);
                 json.writeNumberField("deleted", deleted);
             });

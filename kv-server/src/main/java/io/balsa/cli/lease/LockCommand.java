@@ -24,17 +24,18 @@ import picocli.CommandLine.Option;
         footerHeading = "%nExample:%n",
         footer = {
             "  balsa lock backup -- pg_dump -f /backup/all.sql",
-            "  balsa lock nightly --wait 1s -- ./report  # one of three machines runs it",
+            "  balsa lock nightly --wait 1s -- ./report  # skip if the lock is held",
             "",
-            "Exit codes: that of the command; 123 the lock was lost, 124 it was not free within --wait, 125 Balsa failed,"
-                    + " 126 the command cannot be run, 127 it was not found, 128+N ended by signal N."
+            "Exit codes: the exit code of the command, or 123 lock lost, 124 lock"
+                    + " not acquired within --wait, 125 Balsa error, 126 command not"
+                    + " executable, 127 command not found, 128+N terminated by signal N."
         })
 public final class LockCommand extends LockedCommand {
     @Option(
             names = "--wait",
             paramLabel = "TIME",
             converter = TtlConverter.class,
-            description = "How long to wait for the lock, like 0s, 30s or 5m. Default: for ever")
+            description = "Maximum time to wait for the lock, such as 0s, 30s or 5m. Default: no limit")
     private @Nullable Duration wait;
 
     @Override

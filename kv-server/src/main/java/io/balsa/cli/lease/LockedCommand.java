@@ -41,14 +41,14 @@ abstract class LockedCommand implements Callable<Integer> {
     @Mixin
     private final ClientOptions options = new ClientOptions();
 
-    @Parameters(index = "0", paramLabel = "NAME", description = "The lock.")
+    @Parameters(index = "0", paramLabel = "NAME", description = "Name of the lock or election.")
     private String name = "";
 
     @Parameters(
             index = "1..*",
             arity = "1..*",
             paramLabel = "CMD",
-            description = "What to run, with its arguments, behind --. No shell reads it.")
+            description = "Command and arguments to run, given after --. They are not interpreted by a shell.")
     private List<String> command = List.of();
 
     @Option(
@@ -56,10 +56,14 @@ abstract class LockedCommand implements Callable<Integer> {
             paramLabel = "TIME",
             defaultValue = "15s",
             converter = TtlConverter.class,
-            description = "How long the others wait if this machine dies. Default: ${DEFAULT-VALUE}")
+            description = "Time to live of the lock. If this machine fails, the lock is"
+                    + " released after this time. Default: ${DEFAULT-VALUE}")
     private Duration ttl = Duration.ofSeconds(15);
 
-    @Option(names = "--value", paramLabel = "TEXT", description = "What others see of the holder, like an address.")
+    @Option(
+            names = "--value",
+            paramLabel = "TEXT",
+            description = "Value that identifies the holder to other clients, such as an address.")
     private String value = "";
 
     /** Gets the lock and runs the command, perhaps again and again. */
@@ -84,13 +88,13 @@ abstract class LockedCommand implements Callable<Integer> {
     private void tellHolder(DistributedLock lock) {
         try {
             Optional<Holder> holder = lock.holder();
-            holder.ifPresent(other -> complain("waiting for the lock " + name + ", held with fence " + other.fence()
-                    + (other.value().isEmpty() ? "" : " by " + other.value())));
+            holder.ifPresent(other -> complain("waiting for the lock " + name + ", held with fencing token "
+                    + other.fence() + (other.value().isEmpty() ? "" : " by " + other.value())));
         } catch (BalsaException failure) {
             if (needsServers()) {
                 throw failure;
             }
-            complain("trying on: " + failure.getMessage());
+            complain("could not look up the current leader, joining the election anyway: " + failure.getMessage());
         }
     }
 

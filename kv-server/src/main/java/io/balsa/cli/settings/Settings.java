@@ -64,7 +64,7 @@ public final class Settings implements IDefaultValueProvider {
             int exitCode = usual.handleParseException(error, args);
             String origin = error.getArgSpec() instanceof OptionSpec option ? settings.origin(option) : null;
             if (origin != null && !arguments.toString().contains(option(error.getArgSpec()))) {
-                command.getErr().println("balsa: that comes from " + origin);
+                command.getErr().println("balsa: the invalid value comes from " + origin);
             }
             return exitCode;
         });
@@ -130,7 +130,7 @@ public final class Settings implements IDefaultValueProvider {
     private @Nullable String origin(OptionSpec option) {
         String variable = variable(name(option));
         if (!environment.getOrDefault(variable, "").isEmpty()) {
-            return "the variable " + variable;
+            return "the environment variable " + variable;
         }
         SettingsFile.Setting setting = file == null ? null : file.get(name(option));
         return setting == null || file == null ? null : file.name + ", line " + setting.line();
@@ -160,7 +160,7 @@ public final class Settings implements IDefaultValueProvider {
         String word = value.toLowerCase(Locale.ROOT);
         if (!YES.contains(word) && !NO.contains(word)) {
             throw new IllegalArgumentException(
-                    origin(option) + ": " + name(option) + " is yes or no, not '" + value + "'");
+                    origin(option) + ": " + name(option) + " must be yes or no, not '" + value + "'");
         }
         return Boolean.toString(YES.contains(word));
     }

@@ -41,7 +41,7 @@ final class SettingsFile {
         byte[] bytes;
         try {
             if (Files.size(path) > BYTES_MAX) {
-                throw new IllegalArgumentException(path + " is larger than a file of settings can be");
+                throw new IllegalArgumentException(path + " is too large for a configuration file");
             }
             bytes = Files.readAllBytes(path);
         } catch (NoSuchFileException none) {
@@ -71,16 +71,16 @@ final class SettingsFile {
         }
         int equals = line.indexOf('=');
         if (equals <= 0) {
-            throw new IllegalArgumentException("a setting is like: data-dir = /var/lib/balsa");
+            throw new IllegalArgumentException("expected NAME = VALUE, such as data-dir = /var/lib/balsa");
         }
         String said = stripped(line.substring(0, equals));
         String setting = said.startsWith("--") ? said.substring(2) : said;
         if (!known.contains(setting)) {
             throw new IllegalArgumentException(
-                    "there is no setting '" + said + "'; did you mean " + closest(setting, known) + "?");
+                    "unknown setting '" + said + "'; did you mean " + closest(setting, known) + "?");
         }
         if (settings.put(setting, new Setting(value(stripped(line.substring(equals + 1))), number)) != null) {
-            throw new IllegalArgumentException("'" + setting + "' is there twice");
+            throw new IllegalArgumentException("'" + setting + "' is set twice");
         }
     }
 
@@ -99,7 +99,9 @@ final class SettingsFile {
         String rest = end < 0 ? "" : text.substring(end + 1).strip();
         if (end < 0 || !(rest.isEmpty() || rest.charAt(0) == '#')) {
             throw new IllegalArgumentException(
-                    end < 0 ? "the quote " + quote + " is not closed" : "something follows behind the quotes: " + rest);
+                    end < 0
+                            ? "the quote " + quote + " is not closed"
+                            : "unexpected text after the closing quote: " + rest);
         }
         return text.substring(1, end);
     }

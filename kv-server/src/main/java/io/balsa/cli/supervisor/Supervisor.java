@@ -20,6 +20,7 @@ import org.jspecify.annotations.Nullable;
 public final class Supervisor implements AutoCloseable {
     private static final long POLL_MILLIS = 100;
     private static final long STOP_POLL_MILLIS = 20;
+    private static final long CAUSE_MILLIS_MAX = 5_000;
     private static final long REPORT_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     /** What happens to processes that outlive the command. */
@@ -145,13 +146,25 @@ public final class Supervisor implements AutoCloseable {
         // After a pause of the whole machine the deadline has passed anyway, and the command still needs to clean up.
         long graceStart = now - expiry > 0 && now - expiry < grace.toNanos() ? expiry : now;
         job.terminate(graceStart);
-        job.print(() -> report.accept(lease + ": the command is stopped"));
+        job.print(() -> report.accept("lost the lock; stopping the command"));
         while (job.poll()) {
             if (System.nanoTime() - graceStart > grace.toNanos()) {
                 job.kill();
             }
             signals.forwardTo(job, STOP_POLL_MILLIS);
         }
+        String cause = causeOfLoss(lease);
+        job.print(() -> report.accept("cause: " + cause));
+    }
+
+    /** The client delivers the cause on another thread, and has none if the watchdog noticed the expiry first. */
+    private static String causeOfLoss(Lease lease) {
+        return lease.isAlive()
+                ? "the lock was not renewed in time"
+                : lease.lost()
+                        .copy()
+                        .completeOnTimeout("unknown", CAUSE_MILLIS_MAX, TimeUnit.MILLISECONDS)
+                        .join();
     }
 
     /** Call after the lock is released: if SIGINT ended the command or the wait, this process dies of it, as shells expect. */

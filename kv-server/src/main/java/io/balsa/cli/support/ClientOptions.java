@@ -28,29 +28,31 @@ public final class ClientOptions {
             split = ",",
             paramLabel = "URL",
             defaultValue = "${env:BALSA_ENDPOINTS:-" + DEFAULT_ENDPOINTS + "}",
-            description = "The servers, separated by commas; also from BALSA_ENDPOINTS. Default: ${DEFAULT-VALUE}")
+            description =
+                    "Comma-separated server URLs. Can also be set with BALSA_ENDPOINTS. Default: " + DEFAULT_ENDPOINTS)
     private List<String> endpoints = List.of();
 
     @Option(
             names = "--cacert",
             paramLabel = "FILE",
             defaultValue = "${env:BALSA_CACERT}",
-            description =
-                    "For https endpoints: the authorities (CA) to trust, PEM; also from BALSA_CACERT. Default: Java's own")
+            description = "PEM file with the CA certificates for verifying https endpoints. Can"
+                    + " also be set with BALSA_CACERT. Default: the Java trust store")
     private @Nullable String authorities;
 
     @Option(
             names = "--cert",
             paramLabel = "FILE",
             defaultValue = "${env:BALSA_CERT}",
-            description = "The certificate to show to servers that want one, PEM; also from BALSA_CERT")
+            description = "PEM file with the client certificate for mutual TLS. Can also be set with BALSA_CERT.")
     private @Nullable String certificate;
 
     @Option(
             names = "--key",
             paramLabel = "FILE",
             defaultValue = "${env:BALSA_KEY}",
-            description = "Its private key, PEM; also from BALSA_KEY. Default: in the same file")
+            description =
+                    "PEM file with the private key for --cert. Can also be set with BALSA_KEY. Default: the --cert file")
     private @Nullable String key;
 
     @Option(
@@ -58,7 +60,8 @@ public final class ClientOptions {
             paramLabel = "FILE",
             defaultValue = "${env:BALSA_TOKEN_FILE}",
             description = {
-                "The token by which the servers know you; also from BALSA_TOKEN_FILE. Default: the token itself in BALSA_TOKEN"
+                "File containing the authentication token. Can also be set with"
+                        + " BALSA_TOKEN_FILE. Default: the token in BALSA_TOKEN"
             })
     private @Nullable String tokenFile;
 
@@ -67,21 +70,21 @@ public final class ClientOptions {
             paramLabel = "TIME",
             defaultValue = "5s",
             converter = TimeConverter.class,
-            description = "When to give up, like 500ms, 5s or 1m. Default: ${DEFAULT-VALUE}")
+            description = "Request timeout including retries, such as 500ms, 5s or 1m. Default: ${DEFAULT-VALUE}")
     private Duration timeout = Duration.ofSeconds(5);
 
     @Option(
             names = "--consistency",
             paramLabel = "linearizable|lease|stale",
             defaultValue = "linearizable",
-            description = "How fresh a read must be. Default: ${DEFAULT-VALUE}")
+            description = "Consistency level for reads. Default: ${DEFAULT-VALUE}")
     private Consistency consistency = Consistency.LINEARIZABLE;
 
     @Option(
             names = {"-o", "--output"},
             paramLabel = "table|json",
             defaultValue = "table",
-            description = "For people or for programs. Default: ${DEFAULT-VALUE}")
+            description = "Output format. Default: ${DEFAULT-VALUE}")
     private Output output = Output.TABLE;
 
     /** How results are written. */
@@ -108,7 +111,7 @@ public final class ClientOptions {
         if (shown != null) {
             builder.certificate(shown, secret == null ? shown : secret);
         } else if (secret != null) {
-            throw new IllegalArgumentException("--key needs its certificate: --cert");
+            throw new IllegalArgumentException("--key requires --cert");
         }
         addToken(builder, System.getenv().getOrDefault(TOKEN, ""));
         return builder;
@@ -200,7 +203,7 @@ public final class ClientOptions {
         public Duration convert(String text) {
             Matcher time = TIME.matcher(text);
             if (!time.matches()) {
-                throw new TypeConversionException("a time looks like 500ms, 5s or 1m, not '" + text + "'");
+                throw new TypeConversionException("expected a duration such as 500ms, 5s or 1m, not '" + text + "'");
             }
             long number = Long.parseLong(time.group(1));
             Duration duration = switch (time.group(2)) {
@@ -209,7 +212,7 @@ public final class ClientOptions {
                 default -> Duration.ofMinutes(number);
             };
             if (duration.isZero() || duration.compareTo(Duration.ofHours(1)) > 0) {
-                throw new TypeConversionException("a timeout lies between 1ms and 60m");
+                throw new TypeConversionException("the duration must be between 1ms and 60m");
             }
             return duration;
         }

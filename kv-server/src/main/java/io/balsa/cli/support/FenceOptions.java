@@ -20,11 +20,13 @@ public final class FenceOptions {
     @Option(
             names = "--fence",
             paramLabel = "LOCK=N",
-            description =
-                    "Only while this lock is held with fence N. Default: the lock of the balsa lock or balsa elect that runs this")
+            description = "Write only if LOCK is held with fencing token N. Default: the lock"
+                    + " of the enclosing 'balsa lock' or 'balsa elect', if any")
     private @Nullable String fence;
 
-    @Option(names = "--no-fence", description = "Whoever holds that lock.")
+    @Option(
+            names = "--no-fence",
+            description = "Write without checking the lock of the enclosing 'balsa lock' or 'balsa elect'.")
     private boolean noFence;
 
     /** Empty: the write depends on no lock. */
@@ -41,7 +43,8 @@ public final class FenceOptions {
         }
         Matcher parts = TEXT.matcher(text);
         if (!parts.matches()) {
-            throw new IllegalArgumentException("a fence looks like job=1234, not '" + text + "'");
+            throw new IllegalArgumentException(
+                    "expected a lock name and fencing token such as job=1234, not '" + text + "'");
         }
         return List.of(CallOption.fence(parts.group(1), Long.parseLong(parts.group(2))));
     }

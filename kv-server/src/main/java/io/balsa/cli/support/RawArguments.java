@@ -58,7 +58,7 @@ public final class RawArguments {
             byte[] bytes = first < 0 ? new byte[0] : commandLine.get(first + i);
             if (!new String(bytes, charset).equals(decoded[i])) {
                 throw new IllegalArgumentException(
-                        "this locale hides what was typed as '" + decoded[i] + "'; " + REMEDY);
+                        "the current locale cannot decode the argument '" + decoded[i] + "'; " + REMEDY);
             }
             try {
                 typed[i] = StandardCharsets.UTF_8
@@ -67,8 +67,7 @@ public final class RawArguments {
                         .toString();
             } catch (CharacterCodingException notText) {
                 throw new IllegalArgumentException(
-                        "'" + decoded[i]
-                                + "' is not UTF-8; a value of any bytes is taken from --file or standard input",
+                        "'" + decoded[i] + "' is not UTF-8; pass binary values with --file or on standard input",
                         notText);
             }
         }
@@ -128,7 +127,7 @@ public final class RawArguments {
         public Path convert(String name) {
             if (!isNameable(name)) {
                 throw new TypeConversionException(
-                        "this locale cannot name the directory '" + name + "' where it is; " + REMEDY);
+                        "the current locale cannot encode the full path of the directory '" + name + "'; " + REMEDY);
             }
             return Path.of(name);
         }

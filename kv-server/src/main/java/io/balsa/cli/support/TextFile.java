@@ -28,8 +28,8 @@ public final class TextFile {
         if (end.isError()) {
             long line = 1 + out.flip().chars().filter(c -> c == '\n').count();
             throw new IllegalArgumentException(name + ": line " + line + ": the byte 0x"
-                    + String.format("%02X", bytes[in.position()]) + " is no " + charset
-                    + " there; save the file as UTF-8");
+                    + String.format("%02X", bytes[in.position()]) + " is not valid " + charset
+                    + "; save the file as UTF-8");
         }
         String text = out.flip().toString();
         return !text.isEmpty() && text.charAt(0) == BYTE_ORDER_MARK ? text.substring(1) : text;

@@ -14,7 +14,7 @@ public final class TtlConverter implements ITypeConverter<Duration> {
     public Duration convert(String text) {
         Matcher time = TIME.matcher(text);
         if (!time.matches()) {
-            throw new TypeConversionException("a ttl is a time like 30s, 15m or 24h, not '" + text + "'");
+            throw new TypeConversionException("expected a duration such as 30s, 15m or 24h, not '" + text + "'");
         }
         long number = Long.parseLong(time.group(1));
         return switch (time.group(2)) {

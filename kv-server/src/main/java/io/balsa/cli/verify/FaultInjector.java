@@ -61,7 +61,7 @@ final class FaultInjector {
             String unused = client.transferLeadership(null, TRANSFER);
             transfers++;
         } catch (BalsaException refused) {
-            troubles.add("leadership was not handed over: " + refused.getMessage());
+            troubles.add("the leadership transfer failed: " + refused.getMessage());
         }
     }
 
@@ -82,7 +82,7 @@ final class FaultInjector {
         for (ClusterStatus.Member member : members) {
             while (!isThere(member)) {
                 if (System.nanoTime() - end > 0) {
-                    troubles.add(member.id() + " did not come back within " + BACK_MAX.toSeconds() + " s");
+                    troubles.add(member.id() + " did not recover within " + BACK_MAX.toSeconds() + " s");
                     return;
                 }
                 if (interruption.await(POLL)) {

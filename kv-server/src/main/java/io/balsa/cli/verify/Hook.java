@@ -38,7 +38,7 @@ final class Hook {
         if (!process.waitFor(PATIENCE.toSeconds(), TimeUnit.SECONDS)) {
             process.descendants().forEach(ProcessHandle::destroy);
             process.destroy();
-            throw new IOException("it took longer than " + PATIENCE.toSeconds() + " s, and was ended");
+            throw new IOException("timed out after " + PATIENCE.toSeconds() + " s and was terminated");
         }
         if (process.exitValue() != 0) {
             throw new IOException("exit code " + process.exitValue());

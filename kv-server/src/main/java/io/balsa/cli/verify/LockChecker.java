@@ -27,8 +27,13 @@ final class LockChecker {
                 holds.stream().collect(Collectors.groupingBy(LockHold::lock, TreeMap::new, Collectors.toList()));
         List<@Nullable String> found = new ArrayList<>();
         for (List<LockHold> ofOne : byLock.values()) {
-            found.add(early("Two held one lock at a time:", ofOne, LockHold::gotNanos, LockHold::gaveNanos));
-            found.add(early("A later holder has a smaller fence:", ofOne, LockHold::fence, LockHold::askedNanos));
+            found.add(early(
+                    "Two clients held the same lock at the same time:",
+                    ofOne,
+                    LockHold::gotNanos,
+                    LockHold::gaveNanos));
+            found.add(
+                    early("A later holder has a smaller fencing token:", ofOne, LockHold::fence, LockHold::askedNanos));
             found.add(sharedFence(ofOne));
             found.add(lateWrite(ofOne));
         }
@@ -56,7 +61,7 @@ final class LockChecker {
         for (LockHold hold : holds) {
             LockHold other = byFence.put(hold.fence(), hold);
             if (other != null) {
-                return text("Two holders had the same fence:", other, hold);
+                return text("Two holders had the same fencing token:", other, hold);
             }
         }
         return null;
@@ -73,7 +78,7 @@ final class LockChecker {
             if (late.hold().fence() < before.fence()) {
                 return text(
                         "The write at revision " + late.revision()
-                                + " took place although another one had the lock by then:",
+                                + " was applied after another client had acquired the lock:",
                         before,
                         late.hold());
             }

@@ -18,8 +18,9 @@ record LockHold(
 
     @Override
     public String toString() {
-        return "client " + client + " held " + lock + " with fence " + fence + " from " + gotNanos / 1_000 + " to "
-                + gaveNanos / 1_000 + " µs, asked at " + askedNanos / 1_000 + " µs, and wrote at the revisions "
+        return "client " + client + " held " + lock + " with fencing token " + fence + " from " + gotNanos / 1_000
+                + " to "
+                + gaveNanos / 1_000 + " µs, requested it at " + askedNanos / 1_000 + " µs, and wrote at revisions "
                 + writes;
     }
 }

@@ -15,15 +15,15 @@ record Summary(VerifyResult judgement, Progress progress, FaultInjector disturba
         StringBuilder text = new StringBuilder(
                 switch (judgement.verdict()) {
                     case NO_VIOLATION -> "No violation in this run.\n";
-                    case VIOLATION -> "VIOLATION: the cluster gave answers that it must not give.\n";
-                    case UNKNOWN -> "Unknown: too little was seen to say anything.\n";
+                    case VIOLATION -> "VIOLATION: the cluster's responses break its consistency guarantees.\n";
+                    case UNKNOWN -> "Unknown: the run was inconclusive.\n";
                 });
         for (String violation : judgement.violations()) {
             text.append('\n').append(violation).append('\n');
         }
         judgement.doubts().forEach(doubt -> text.append("  ").append(doubt).append('\n'));
-        text.append("\nseen       ").append(String.join(", ", seen())).append('\n');
-        text.append("meanwhile  ").append(String.join(", ", happened())).append('\n');
+        text.append("\ncompleted  ").append(String.join(", ", seen())).append('\n');
+        text.append("faults     ").append(String.join(", ", happened())).append('\n');
         for (Map.Entry<String, LongAdder> failure : progress.failures().entrySet()) {
             text.append("failed     ")
                     .append(failure.getValue())
@@ -33,10 +33,10 @@ record Summary(VerifyResult judgement, Progress progress, FaultInjector disturba
         }
         disturbances
                 .troubles()
-                .forEach(trouble -> text.append("trouble    ").append(trouble).append('\n'));
+                .forEach(trouble -> text.append("warning    ").append(trouble).append('\n'));
         if (judgement.verdict() == VerifyResult.Verdict.NO_VIOLATION) {
             text.append(
-                    "\nThis is no proof: another load, or faults that did not happen here, may show what this run did not.\n");
+                    "\nA passing run does not prove correctness: other workloads or faults may reveal violations.\n");
         }
         return text.toString();
     }
@@ -51,8 +51,8 @@ record Summary(VerifyResult judgement, Progress progress, FaultInjector disturba
 
     private List<String> happened() {
         List<String> happened = new ArrayList<>();
-        happened.add("leadership was handed over " + times(disturbances.transfers()));
-        disturbances.done().forEach((action, count) -> happened.add("the hook did '" + action + "' " + times(count)));
+        happened.add("leadership was transferred " + times(disturbances.transfers()));
+        disturbances.done().forEach((action, count) -> happened.add("the hook ran '" + action + "' " + times(count)));
         return happened;
     }
 

@@ -31,17 +31,21 @@ import picocli.CommandLine.Spec;
         name = "verify",
         mixinStandardHelpOptions = true,
         description = {
-            "Check that a cluster for staging keeps its promises.",
-            "Several clients read, write, compare and set, and take locks, while leadership is handed over and your hook restarts servers. Then all that they saw is judged: whether it is linearizable, and whether each lock had one holder at a time.",
-            "A pass means that nothing wrong was seen in this run, and no more.",
-            "Its keys are its own, below balsa-verify/, and are removed at the end, also after Ctrl-C. A cluster that holds anything else is left alone without --yes."
+            "Test the consistency guarantees of a staging cluster.",
+            "Concurrent clients run reads, writes, compare-and-set operations and locks, while"
+                    + " leadership is transferred and an optional hook restarts servers. The recorded"
+                    + " history is then checked for linearizability and mutual exclusion.",
+            "A pass means only that no violation was observed in this run.",
+            "The test uses keys under balsa-verify/ and deletes them at the end, even after"
+                    + " Ctrl-C. If the cluster contains other data, the test requires --yes."
         },
         footerHeading = "%nExample:%n",
         footer = {
             "  balsa verify",
             "  balsa verify --seconds 120 --hook ./break      # runs: ./break n1 restart",
             "",
-            "Exit codes: 0 no violation, 1 a violation, 2 wrong command line, 4 no server available, or in use, 5 too little was seen to say anything."
+            "Exit codes: 0 no violation, 1 violation found, 2 usage error, 4 no server"
+                    + " available or the cluster contains other data, 5 inconclusive."
         })
 public final class VerifyCommand implements Callable<Integer> {
     private static final int EXIT_VIOLATION = 1;
@@ -62,22 +66,23 @@ public final class VerifyCommand implements Callable<Integer> {
             names = "--seconds",
             paramLabel = "S",
             defaultValue = "30",
-            description =
-                    "How long there is load; longer, until there is something to judge. Default: ${DEFAULT-VALUE}")
+            description = "Duration of the test in seconds. The test runs longer if too few"
+                    + " operations have completed. Default: ${DEFAULT-VALUE}")
     private int seconds = 30;
 
     @Option(
             names = "--clients",
             paramLabel = "N",
             defaultValue = "6",
-            description = "How many read and write; half as many take locks. Default: ${DEFAULT-VALUE}")
+            description = "Number of clients that read and write. Half as many"
+                    + " additional clients acquire locks. Default: ${DEFAULT-VALUE}")
     private int clients = 6;
 
     @Option(
             names = "--rate",
             paramLabel = "N",
             defaultValue = "300",
-            description = "Reads and writes a second at most, of all clients together. Default: ${DEFAULT-VALUE}")
+            description = "Maximum number of reads and writes per second across all clients. Default: ${DEFAULT-VALUE}")
     private int rate = 300;
 
     @Option(
@@ -86,15 +91,16 @@ public final class VerifyCommand implements Callable<Integer> {
             defaultValue = "3s",
             converter = ClientOptions.TimeConverter.class,
             description =
-                    "Pause between two disturbances: hand-overs of leadership, and calls of the hook. Default: ${DEFAULT-VALUE}")
+                    "Interval between injected faults (leadership transfers and hook calls). Default: ${DEFAULT-VALUE}")
     private Duration every = Duration.ofSeconds(3);
 
     @Option(
             names = "--hook",
             paramLabel = "CMD",
-            description =
-                    "A shell runs this with a server's id and an action behind it, for one server after the other. It does that to the server, sees"
-                            + " to it that it runs again, and exits with 0. It has BALSA_ENDPOINTS and the like.")
+            description = "Shell command that injects a fault. It is called for each server in turn,"
+                    + " with the server id and an action as arguments. It must perform the"
+                    + " action, bring the server back up, and exit with 0. Connection settings"
+                    + " are passed in environment variables such as BALSA_ENDPOINTS.")
     private @Nullable String hook;
 
     @Option(
@@ -102,21 +108,21 @@ public final class VerifyCommand implements Callable<Integer> {
             split = ",",
             paramLabel = "NAME",
             defaultValue = "restart",
-            description =
-                    "What the hook is called with, in turn, such as restart,kill,pause. Default: ${DEFAULT-VALUE}")
+            description = "Comma-separated actions to pass to the hook in turn, such"
+                    + " as restart,kill,pause. Default: ${DEFAULT-VALUE}")
     private List<String> actions = List.of("restart");
 
     @Option(
             names = "--report",
             paramLabel = "DIR",
-            description =
-                    "For the report and the whole history. Default: balsa-verify-TIME, and only if there is no pass")
+            description = "Directory for the report and the full operation history. Default:"
+                    + " balsa-verify-TIME, created only if the test does not pass")
     private @Nullable String report;
 
-    @Option(names = "--yes", description = "Also beside other data.")
+    @Option(names = "--yes", description = "Run even if the cluster contains other data.")
     private boolean sure;
 
-    @Option(names = "--json", description = "The same as --output json.")
+    @Option(names = "--json", description = "Same as --output json.")
     private boolean json;
 
     @Override
@@ -126,11 +132,11 @@ public final class VerifyCommand implements Callable<Integer> {
         within("--rate", rate, RATE_MAX);
         if ((long) rate * seconds > Keys.OPERATIONS_MAX) {
             throw new IllegalArgumentException(
-                    "--rate times --seconds is at most " + Keys.OPERATIONS_MAX + " operations");
+                    "--rate multiplied by --seconds must not exceed " + Keys.OPERATIONS_MAX + " operations");
         }
         if (options.consistency() == Consistency.STALE) {
             throw new IllegalArgumentException(
-                    "reads with --consistency stale may be old, so nothing can be wrong with them");
+                    "--consistency stale cannot be verified, because stale reads are allowed to return old values");
         }
         ResultFiles wanted = report == null ? null : new ResultFiles(RawArguments.file(report));
         if (wanted != null) {
@@ -159,7 +165,7 @@ public final class VerifyCommand implements Callable<Integer> {
 
     private static void within(String option, int value, int max) {
         if (value < 1 || value > max) {
-            throw new IllegalArgumentException(option + " takes 1 to " + max + ", not " + value);
+            throw new IllegalArgumentException(option + " must be between 1 and " + max + ", not " + value);
         }
     }
 
@@ -188,7 +194,7 @@ public final class VerifyCommand implements Callable<Integer> {
             out.print(summary.text());
             out.flush();
             if (written != null) {
-                out.println("All that was seen is in " + written);
+                out.println("The report and the operation history are in " + written);
             }
         }
         return switch (judgement.verdict()) {

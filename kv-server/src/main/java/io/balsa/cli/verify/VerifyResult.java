@@ -40,15 +40,15 @@ record VerifyResult(List<String> violations, List<String> doubts) {
         if (verdict instanceof LinearizabilityChecker.Verdict.Violation violation) {
             violations.add(0, text(violation, CounterExample.of(history)));
         } else if (verdict instanceof LinearizabilityChecker.Verdict.TooHard tooHard) {
-            doubts.add("the history of " + tooHard.key() + " was too hard to judge; try a lower --rate");
+            doubts.add("the history of " + tooHard.key() + " was too complex to check; try a lower --rate");
         }
         for (Progress.Kind kind : Progress.Kind.values()) {
             if (!progress.isEnough(kind)) {
-                doubts.add("there were only " + progress.done(kind) + " " + kind.plural);
+                doubts.add("too few operations completed: only " + progress.done(kind) + " " + kind.plural);
             }
         }
         if (disturbances.areMissing()) {
-            doubts.add("nothing of what should have disturbed the cluster took place");
+            doubts.add("none of the planned faults was injected");
         }
         return new VerifyResult(violations, doubts);
     }
@@ -59,14 +59,15 @@ record VerifyResult(List<String> violations, List<String> doubts) {
         if (shown == null) {
             return violation.explanation().strip();
         }
-        StringBuilder text = new StringBuilder("No store that does one thing after the other gives these answers:");
+        StringBuilder text = new StringBuilder(
+                "These responses are not linearizable; no sequential order of the operations explains them:");
         for (Operation answer : shown.answers()) {
             text.append("\n  ").append(answer);
         }
         if (shown.otherWrites() > 0) {
-            text.append("\nwhatever became of the other writes of ")
+            text.append("\nThis holds regardless of the outcome of the other writes to ")
                     .append(shown.answers().get(0).key())
-                    .append(" until then, ")
+                    .append(" up to that point. Number of such writes: ")
                     .append(shown.otherWrites());
         }
         return text.toString();

@@ -72,11 +72,11 @@ final class BackupCommandTest {
         Path file = directory.resolve("all.backup");
         terminal.answer(200, backup());
         assertThat(terminal.run("backup", file.toString())).as(terminal.err()).isZero();
-        assertThat(terminal.out()).endsWith(" bytes and is whole\n");
+        assertThat(terminal.out()).contains(": wrote and verified ").endsWith(" bytes\n");
         assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(file)))
                 .isEqualTo("rw-------");
         assertThat(terminal.run("backup", file.toString())).isEqualTo(2);
-        assertThat(terminal.err()).contains("is not replaced without --force");
+        assertThat(terminal.err()).contains("use --force to overwrite it");
         assertThat(terminal.run("backup", "--force", file.toString())).isZero();
         assertThat(files()).isEqualTo(1);
     }
@@ -121,7 +121,7 @@ final class BackupCommandTest {
         assertThat(terminal.run("backup", directory.toString(), "--keep", "2"))
                 .as(terminal.err())
                 .isZero();
-        assertThat(terminal.out()).endsWith(" is whole; deleted 2 older\n");
+        assertThat(terminal.out()).endsWith(" bytes; older backups deleted: 2\n");
         try (Stream<Path> files = Files.list(directory)) {
             assertThat(files.map(file -> file.getFileName().toString()).sorted())
                     .hasSize(4)

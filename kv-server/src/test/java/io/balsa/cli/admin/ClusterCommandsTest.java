@@ -42,7 +42,7 @@ final class ClusterCommandsTest {
     void anotherKindOfServerIsNotTakenForBalsa() {
         terminal.answer(200, "<html>It works!</html>");
         assertThat(terminal.run("status")).isEqualTo(4);
-        assertThat(table()).contains("HTTP 200, but not a response of a Balsa server");
+        assertThat(table()).contains("HTTP 200, but the response is not from a Balsa server");
     }
 
     @Test
@@ -99,7 +99,7 @@ final class ClusterCommandsTest {
         assertThat(terminal.run("elections", "--limit", "3")).isZero();
         assertThat(terminal.seen().toString()).contains("GET /v1/cluster/elections?limit=3");
         assertThat(terminal.out()).hasLineCount(2).contains("187 ms").contains(told);
-        assertThat(terminal.err()).isEqualTo("balsa: n3 could not be asked: connection refused\n");
+        assertThat(terminal.err()).isEqualTo("balsa: n3 could not be queried: connection refused\n");
         terminal.clear();
         terminal.answer(
                 200,
@@ -125,7 +125,7 @@ final class ClusterCommandsTest {
                         n4      learner         12   h:4   -           unknown
                         revision 8
 
-                        unknown: n4 could not be checked. No other voter may fail now.
+                        unknown: n4 could not be checked. The cluster can tolerate no more voter failures.
                         """);
         terminal.clear();
         assertThat(terminal.run("member", "add", "n4=h:4", "--learner", "--if-revision", "7", "-o", "json"))
@@ -159,7 +159,7 @@ final class ClusterCommandsTest {
     void leadershipIsTransferred() {
         terminal.answer(200, "{\"leader\":\"n2\",\"leaderUrl\":null,\"term\":4,\"failureTolerance\":1}");
         assertThat(terminal.run("leader", "transfer", "n2")).isZero();
-        assertThat(terminal.out()).isEqualTo("n2 leads\n");
+        assertThat(terminal.out()).isEqualTo("n2 is the leader\n");
         terminal.clear();
         assertThat(terminal.run("leader", "transfer", "-o", "json")).isZero();
         assertThat(terminal.out()).isEqualTo("{\"leader\":\"n2\"}\n");

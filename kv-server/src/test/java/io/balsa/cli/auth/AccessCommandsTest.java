@@ -117,7 +117,7 @@ final class AccessCommandsTest {
         int asked = terminal.seen().size();
         terminal.clear();
         assertThat(terminal.run("token", "new", "app", "--write", name)).isEqualTo(2);
-        assertThat(terminal.err()).isEqualTo("balsa: " + name + " exists, and is not overwritten\n");
+        assertThat(terminal.err()).isEqualTo("balsa: " + name + " already exists; choose another file name\n");
         assertThat(terminal.seen()).hasSize(asked);
 
         terminal.problem(403, "forbidden", "not_applied");
@@ -141,16 +141,16 @@ final class AccessCommandsTest {
         terminal.answer(200, "{\"enabled\":true}");
         assertThat(terminal.run("access", "on", "--write", file("none"))).isZero();
         assertThat(terminal.out()).isEmpty();
-        assertThat(terminal.err()).hasLineCount(1).contains("was on before");
+        assertThat(terminal.err()).hasLineCount(1).contains("is already on");
         assertThat(Path.of(file("none"))).doesNotExist();
         terminal.clear();
         terminal.answer(200, "{\"enabled\":false}");
         assertThat(terminal.run("access", "off")).isZero();
-        assertThat(terminal.out()).isEqualTo("access control is off\n");
+        assertThat(terminal.out()).isEqualTo("authentication is off\n");
         terminal.clear();
         terminal.answer(200, "{\"enabled\":true,\"user\":\"app\",\"roles\":[\"app\"]}");
         assertThat(terminal.run("access", "status")).isZero();
-        assertThat(terminal.out()).isEqualTo("access control is on; you are app, with the role app\n");
+        assertThat(terminal.out()).isEqualTo("authentication is on; you are app, with the role app\n");
         terminal.clear();
         terminal.answer(200, "{\"enabled\":true,\"user\":null,\"roles\":[]}");
         assertThat(terminal.run("access", "status", "-o", "json")).isZero();

@@ -12,6 +12,7 @@ import io.balsa.InProcess;
 import io.balsa.api.support.Tokens;
 import io.balsa.cli.Balsa;
 import io.balsa.process.Ports;
+import io.balsa.process.ServerProcess;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -36,6 +37,7 @@ import org.awaitility.core.ConditionFactory;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -255,6 +257,30 @@ final class RevocationTest {
         assertThat(status(ann, poll + next, "")).isEqualTo(403);
         assertThat(json(request(OPERATOR, "GET /v1/leases", "")).findValuesAsText("lease"))
                 .containsExactly(Long.toString(next));
+    }
+
+    @Test
+    @Tag("slow")
+    void theLockCommandExplainsARevokedPermission() throws Exception {
+        restart(true);
+        Path output = directory.resolve("output");
+        List<String> command = new ArrayList<>(ServerProcess.java());
+        command.addAll(List.of("lock", "job", "--ttl=20s", "--timeout=1m", "--endpoints=http://" + address));
+        command.addAll(List.of("--", "sh", "-c", "echo started; exec sleep 300"));
+        ProcessBuilder builder =
+                new ProcessBuilder(command).redirectErrorStream(true).redirectOutput(output.toFile());
+        builder.environment().put("BALSA_TOKEN", user("ann", "--grant lock:job"));
+        Process lock = builder.start();
+        try {
+            eventually().until(() -> Files.readString(output).contains("started"));
+            balsa("role set ann --grant read:job");
+            assertThat(lock.waitFor()).isEqualTo(123);
+            assertThat(Files.readAllLines(output))
+                    .contains("balsa: lost the lock; stopping the command")
+                    .anyMatch(line -> line.startsWith("balsa: cause: ") && line.contains("'ann'"));
+        } finally {
+            lock.destroyForcibly();
+        }
     }
 
     /** Returns the future status of a request, once the server holds this many lock waits. */

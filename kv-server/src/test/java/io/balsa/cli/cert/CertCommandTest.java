@@ -101,7 +101,7 @@ final class CertCommandTest {
         assertThat(terminal.out())
                 .contains("--tls-cert " + file("n1.pem") + " --tls-key " + file("n1-key.pem") + " --tls-ca "
                         + file("ca.pem"))
-                .contains(file("n1.pem") + " ends on 20");
+                .contains(file("n1.pem") + " expires on 20");
         assertOnlyTheOwnerReadsKeys();
     }
 
@@ -132,7 +132,7 @@ final class CertCommandTest {
         assertThat(left(certificate("n2"))).as("not after its authority").isLessThan(left(authority));
 
         assertThat(cert("n1=10.0.0.9")).isEqualTo(2);
-        assertThat(terminal.err()).hasLineCount(1).contains("for other hosts; --renew replaces it");
+        assertThat(terminal.err()).hasLineCount(1).contains("for other hosts; use --renew to replace it");
         assertThat(certificate("n1")).isEqualTo(first);
 
         Map<Path, Map<String, Object>> attributes = new HashMap<>();

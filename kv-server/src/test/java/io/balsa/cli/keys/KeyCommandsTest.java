@@ -87,7 +87,7 @@ final class KeyCommandsTest {
     @Test
     void aValueThatLooksLikeAnOptionIsRefusedWithTheWayToGiveIt() {
         assertThat(terminal.run("put", "k", "--note")).isEqualTo(2);
-        assertThat(terminal.err()).contains("'--note'").contains("stands behind --");
+        assertThat(terminal.err()).contains("'--note'").contains("put -- before");
     }
 
     @Test
@@ -161,7 +161,7 @@ final class KeyCommandsTest {
         Path file = directory.resolve("large");
         Files.write(file, new byte[(16 << 20) + 1]);
         assertThat(terminal.run("put", "k", "--file", file.toString())).isEqualTo(2);
-        assertThat(terminal.err()).contains("large holds more than 16777216 bytes");
+        assertThat(terminal.err()).contains("large is larger than 16777216 bytes");
         assertThat(terminal.seen()).isEmpty();
     }
 

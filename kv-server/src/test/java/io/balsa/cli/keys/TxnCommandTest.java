@@ -162,7 +162,7 @@ final class TxnCommandTest {
         assertThat(run("{\n\"then\": [{\"get\": {\"key\": \"é\"}}]}".getBytes(StandardCharsets.ISO_8859_1)))
                 .isEqualTo(2);
         assertThat(text(err))
-                .isEqualTo("balsa: standard input: line 2: the byte 0xE9 is no UTF-8 there; save the file as UTF-8\n");
+                .isEqualTo("balsa: standard input: line 2: the byte 0xE9 is not valid UTF-8; save the file as UTF-8\n");
     }
 
     @Test

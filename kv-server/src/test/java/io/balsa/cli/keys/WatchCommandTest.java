@@ -91,7 +91,7 @@ final class WatchCommandTest {
                         "{\"type\":\"put\",\"revision\":58,\"key\":\"app/\\r\\nb\","
                                 + "\"value\":\"/w==\",\"encoding\":\"base64\",\"version\":2,\"createRevision\":50,\"modRevision\":58}");
         assertThat(linesOf(2, "--from", "12")).first().asString().startsWith("58  put");
-        assertThat(err.toString(StandardCharsets.UTF_8)).isEqualTo("balsa: changes behind revision 11 were lost\n");
+        assertThat(err.toString(StandardCharsets.UTF_8)).isEqualTo("balsa: changes after revision 11 were lost\n");
         assertThat(seen).containsOnly("/v1/watch?prefix=&from=12");
     }
 
@@ -102,7 +102,7 @@ final class WatchCommandTest {
         CompletableFuture<Integer> exit = run(OutputStream.nullOutputStream(), port, "app/");
         await().until(() -> err.size() > 0);
         assertThat(err.toString(StandardCharsets.UTF_8))
-                .startsWith("balsa: no server to watch at, trying on: http://127.0.0.1:" + port)
+                .startsWith("balsa: the watch is disconnected, retrying: http://127.0.0.1:" + port)
                 .hasLineCount(1);
         assertThat(exit).isNotDone();
     }

@@ -32,7 +32,7 @@ final class LeaseCommandTest {
         assertThat(terminal.run("lease", "get", "1233")).isZero();
         assertThat(terminal.run("lease", "get", "1233", "-o", "json")).isZero();
         assertThat(terminal.out()).isEqualTo("""
-                ends in 22s of 30s, with 1 key
+                expires in 22s (TTL 30s), with 1 key
                 {"lease":1233,"ttlMillis":30000,"remainingMillis":21999,"keys":1}
                 """);
     }
@@ -41,7 +41,7 @@ final class LeaseCommandTest {
     void getShowsNoMoreThanTheWholeTime() {
         terminal.answer(200, "{\"lease\":1233,\"ttlMillis\":3000,\"remainingMillis\":3010,\"keys\":0}");
         assertThat(terminal.run("lease", "get", "1233")).isZero();
-        assertThat(terminal.out()).isEqualTo("ends in 3s of 3s, with 0 keys\n");
+        assertThat(terminal.out()).isEqualTo("expires in 3s (TTL 3s), with 0 keys\n");
     }
 
     @Test
@@ -49,7 +49,7 @@ final class LeaseCommandTest {
         terminal.answer(200, "{\"deleted\":2,\"revision\":60}");
         assertThat(terminal.run("lease", "revoke", "1233")).isZero();
         assertThat(terminal.run("lease", "revoke", "1233", "-o", "json")).isZero();
-        assertThat(terminal.out()).isEqualTo("ended, with 2 keys\n{\"lease\":1233,\"deleted\":2}\n");
+        assertThat(terminal.out()).isEqualTo("revoked the lease and deleted 2 keys\n{\"lease\":1233,\"deleted\":2}\n");
         assertThat(terminal.seen()).containsOnly("DELETE /v1/leases/1233  Idempotency-Key");
     }
 
@@ -57,7 +57,7 @@ final class LeaseCommandTest {
     void keepaliveOnceRenewsItOnceAndDoesNotEndIt() {
         terminal.answer(200, "{\"lease\":1233,\"ttlMillis\":30000}");
         assertThat(terminal.run("lease", "keepalive", "1233", "--once")).isZero();
-        assertThat(terminal.out()).isEqualTo("lease 1233 has its whole time again\n");
+        assertThat(terminal.out()).isEqualTo("lease 1233 was renewed\n");
         assertThat(terminal.seen()).containsExactly("POST /v1/leases/1233/keepalive ");
     }
 
@@ -67,7 +67,7 @@ final class LeaseCommandTest {
         terminal.answerOnce("{\"lease\":1233,\"ttlMillis\":1500}");
         terminal.answerOnce("{\"lease\":1233,\"ttlMillis\":1500}");
         assertThat(terminal.run("lease", "keepalive", "1233")).isEqualTo(1);
-        assertThat(terminal.out()).isEqualTo("lease 1233 is kept alive until Ctrl-C\n");
+        assertThat(terminal.out()).isEqualTo("lease 1233 will be renewed until you press Ctrl-C\n");
         assertThat(terminal.err())
                 .startsWith("balsa: lease 1233 is lost: not renewed within 1000 ms")
                 .hasLineCount(1);

@@ -96,14 +96,14 @@ class SettingsTest {
     @CsvSource(
             delimiter = '|',
             value = {
-                "datadir = x            | line 2: there is no setting 'datadir'; did you mean data-dir?",
-                "Quota_MB = 5           | line 2: there is no setting 'Quota_MB'; did you mean quota-mb?",
-                "data-dir               | line 2: a setting is like: data-dir = /var/lib/balsa",
+                "datadir = x            | line 2: unknown setting 'datadir'; did you mean data-dir?",
+                "Quota_MB = 5           | line 2: unknown setting 'Quota_MB'; did you mean quota-mb?",
+                "data-dir               | line 2: expected NAME = VALUE, such as data-dir = /var/lib/balsa",
                 "data-dir = \"x         | line 2: the quote \" is not closed",
-                "data-dir = 'x' y       | line 2: something follows behind the quotes: y",
-                "quota-mb = 1           | line 2: 'quota-mb' is there twice",
-                "config = other.conf    | line 2: there is no setting 'config'",
-                "[server]               | line 2: a setting is like"
+                "data-dir = 'x' y       | line 2: unexpected text after the closing quote: y",
+                "quota-mb = 1           | line 2: 'quota-mb' is set twice",
+                "config = other.conf    | line 2: unknown setting 'config'",
+                "[server]               | line 2: expected NAME = VALUE"
             })
     void whatIsNotUnderstoodIsNamedWithItsLine(String line, String complaint) {
         assertThatThrownBy(() -> read("quota-mb = 1\n" + line))

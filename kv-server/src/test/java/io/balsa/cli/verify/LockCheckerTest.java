@@ -25,7 +25,7 @@ class LockCheckerTest {
         assertThat(LockChecker.wrong(List.of(hold(3, 0, 10, 50), hold(6, 5, 12, 15), hold(7, 5, 30, 60))))
                 .singleElement()
                 .asString()
-                .contains("Two held one lock", "fence 3", "fence 6");
+                .contains("Two clients held the same lock", "fencing token 3", "fencing token 6");
     }
 
     @Test
@@ -33,11 +33,11 @@ class LockCheckerTest {
         assertThat(LockChecker.wrong(List.of(hold(9, 0, 10, 11), hold(10, 12, 13, 14), hold(4, 20, 21, 22))))
                 .singleElement()
                 .asString()
-                .contains("smaller fence", "fence 4");
+                .contains("smaller fencing token", "fencing token 4");
         assertThat(LockChecker.wrong(List.of(hold(9, 0, 10, 11), hold(9, 12, 13, 14))))
                 .singleElement()
                 .asString()
-                .contains("the same fence");
+                .contains("the same fencing token");
     }
 
     @Test
@@ -45,6 +45,6 @@ class LockCheckerTest {
         assertThat(LockChecker.wrong(List.of(hold(3, 0, 10, 20, 4L, 12L), hold(6, 5, 21, 30, 11L))))
                 .singleElement()
                 .asString()
-                .contains("revision 12", "fence 3", "fence 6");
+                .contains("revision 12", "fencing token 3", "fencing token 6");
     }
 }
