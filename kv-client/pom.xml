@@ -288,6 +288,19 @@
               </oldVersion>
             </configuration>
           </execution>
+          <execution>
+            <id>api-of-b45940f</id>
+            <goals>
+              <goal>cmp</goal>
+            </goals>
+            <configuration>
+              <oldVersion>
+                <file>
+                  <path>${project.basedir}/src/released/b45940f.jar</path>
+                </file>
+              </oldVersion>
+            </configuration>
+          </execution>
         </executions>
       </plugin>
     </plugins>

@@ -12,6 +12,7 @@ final class CoordinationData {
     private static final String TTL = "60m";
 
     private final boolean isSupported;
+    private final boolean hasVersion5;
     private final List<Exchange> reads = new ArrayList<>();
     private final List<Exchange> writes = new ArrayList<>();
     private final List<Exchange> retries = new ArrayList<>();
@@ -20,6 +21,7 @@ final class CoordinationData {
     /** For a release that has only keys, this object writes nothing. */
     CoordinationData(Build released) {
         this.isSupported = !Releases.hasOnlyKeys(released.name());
+        this.hasVersion5 = Releases.hasVersion5(released.name());
     }
 
     /** Writes one object of each kind, named after {@code name}. */
@@ -29,6 +31,9 @@ final class CoordinationData {
             lease(server, name);
             lock(server, name);
             user(server, name);
+        }
+        if (hasVersion5) {
+            backupUser(server, name + "-backup");
         }
     }
 
@@ -85,6 +90,18 @@ final class CoordinationData {
         reads.add(permitted.withToken(token));
         reads.add(permitted.withToken(revoked.field("token")));
         reads.add(Exchange.of("GET /v1/kv/forbidden", "").withToken(token));
+    }
+
+    /** The token has no expiry, because a recording must stay valid. */
+    private void backupUser(ServerProcess server, String name) throws IOException, InterruptedException {
+        Exchange.of("PUT /v1/roles/" + name, "{\"grants\":[],\"cluster\":\"backup\"}")
+                .succeedAt(server);
+        Exchange.of("PUT /v1/users/" + name, "{\"roles\":[\"" + name + "\"]}").succeedAt(server);
+        String token = Exchange.of("POST /v1/users/" + name + "/tokens", "{\"label\":\"nightly\"}")
+                .succeedAt(server)
+                .field("token");
+        reads.add(Exchange.of("GET /v1/users/" + name + "/tokens", ""));
+        reads.add(Exchange.of("GET /v1/access", "").withToken(token));
     }
 
     /** Enables authentication; call it after the last {@link #write}. */

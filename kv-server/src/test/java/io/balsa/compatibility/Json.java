@@ -28,6 +28,9 @@ final class Json {
             "title",
             "explanation",
             "reason",
+            "healthSummary",
+            "findings",
+            "quotaFreeBytes",
             "java",
             "comparedIndex",
             "uptimeSeconds",
@@ -38,6 +41,7 @@ final class Json {
             "leaderlessMillis",
             "remainingMillis",
             "roomBytes",
+            "responseBytes",
             "reads",
             "writes",
             // While leases exist, the leader appends an entry every second.
@@ -123,6 +127,9 @@ final class Json {
 
     /** What two recordings have in common; where they differ, and where nothing else is promised, only the type. */
     static @Nullable Object common(String name, @Nullable Object one, @Nullable Object other) {
+        if (one instanceof List && NOT_PROMISED.contains(name)) {
+            return type(one);
+        }
         if (one instanceof Map<?, ?> object && other instanceof Map<?, ?> otherObject) {
             Map<String, @Nullable Object> common = new LinkedHashMap<>();
             object.forEach((field, value) -> {

@@ -68,9 +68,10 @@ final class Recorder {
         Build.compactLogs(List.of(server));
         write(server, KEYS / 2, KEYS);
         coordination.write(server, "late");
+        String address = raftAddress(server);
         coordination.enableAuthentication(server);
         server.terminate();
-        keep(data, "n1", folder.resolve("stopped"), coordination);
+        keep(data, "n1", address, folder.resolve("stopped"), coordination);
     }
 
     /** A server that began with another one's snapshot, was left alone with it, and was killed. */
@@ -91,9 +92,10 @@ final class Recorder {
         first.kill();
         write(second, KEYS - 20, KEYS);
         coordination.write(second, "late"); // Stays in the log.
+        String address = raftAddress(second);
         coordination.enableAuthentication(second);
         second.kill();
-        keep(work.resolve("killed"), "n2", folder.resolve("killed"), coordination);
+        keep(work.resolve("killed"), "n2", address, folder.resolve("killed"), coordination);
     }
 
     /** Records a backup, and the responses of a server that the same release restored from it. */
@@ -116,8 +118,11 @@ final class Recorder {
         server.terminate();
         List<Exchange> requests = new ArrayList<>(coordination.readsAfter(List.of(Exchange.of("GET /v1/kv", ""))));
         requests.addAll(coordination.writes());
-        List<Exchange> one = responses(released.restore(backup, work), requests);
-        List<Exchange> other = responses(released.restore(backup, work), requests);
+        String[] options = Releases.hasVersion5(released.name())
+                ? new String[] {"--min-revision=" + Releases.RESTORED_REVISION}
+                : new String[0];
+        List<Exchange> one = responses(released.restore(backup, work, options), requests);
+        List<Exchange> other = responses(released.restore(backup, work, options), requests);
         Exchange.write(common(one, other), folder.resolve("restored.http"));
     }
 
@@ -192,8 +197,13 @@ final class Recorder {
         }
     }
 
+    /** Returns the address of the only member. A copy started with another one would change the membership. */
+    private static String raftAddress(ServerProcess server) throws IOException, InterruptedException {
+        return ask(server, "GET /v1/cluster", "").answer().replaceFirst("(?s).*\"raftAddress\":\"([^\"]+).*", "$1");
+    }
+
     /** Packs the directory, and lets the released build say what is in it. */
-    private void keep(Path data, String id, Path file, CoordinationData coordination)
+    private void keep(Path data, String id, String address, Path file, CoordinationData coordination)
             throws IOException, InterruptedException {
         Path packed = Path.of(file + ".zip");
         Directories.pack(data, packed);
@@ -208,18 +218,19 @@ final class Recorder {
         List<Exchange> requests = new ArrayList<>(coordination.readsAfter(questions));
         int reads = requests.size();
         requests.addAll(coordination.writes());
-        List<Exchange> recorded = common(answersFrom(packed, id, requests), answersFrom(packed, id, requests));
+        List<Exchange> recorded =
+                common(answersFrom(packed, id, address, requests), answersFrom(packed, id, address, requests));
         Exchange.write(recorded.subList(0, reads), Path.of(file + ".http"));
         if (recorded.size() > reads) {
             Exchange.write(recorded.subList(reads, recorded.size()), Path.of(file + "-writes.http"));
         }
     }
 
-    private List<Exchange> answersFrom(Path packed, String id, List<Exchange> questions)
+    private List<Exchange> answersFrom(Path packed, String id, String address, List<Exchange> questions)
             throws IOException, InterruptedException {
         Path copy = Files.createTempDirectory(work, "copy");
         Directories.unpack(packed, copy);
-        return responses(released.server(id, copy, work.resolve("copy.log")), questions);
+        return responses(released.server(id, copy, work.resolve("copy.log"), "--advertise-raft=" + address), questions);
     }
 
     private static List<Exchange> responses(ServerProcess server, List<Exchange> requests)

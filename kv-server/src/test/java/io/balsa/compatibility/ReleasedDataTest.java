@@ -39,7 +39,7 @@ final class ReleasedDataTest {
         Path folder = Releases.folder(commit);
         // 3fc103a added a constant to the backup's revision. A minimum ahead of the clock makes today's predictable
         // too.
-        String revision = "7000000000000000";
+        String revision = Releases.RESTORED_REVISION;
         Path expected = Files.writeString(
                 work.resolve("restored.http"),
                 Files.readString(folder.resolve("restored.http")).replace("1000000000025", revision));

@@ -10,6 +10,9 @@ import java.util.stream.Stream;
 final class Releases {
     static final String FIRST = "2a941bb";
 
+    /** The first revision after a restore. It is ahead of the clock, which would otherwise determine it. */
+    static final String RESTORED_REVISION = "7000000000000000";
+
     private static final Path RECORDINGS = Path.of("src/test/resources/released");
 
     private Releases() {}
@@ -25,6 +28,11 @@ final class Releases {
 
     static Path folder(String commit) {
         return RECORDINGS.resolve(commit);
+    }
+
+    /** Returns whether the release has command version 5, token listings and {@code --min-revision}. */
+    static boolean hasVersion5(String commit) {
+        return !hasOnlyKeys(commit) && !commit.equals("3fc103a");
     }
 
     /** Returns whether the release predates transactions, leases, locks, users and backups. */
