@@ -361,8 +361,7 @@
           <artifactId>maven-javadoc-plugin</artifactId>
           <version>3.12.0</version>
           <configuration>
-            <!-- Whatever is wrong in a comment; that some say nothing of a parameter whose name does is not. -->
-            <doclint>all,-missing</doclint>
+            <doclint>all</doclint>
             <failOnWarnings>true</failOnWarnings>
             <notimestamp>true</notimestamp>
             <quiet>true</quiet>

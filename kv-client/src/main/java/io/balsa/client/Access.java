@@ -6,8 +6,8 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Who may do what. It changes roles, users and their tokens, for which {@link ClusterRight#OPERATE} is needed once access is controlled.
- * Thread-safe, and asks nothing until it is used.
+ * Manages authentication, roles, users and tokens. Once authentication is enabled, all methods except {@link #whoAmI}
+ * require {@link ClusterRight#OPERATE}. This class is thread-safe.
  *
  * <pre>{@code
  * Access access = client.access();
@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * access.putUser("app", List.of("app"));
  * Files.writeString(file, access.newToken("app").secret());           // for ClientBuilder.tokenFile
  *
- * Optional<NewToken> operator = access.enable();                      // keep it: from now on nobody else may do everything
+ * Optional<NewToken> operator = access.enable();                      // store this token securely
  * }</pre>
  */
 public final class Access {
@@ -26,56 +26,126 @@ public final class Access {
     }
 
     /**
-     * From now on everybody needs a right for what he does, also this client.
+     * Enables authentication. Afterwards every client, including this one, needs credentials and permissions.
      *
-     * @return a token of the user {@code operator}, who may do everything; empty when access was controlled before. After an {@link
-     *     UnknownOutcomeException} nobody may have it: a client certificate for {@code operator} does as well
+     * @param options overrides of the client's defaults for this call
+     * @return a token for the user {@code operator}, which has all permissions, or empty if authentication was already
+     *     enabled
+     * @throws NotAppliedException if the write was not applied
+     * @throws UnknownOutcomeException if authentication may have been enabled without the token being delivered; a
+     *     client certificate for {@code operator} still grants access
      */
     public Optional<NewToken> enable(CallOption... options) {
         return calls.await(AccessCalls.enable(calls.options(options)));
     }
 
-    /** From now on everybody may do everything. Roles, users and tokens stay. */
+    /**
+     * Disables authentication, which gives every client full access. Roles, users and tokens are kept.
+     *
+     * @param options overrides of the client's defaults for this call
+     * @throws NotAppliedException if the write was not applied
+     * @throws UnknownOutcomeException if the write may have been applied
+     */
     public void disable(CallOption... options) {
         calls.await(AccessCalls.disable(calls.options(options)));
     }
 
-    /** Everybody may ask this. */
+    /**
+     * Reports whether authentication is enabled, and which user this client is authenticated as. No permission is
+     * required.
+     *
+     * @param options overrides of the client's defaults for this call
+     * @return the authentication status
+     * @throws NotAppliedException if the request fails
+     */
     public AccessStatus whoAmI(CallOption... options) {
         return calls.await(AccessCalls.status(calls.options(options)));
     }
 
+    /**
+     * Lists the roles.
+     *
+     * @param options overrides of the client's defaults for this call
+     * @return all roles
+     * @throws NotAppliedException if the request fails
+     */
     public List<Role> roles(CallOption... options) {
         return calls.await(AccessCalls.roles(calls.options(options)));
     }
 
-    /** Makes the role, or replaces it: what {@code role} does not allow is not allowed any more. */
+    /**
+     * Creates or replaces a role. Permissions that the new definition omits are revoked.
+     *
+     * @param role the role with all of its permissions
+     * @param options overrides of the client's defaults for this call
+     * @return the stored role
+     * @throws NotAppliedException if the write was not applied
+     * @throws UnknownOutcomeException if the write may have been applied
+     */
     public Role putRole(Role role, CallOption... options) {
         return calls.await(AccessCalls.putRole(role, calls.options(options)));
     }
 
-    /** False when there was none. */
+    /**
+     * Deletes a role.
+     *
+     * @param name the role name
+     * @param options overrides of the client's defaults for this call
+     * @return whether the role existed
+     * @throws NotAppliedException if the write was not applied
+     * @throws UnknownOutcomeException if the write may have been applied
+     */
     public boolean deleteRole(String name, CallOption... options) {
         return calls.await(AccessCalls.delete("role", "/v1/roles/", name, calls.options(options)));
     }
 
+    /**
+     * Lists the users.
+     *
+     * @param options overrides of the client's defaults for this call
+     * @return all users
+     * @throws NotAppliedException if the request fails
+     */
     public List<User> users(CallOption... options) {
         return calls.await(AccessCalls.users(calls.options(options)));
     }
 
-    /** Makes the user, or replaces the roles of one that exists; its tokens stay. */
+    /**
+     * Creates a user, or replaces the roles of an existing user. Existing tokens remain valid.
+     *
+     * @param name the user name
+     * @param roles the names of the user's roles
+     * @param options overrides of the client's defaults for this call
+     * @return the stored user
+     * @throws NotAppliedException if the write was not applied
+     * @throws UnknownOutcomeException if the write may have been applied
+     */
     public User putUser(String name, List<String> roles, CallOption... options) {
         return calls.await(AccessCalls.putUser(name, roles, calls.options(options)));
     }
 
-    /** With all tokens; false when there was none. */
+    /**
+     * Deletes a user and revokes all of the user's tokens.
+     *
+     * @param name the user name
+     * @param options overrides of the client's defaults for this call
+     * @return whether the user existed
+     * @throws NotAppliedException if the write was not applied
+     * @throws UnknownOutcomeException if the write may have been applied
+     */
     public boolean deleteUser(String name, CallOption... options) {
         return calls.await(AccessCalls.delete("user", "/v1/users/", name, calls.options(options)));
     }
 
     /**
-     * Makes a token for a user, who may have some at a time: so one can be replaced while both work. {@link NotAppliedException} with {@code
-     * user_not_found} when there is no such user.
+     * Creates a token that does not expire. A user can have several tokens, so they can be rotated without downtime.
+     *
+     * @param user the user name
+     * @param options overrides of the client's defaults for this call
+     * @return the token, whose secret cannot be retrieved again
+     * @throws NotAppliedException if the token was not created; the code is {@code user_not_found} if the user does not
+     *     exist
+     * @throws UnknownOutcomeException if the write may have been applied
      */
     public NewToken newToken(String user, CallOption... options) {
         return calls.await(AccessCalls.newToken(user, "", null, calls.options(options)));
@@ -84,28 +154,39 @@ public final class Access {
     /**
      * Creates a token with a label and an optional expiry.
      *
-     * @param label up to 64 bytes that say where the token is used; may be empty
-     * @param ttl from 1 s to 365 days; null: it does not expire
-     * @return the token, which the servers do not show again
-     * @throws NotAppliedException if the user does not exist, or a server is too old for labels and expiry
+     * @param user the user name
+     * @param label a description of where the token is used, of up to 64 bytes; may be empty
+     * @param ttl the token's lifetime, from 1 second to 365 days, or null for no expiry
+     * @param options overrides of the client's defaults for this call
+     * @return the token, whose secret cannot be retrieved again
+     * @throws NotAppliedException if the token was not created, for example because the user does not exist or an older
+     *     server does not support labels and expiry
+     * @throws UnknownOutcomeException if the write may have been applied
      */
     public NewToken newToken(String user, String label, @Nullable Duration ttl, CallOption... options) {
         return calls.await(AccessCalls.newToken(user, label, ttl, calls.options(options)));
     }
 
     /**
-     * Returns a user's tokens, oldest first.
+     * Lists a user's tokens, without their secrets.
      *
-     * @throws NotAppliedException with {@code user_not_found} if the user does not exist
+     * @param user the user name
+     * @param options overrides of the client's defaults for this call
+     * @return the tokens, oldest first
+     * @throws NotAppliedException if the request fails; the code is {@code user_not_found} if the user does not exist
      */
     public List<TokenInfo> tokens(String user, CallOption... options) {
         return calls.await(AccessCalls.tokens(user, calls.options(options)));
     }
 
     /**
-     * Revokes a token; false when there was none.
+     * Revokes a token.
      *
-     * @param id as {@link User#tokens} has it, not the token itself
+     * @param id the token's ID from {@link User#tokens}, not its secret
+     * @param options overrides of the client's defaults for this call
+     * @return whether the token existed
+     * @throws NotAppliedException if the write was not applied
+     * @throws UnknownOutcomeException if the write may have been applied
      */
     public boolean deleteToken(String id, CallOption... options) {
         return calls.await(AccessCalls.delete("token", "/v1/tokens/", id, calls.options(options)));

@@ -1,9 +1,9 @@
 package io.balsa.client;
 
 /**
- * What an append left behind.
+ * The result of an append.
  *
- * @param key that was created: the prefix and the revision in 20 digits
- * @param revision of the append: the key's {@code createRevision} and {@code modRevision}
+ * @param key the new key, which is the prefix followed by the revision as 20 digits
+ * @param revision the revision that created the key
  */
 public record AppendResult(Key key, long revision) {}

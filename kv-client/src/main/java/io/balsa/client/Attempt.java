@@ -3,11 +3,11 @@ package io.balsa.client;
 import java.io.Serializable;
 
 /**
- * What came of the tries at one endpoint.
+ * A summary of the requests that a failed call sent to one endpoint.
  *
- * @param endpoint {@code http://host:port} or {@code https://host:port}
- * @param tries how often it was asked
- * @param lastError what the last try ended with, in words
+ * @param endpoint the endpoint's URL
+ * @param tries the number of requests
+ * @param lastError a description of the last error
  */
 public record Attempt(String endpoint, int tries, String lastError) implements Serializable {
     private static final long serialVersionUID = 1L;

@@ -16,7 +16,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A client of one Balsa cluster. Thread-safe; one for a program is enough.
+ * A client for a Balsa cluster. It is thread-safe, and an application normally shares one instance.
  *
  * <pre>{@code
  * try (BalsaClient client = BalsaClient.connect("http://127.0.0.1:8081", "http://127.0.0.1:8082")) {
@@ -26,19 +26,21 @@ import org.jspecify.annotations.Nullable;
  * }
  * }</pre>
  *
- * <p>Each call exists in a form that waits and one that answers with a {@link CompletableFuture}. Both end within their
- * deadline, with a result or a {@link BalsaException} (the waiting form throws it, the future completes with it):
+ * <p>Most operations have a blocking method and an asynchronous method that returns a {@link CompletableFuture}. Both
+ * finish within the call's deadline, and retry automatically when that is safe. On failure, the blocking method throws
+ * one of the following exceptions, and the future completes exceptionally with it:
  *
  * <ul>
- *   <li>{@link NotAppliedException}: no effect, now or later; {@link PreconditionFailedException} when a condition did
- *       not hold, {@link UnauthenticatedException} or {@link ForbiddenException} when this client may not do it; reads
- *       that fail end with it too.
- *   <li>{@link UnknownOutcomeException}: a write that may have been applied, or may yet be.
+ *   <li>{@link NotAppliedException}: the operation had no effect and never will. Subclasses identify specific causes,
+ *       such as {@link PreconditionFailedException} and {@link ForbiddenException}. Failed reads also throw this
+ *       exception.
+ *   <li>{@link UnknownOutcomeException}: the write may have been applied, or may still be applied later.
  * </ul>
  *
- * <p>What may be repeated safely is repeated until the deadline (see the package's description). Work that is attached to
- * a future runs on the client's few threads: it must not block, and must not call the waiting forms. A waiting call whose
- * thread is interrupted ends at once, with the interrupt flag set.
+ * <p>Callbacks attached to a future run on a small thread pool, and must not block or call blocking methods. If a
+ * thread is interrupted during a blocking call, the call fails immediately and the interrupt flag remains set.
+ *
+ * <p>String keys and values are encoded as UTF-8.
  */
 public final class BalsaClient implements AutoCloseable {
     // Justification: the facade has one short method per overload, and no logic.
@@ -48,35 +50,70 @@ public final class BalsaClient implements AutoCloseable {
         this.calls = calls;
     }
 
-    /** A client with the defaults; each endpoint looks like {@code http://host:port}, or {@code https://host:port}. Asks nothing of them yet. */
+    /**
+     * Creates a client with the default settings. Connections are opened on first use.
+     *
+     * @param endpoints the server URLs, such as {@code http://host:port} or {@code https://host:port}
+     * @return the client, which the caller must close
+     * @throws IllegalArgumentException if there is no endpoint, or an endpoint is malformed
+     */
     public static BalsaClient connect(String... endpoints) {
         return builder().endpoints(endpoints).build();
     }
 
+    /** {@return a builder for a client with custom settings} */
     public static ClientBuilder builder() {
         return new ClientBuilder();
     }
 
-    /** The key's value and history; empty when it does not exist. */
+    /**
+     * Reads a key.
+     *
+     * @param key the key
+     * @param options overrides of the client's defaults for this call
+     * @return the value and its metadata, or empty if the key does not exist
+     * @throws NotAppliedException if the request fails
+     */
     public Optional<KeyValue> get(String key, CallOption... options) {
         return get(Key.of(key), options);
     }
 
+    /**
+     * Reads a key.
+     *
+     * @param key the key
+     * @param options overrides of the client's defaults for this call
+     * @return the value and its metadata, or empty if the key does not exist
+     * @throws NotAppliedException if the request fails
+     */
     public Optional<KeyValue> get(Key key, CallOption... options) {
         return calls.await(KeyCalls.get(key, calls.options(options)));
     }
 
+    /**
+     * Asynchronous version of {@link #get(String, CallOption...)}.
+     *
+     * @param key the key
+     * @param options overrides of the client's defaults for this call
+     * @return a future that completes with the value and its metadata, or empty if the key does not exist
+     */
     public CompletableFuture<Optional<KeyValue>> getAsync(String key, CallOption... options) {
         return getAsync(Key.of(key), options);
     }
 
+    /**
+     * Asynchronous version of {@link #get(Key, CallOption...)}.
+     *
+     * @param key the key
+     * @param options overrides of the client's defaults for this call
+     * @return a future that completes with the value and its metadata, or empty if the key does not exist
+     */
     public CompletableFuture<Optional<KeyValue>> getAsync(Key key, CallOption... options) {
         return calls.start(KeyCalls.get(key, calls.options(options)));
     }
 
     /**
-     * The key's value and history now, for who has read it before. If it has not changed since, the answer is {@code known} itself, and its
-     * value does not travel again. Otherwise as {@link #get}.
+     * Reads a key again, and transfers its value only if it has changed.
      *
      * <pre>{@code
      * Optional<KeyValue> now = client.refresh(known);
@@ -85,268 +122,784 @@ public final class BalsaClient implements AutoCloseable {
      * }
      * }</pre>
      *
-     * @param known with its value: not from a list {@link ListQuery#withoutValues}
+     * @param known the result of an earlier read that included the value
+     * @param options overrides of the client's defaults for this call
+     * @return {@code known} itself if the key is unchanged, the new entry if it changed, or empty if it was deleted
+     * @throws NotAppliedException if the request fails
      */
     public Optional<KeyValue> refresh(KeyValue known, CallOption... options) {
         return calls.await(KeyCalls.refresh(known, calls.options(options)));
     }
 
+    /**
+     * Asynchronous version of {@link #refresh(KeyValue, CallOption...)}.
+     *
+     * @param known the result of an earlier read that included the value
+     * @param options overrides of the client's defaults for this call
+     * @return a future that completes with {@code known} itself if the key is unchanged, the new entry if it changed,
+     *     or empty if it was deleted
+     */
     public CompletableFuture<Optional<KeyValue>> refreshAsync(KeyValue known, CallOption... options) {
         return calls.start(KeyCalls.refresh(known, calls.options(options)));
     }
 
-    /** Sets the key to the value, whether or not it existed. */
+    /**
+     * Creates or overwrites a key.
+     *
+     * @param key the key
+     * @param value the value
+     * @param options overrides of the client's defaults for this call
+     * @return the key's new version and revisions
+     * @throws NotAppliedException if the write was not applied
+     * @throws UnknownOutcomeException if the write may have been applied
+     */
     public PutResult put(String key, String value, CallOption... options) {
         return calls.await(putCall("put", Key.of(key), utf8(value), Precondition.NONE, options));
     }
 
+    /**
+     * Creates or overwrites a key.
+     *
+     * @param key the key
+     * @param value the value
+     * @param options overrides of the client's defaults for this call
+     * @return the key's new version and revisions
+     * @throws NotAppliedException if the write was not applied
+     * @throws UnknownOutcomeException if the write may have been applied
+     */
     public PutResult put(Key key, byte[] value, CallOption... options) {
         return calls.await(putCall("put", key, copy(value), Precondition.NONE, options));
     }
 
+    /**
+     * Creates or overwrites a key.
+     *
+     * @param key the key
+     * @param value the value
+     * @param options overrides of the client's defaults for this call
+     * @return the key's new version and revisions
+     * @throws NotAppliedException if the write was not applied
+     * @throws UnknownOutcomeException if the write may have been applied
+     */
     public PutResult put(String key, byte[] value, CallOption... options) {
         return put(Key.of(key), value, options);
     }
 
+    /**
+     * Creates or overwrites a key.
+     *
+     * @param key the key
+     * @param value the value
+     * @param options overrides of the client's defaults for this call
+     * @return the key's new version and revisions
+     * @throws NotAppliedException if the write was not applied
+     * @throws UnknownOutcomeException if the write may have been applied
+     */
     public PutResult put(Key key, String value, CallOption... options) {
         return calls.await(putCall("put", key, utf8(value), Precondition.NONE, options));
     }
 
+    /**
+     * Asynchronous version of {@link #put(String, String, CallOption...)}.
+     *
+     * @param key the key
+     * @param value the value
+     * @param options overrides of the client's defaults for this call
+     * @return a future that completes with the key's new version and revisions
+     */
     public CompletableFuture<PutResult> putAsync(String key, String value, CallOption... options) {
         return calls.start(putCall("put", Key.of(key), utf8(value), Precondition.NONE, options));
     }
 
+    /**
+     * Asynchronous version of {@link #put(Key, byte[], CallOption...)}.
+     *
+     * @param key the key
+     * @param value the value
+     * @param options overrides of the client's defaults for this call
+     * @return a future that completes with the key's new version and revisions
+     */
     public CompletableFuture<PutResult> putAsync(Key key, byte[] value, CallOption... options) {
         return calls.start(putCall("put", key, copy(value), Precondition.NONE, options));
     }
 
+    /**
+     * Asynchronous version of {@link #put(String, byte[], CallOption...)}.
+     *
+     * @param key the key
+     * @param value the value
+     * @param options overrides of the client's defaults for this call
+     * @return a future that completes with the key's new version and revisions
+     */
     public CompletableFuture<PutResult> putAsync(String key, byte[] value, CallOption... options) {
         return putAsync(Key.of(key), value, options);
     }
 
+    /**
+     * Asynchronous version of {@link #put(Key, String, CallOption...)}.
+     *
+     * @param key the key
+     * @param value the value
+     * @param options overrides of the client's defaults for this call
+     * @return a future that completes with the key's new version and revisions
+     */
     public CompletableFuture<PutResult> putAsync(Key key, String value, CallOption... options) {
         return calls.start(putCall("put", key, utf8(value), Precondition.NONE, options));
     }
 
-    /** Sets the key only if it does not exist; else {@link PreconditionFailedException}. */
+    /**
+     * Creates a key if it does not exist.
+     *
+     * @param key the key
+     * @param value the value
+     * @param options overrides of the client's defaults for this call
+     * @return the key's version and revisions
+     * @throws PreconditionFailedException if the key already exists
+     * @throws NotAppliedException if the write was not applied
+     * @throws UnknownOutcomeException if the write may have been applied
+     */
     public PutResult create(String key, String value, CallOption... options) {
         return calls.await(putCall("create", Key.of(key), utf8(value), Precondition.ABSENT, options));
     }
 
+    /**
+     * Creates a key if it does not exist.
+     *
+     * @param key the key
+     * @param value the value
+     * @param options overrides of the client's defaults for this call
+     * @return the key's version and revisions
+     * @throws PreconditionFailedException if the key already exists
+     * @throws NotAppliedException if the write was not applied
+     * @throws UnknownOutcomeException if the write may have been applied
+     */
     public PutResult create(Key key, byte[] value, CallOption... options) {
         return calls.await(putCall("create", key, copy(value), Precondition.ABSENT, options));
     }
 
+    /**
+     * Creates a key if it does not exist.
+     *
+     * @param key the key
+     * @param value the value
+     * @param options overrides of the client's defaults for this call
+     * @return the key's version and revisions
+     * @throws PreconditionFailedException if the key already exists
+     * @throws NotAppliedException if the write was not applied
+     * @throws UnknownOutcomeException if the write may have been applied
+     */
     public PutResult create(String key, byte[] value, CallOption... options) {
         return create(Key.of(key), value, options);
     }
 
+    /**
+     * Creates a key if it does not exist.
+     *
+     * @param key the key
+     * @param value the value
+     * @param options overrides of the client's defaults for this call
+     * @return the key's version and revisions
+     * @throws PreconditionFailedException if the key already exists
+     * @throws NotAppliedException if the write was not applied
+     * @throws UnknownOutcomeException if the write may have been applied
+     */
     public PutResult create(Key key, String value, CallOption... options) {
         return calls.await(putCall("create", key, utf8(value), Precondition.ABSENT, options));
     }
 
+    /**
+     * Asynchronous version of {@link #create(String, String, CallOption...)}.
+     *
+     * @param key the key
+     * @param value the value
+     * @param options overrides of the client's defaults for this call
+     * @return a future that completes with the key's version and revisions
+     */
     public CompletableFuture<PutResult> createAsync(String key, String value, CallOption... options) {
         return calls.start(putCall("create", Key.of(key), utf8(value), Precondition.ABSENT, options));
     }
 
+    /**
+     * Asynchronous version of {@link #create(Key, byte[], CallOption...)}.
+     *
+     * @param key the key
+     * @param value the value
+     * @param options overrides of the client's defaults for this call
+     * @return a future that completes with the key's version and revisions
+     */
     public CompletableFuture<PutResult> createAsync(Key key, byte[] value, CallOption... options) {
         return calls.start(putCall("create", key, copy(value), Precondition.ABSENT, options));
     }
 
+    /**
+     * Asynchronous version of {@link #create(String, byte[], CallOption...)}.
+     *
+     * @param key the key
+     * @param value the value
+     * @param options overrides of the client's defaults for this call
+     * @return a future that completes with the key's version and revisions
+     */
     public CompletableFuture<PutResult> createAsync(String key, byte[] value, CallOption... options) {
         return createAsync(Key.of(key), value, options);
     }
 
+    /**
+     * Asynchronous version of {@link #create(Key, String, CallOption...)}.
+     *
+     * @param key the key
+     * @param value the value
+     * @param options overrides of the client's defaults for this call
+     * @return a future that completes with the key's version and revisions
+     */
     public CompletableFuture<PutResult> createAsync(Key key, String value, CallOption... options) {
         return calls.start(putCall("create", key, utf8(value), Precondition.ABSENT, options));
     }
 
-    /** Sets the key only if it exists; else {@link PreconditionFailedException}. */
+    /**
+     * Overwrites a key if it exists.
+     *
+     * @param key the key
+     * @param value the value
+     * @param options overrides of the client's defaults for this call
+     * @return the key's new version and revisions
+     * @throws PreconditionFailedException if the key does not exist
+     * @throws NotAppliedException if the write was not applied
+     * @throws UnknownOutcomeException if the write may have been applied
+     */
     public PutResult update(String key, String value, CallOption... options) {
         return calls.await(putCall("update", Key.of(key), utf8(value), Precondition.PRESENT, options));
     }
 
+    /**
+     * Overwrites a key if it exists.
+     *
+     * @param key the key
+     * @param value the value
+     * @param options overrides of the client's defaults for this call
+     * @return the key's new version and revisions
+     * @throws PreconditionFailedException if the key does not exist
+     * @throws NotAppliedException if the write was not applied
+     * @throws UnknownOutcomeException if the write may have been applied
+     */
     public PutResult update(Key key, byte[] value, CallOption... options) {
         return calls.await(putCall("update", key, copy(value), Precondition.PRESENT, options));
     }
 
+    /**
+     * Overwrites a key if it exists.
+     *
+     * @param key the key
+     * @param value the value
+     * @param options overrides of the client's defaults for this call
+     * @return the key's new version and revisions
+     * @throws PreconditionFailedException if the key does not exist
+     * @throws NotAppliedException if the write was not applied
+     * @throws UnknownOutcomeException if the write may have been applied
+     */
     public PutResult update(String key, byte[] value, CallOption... options) {
         return update(Key.of(key), value, options);
     }
 
+    /**
+     * Overwrites a key if it exists.
+     *
+     * @param key the key
+     * @param value the value
+     * @param options overrides of the client's defaults for this call
+     * @return the key's new version and revisions
+     * @throws PreconditionFailedException if the key does not exist
+     * @throws NotAppliedException if the write was not applied
+     * @throws UnknownOutcomeException if the write may have been applied
+     */
     public PutResult update(Key key, String value, CallOption... options) {
         return calls.await(putCall("update", key, utf8(value), Precondition.PRESENT, options));
     }
 
+    /**
+     * Asynchronous version of {@link #update(String, String, CallOption...)}.
+     *
+     * @param key the key
+     * @param value the value
+     * @param options overrides of the client's defaults for this call
+     * @return a future that completes with the key's new version and revisions
+     */
     public CompletableFuture<PutResult> updateAsync(String key, String value, CallOption... options) {
         return calls.start(putCall("update", Key.of(key), utf8(value), Precondition.PRESENT, options));
     }
 
+    /**
+     * Asynchronous version of {@link #update(Key, byte[], CallOption...)}.
+     *
+     * @param key the key
+     * @param value the value
+     * @param options overrides of the client's defaults for this call
+     * @return a future that completes with the key's new version and revisions
+     */
     public CompletableFuture<PutResult> updateAsync(Key key, byte[] value, CallOption... options) {
         return calls.start(putCall("update", key, copy(value), Precondition.PRESENT, options));
     }
 
+    /**
+     * Asynchronous version of {@link #update(String, byte[], CallOption...)}.
+     *
+     * @param key the key
+     * @param value the value
+     * @param options overrides of the client's defaults for this call
+     * @return a future that completes with the key's new version and revisions
+     */
     public CompletableFuture<PutResult> updateAsync(String key, byte[] value, CallOption... options) {
         return updateAsync(Key.of(key), value, options);
     }
 
+    /**
+     * Asynchronous version of {@link #update(Key, String, CallOption...)}.
+     *
+     * @param key the key
+     * @param value the value
+     * @param options overrides of the client's defaults for this call
+     * @return a future that completes with the key's new version and revisions
+     */
     public CompletableFuture<PutResult> updateAsync(Key key, String value, CallOption... options) {
         return calls.start(putCall("update", key, utf8(value), Precondition.PRESENT, options));
     }
 
-    /** Sets the key only if its {@code modRevision} is this one; else {@link PreconditionFailedException}. */
+    /**
+     * Overwrites a key if it was last modified at the given revision.
+     *
+     * @param key the key
+     * @param value the value
+     * @param modRevision the expected {@link KeyValue#modRevision}, at least 1
+     * @param options overrides of the client's defaults for this call
+     * @return the key's new version and revisions
+     * @throws PreconditionFailedException if the key was modified or deleted
+     * @throws NotAppliedException if the write was not applied
+     * @throws UnknownOutcomeException if the write may have been applied
+     */
     public PutResult compareAndSet(String key, String value, long modRevision, CallOption... options) {
         return calls.await(putCall("compareAndSet", Key.of(key), utf8(value), Precondition.at(modRevision), options));
     }
 
+    /**
+     * Overwrites a key if it was last modified at the given revision.
+     *
+     * @param key the key
+     * @param value the value
+     * @param modRevision the expected {@link KeyValue#modRevision}, at least 1
+     * @param options overrides of the client's defaults for this call
+     * @return the key's new version and revisions
+     * @throws PreconditionFailedException if the key was modified or deleted
+     * @throws NotAppliedException if the write was not applied
+     * @throws UnknownOutcomeException if the write may have been applied
+     */
     public PutResult compareAndSet(Key key, byte[] value, long modRevision, CallOption... options) {
         return calls.await(putCall("compareAndSet", key, copy(value), Precondition.at(modRevision), options));
     }
 
+    /**
+     * Overwrites a key if it was last modified at the given revision.
+     *
+     * @param key the key
+     * @param value the value
+     * @param modRevision the expected {@link KeyValue#modRevision}, at least 1
+     * @param options overrides of the client's defaults for this call
+     * @return the key's new version and revisions
+     * @throws PreconditionFailedException if the key was modified or deleted
+     * @throws NotAppliedException if the write was not applied
+     * @throws UnknownOutcomeException if the write may have been applied
+     */
     public PutResult compareAndSet(String key, byte[] value, long modRevision, CallOption... options) {
         return compareAndSet(Key.of(key), value, modRevision, options);
     }
 
+    /**
+     * Overwrites a key if it was last modified at the given revision.
+     *
+     * @param key the key
+     * @param value the value
+     * @param modRevision the expected {@link KeyValue#modRevision}, at least 1
+     * @param options overrides of the client's defaults for this call
+     * @return the key's new version and revisions
+     * @throws PreconditionFailedException if the key was modified or deleted
+     * @throws NotAppliedException if the write was not applied
+     * @throws UnknownOutcomeException if the write may have been applied
+     */
     public PutResult compareAndSet(Key key, String value, long modRevision, CallOption... options) {
         return calls.await(putCall("compareAndSet", key, utf8(value), Precondition.at(modRevision), options));
     }
 
+    /**
+     * Asynchronous version of {@link #compareAndSet(String, String, long, CallOption...)}.
+     *
+     * @param key the key
+     * @param value the value
+     * @param modRevision the expected {@link KeyValue#modRevision}, at least 1
+     * @param options overrides of the client's defaults for this call
+     * @return a future that completes with the key's new version and revisions
+     */
     public CompletableFuture<PutResult> compareAndSetAsync(
             String key, String value, long modRevision, CallOption... options) {
         return calls.start(putCall("compareAndSet", Key.of(key), utf8(value), Precondition.at(modRevision), options));
     }
 
+    /**
+     * Asynchronous version of {@link #compareAndSet(Key, byte[], long, CallOption...)}.
+     *
+     * @param key the key
+     * @param value the value
+     * @param modRevision the expected {@link KeyValue#modRevision}, at least 1
+     * @param options overrides of the client's defaults for this call
+     * @return a future that completes with the key's new version and revisions
+     */
     public CompletableFuture<PutResult> compareAndSetAsync(
             Key key, byte[] value, long modRevision, CallOption... options) {
         return calls.start(putCall("compareAndSet", key, copy(value), Precondition.at(modRevision), options));
     }
 
+    /**
+     * Asynchronous version of {@link #compareAndSet(String, byte[], long, CallOption...)}.
+     *
+     * @param key the key
+     * @param value the value
+     * @param modRevision the expected {@link KeyValue#modRevision}, at least 1
+     * @param options overrides of the client's defaults for this call
+     * @return a future that completes with the key's new version and revisions
+     */
     public CompletableFuture<PutResult> compareAndSetAsync(
             String key, byte[] value, long modRevision, CallOption... options) {
         return compareAndSetAsync(Key.of(key), value, modRevision, options);
     }
 
+    /**
+     * Asynchronous version of {@link #compareAndSet(Key, String, long, CallOption...)}.
+     *
+     * @param key the key
+     * @param value the value
+     * @param modRevision the expected {@link KeyValue#modRevision}, at least 1
+     * @param options overrides of the client's defaults for this call
+     * @return a future that completes with the key's new version and revisions
+     */
     public CompletableFuture<PutResult> compareAndSetAsync(
             Key key, String value, long modRevision, CallOption... options) {
         return calls.start(putCall("compareAndSet", key, utf8(value), Precondition.at(modRevision), options));
     }
 
-    /** Deletes the key; false when it did not exist. */
+    /**
+     * Deletes a key.
+     *
+     * @param key the key
+     * @param options overrides of the client's defaults for this call
+     * @return whether the key existed
+     * @throws NotAppliedException if the write was not applied
+     * @throws UnknownOutcomeException if the write may have been applied
+     */
     public boolean delete(String key, CallOption... options) {
         return delete(Key.of(key), options);
     }
 
+    /**
+     * Deletes a key.
+     *
+     * @param key the key
+     * @param options overrides of the client's defaults for this call
+     * @return whether the key existed
+     * @throws NotAppliedException if the write was not applied
+     * @throws UnknownOutcomeException if the write may have been applied
+     */
     public boolean delete(Key key, CallOption... options) {
         return calls.await(deleteCall("delete", key, Precondition.NONE, options));
     }
 
+    /**
+     * Asynchronous version of {@link #delete(String, CallOption...)}.
+     *
+     * @param key the key
+     * @param options overrides of the client's defaults for this call
+     * @return a future that reports whether the key existed
+     */
     public CompletableFuture<Boolean> deleteAsync(String key, CallOption... options) {
         return deleteAsync(Key.of(key), options);
     }
 
+    /**
+     * Asynchronous version of {@link #delete(Key, CallOption...)}.
+     *
+     * @param key the key
+     * @param options overrides of the client's defaults for this call
+     * @return a future that reports whether the key existed
+     */
     public CompletableFuture<Boolean> deleteAsync(Key key, CallOption... options) {
         return calls.start(deleteCall("delete", key, Precondition.NONE, options));
     }
 
-    /** Deletes the key only if its {@code modRevision} is this one; else {@link PreconditionFailedException}. */
+    /**
+     * Deletes a key if it was last modified at the given revision.
+     *
+     * @param key the key
+     * @param modRevision the expected {@link KeyValue#modRevision}, at least 1
+     * @param options overrides of the client's defaults for this call
+     * @throws PreconditionFailedException if the key was modified or deleted
+     * @throws NotAppliedException if the write was not applied
+     * @throws UnknownOutcomeException if the write may have been applied
+     */
     public void deleteIf(String key, long modRevision, CallOption... options) {
         deleteIf(Key.of(key), modRevision, options);
     }
 
+    /**
+     * Deletes a key if it was last modified at the given revision.
+     *
+     * @param key the key
+     * @param modRevision the expected {@link KeyValue#modRevision}, at least 1
+     * @param options overrides of the client's defaults for this call
+     * @throws PreconditionFailedException if the key was modified or deleted
+     * @throws NotAppliedException if the write was not applied
+     * @throws UnknownOutcomeException if the write may have been applied
+     */
     public void deleteIf(Key key, long modRevision, CallOption... options) {
         calls.await(deleteCall("deleteIf", key, Precondition.at(modRevision), options));
     }
 
+    /**
+     * Asynchronous version of {@link #deleteIf(String, long, CallOption...)}.
+     *
+     * @param key the key
+     * @param modRevision the expected {@link KeyValue#modRevision}, at least 1
+     * @param options overrides of the client's defaults for this call
+     * @return a future that completes with true once the key is deleted
+     */
     public CompletableFuture<Boolean> deleteIfAsync(String key, long modRevision, CallOption... options) {
         return deleteIfAsync(Key.of(key), modRevision, options);
     }
 
+    /**
+     * Asynchronous version of {@link #deleteIf(Key, long, CallOption...)}.
+     *
+     * @param key the key
+     * @param modRevision the expected {@link KeyValue#modRevision}, at least 1
+     * @param options overrides of the client's defaults for this call
+     * @return a future that completes with true once the key is deleted
+     */
     public CompletableFuture<Boolean> deleteIfAsync(Key key, long modRevision, CallOption... options) {
         return calls.start(deleteCall("deleteIf", key, Precondition.at(modRevision), options));
     }
 
     /**
-     * Deletes every key with this prefix, in one step that either happens or does not, and answers how many there were.
-     * The servers refuse ({@code too_large}) when there are more than one step may delete.
+     * Atomically deletes all keys with a prefix. The call fails with the code {@code too_large} if the number of keys
+     * exceeds the server's limit.
      *
-     * @throws IllegalArgumentException when the prefix is empty: that would delete everything
+     * @param prefix the key prefix
+     * @param options overrides of the client's defaults for this call
+     * @return the number of deleted keys
+     * @throws IllegalArgumentException if the prefix is empty
+     * @throws NotAppliedException if the write was not applied
+     * @throws UnknownOutcomeException if the write may have been applied
      */
     public long deletePrefix(String prefix, CallOption... options) {
         return deletePrefix(prefix(prefix), options);
     }
 
+    /**
+     * Atomically deletes all keys with a prefix.
+     *
+     * @param prefix the key prefix
+     * @param options overrides of the client's defaults for this call
+     * @return the number of deleted keys
+     * @throws NotAppliedException if the write was not applied
+     * @throws UnknownOutcomeException if the write may have been applied
+     * @see #deletePrefix(String, CallOption...)
+     */
     public long deletePrefix(Key prefix, CallOption... options) {
         return calls.await(KeyCalls.deletePrefix(prefix, calls.options(options)));
     }
 
+    /**
+     * Asynchronous version of {@link #deletePrefix(String, CallOption...)}.
+     *
+     * @param prefix the key prefix
+     * @param options overrides of the client's defaults for this call
+     * @return a future that completes with the number of deleted keys
+     */
     public CompletableFuture<Long> deletePrefixAsync(String prefix, CallOption... options) {
         return deletePrefixAsync(prefix(prefix), options);
     }
 
+    /**
+     * Asynchronous version of {@link #deletePrefix(Key, CallOption...)}.
+     *
+     * @param prefix the key prefix
+     * @param options overrides of the client's defaults for this call
+     * @return a future that completes with the number of deleted keys
+     */
     public CompletableFuture<Long> deletePrefixAsync(Key prefix, CallOption... options) {
         return calls.start(KeyCalls.deletePrefix(prefix, calls.options(options)));
     }
 
     /**
-     * Does a transaction, once, whatever happens: it goes under an {@code Idempotency-Key} and is repeated after an unknown
-     * outcome until the deadline. That a condition did not hold is no failure, see {@link TxnResult#succeeded}.
+     * Executes a transaction atomically. The client adds an idempotency key and retries until the deadline, so the
+     * transaction is applied at most once. A false condition does not cause an exception: check
+     * {@link TxnResult#succeeded}.
+     *
+     * @param txn the transaction
+     * @param options overrides of the client's defaults for this call
+     * @return the results of the executed branch
+     * @throws NotAppliedException if the write was not applied
+     * @throws UnknownOutcomeException if the write may have been applied
      */
     public TxnResult commit(Txn txn, CallOption... options) {
         return calls.await(TxnCalls.commit(txn, calls.options(options)));
     }
 
+    /**
+     * Asynchronous version of {@link #commit(Txn, CallOption...)}.
+     *
+     * @param txn the transaction
+     * @param options overrides of the client's defaults for this call
+     * @return a future that completes with the results of the executed branch
+     */
     public CompletableFuture<TxnResult> commitAsync(Txn txn, CallOption... options) {
         return calls.start(TxnCalls.commit(txn, calls.options(options)));
     }
 
     /**
-     * Creates a key of its own for the value: {@code prefix} and the revision in 20 digits, so the keys of one prefix are in the
-     * order of their appends. Done once, like {@link #commit}.
+     * Stores a value under a new sequential key. The key is the prefix followed by the revision as 20 digits, so keys
+     * sort in creation order. Like {@link #commit}, an append is applied at most once.
+     *
+     * @param prefix the key prefix
+     * @param value the value
+     * @param options overrides of the client's defaults for this call
+     * @return the new key and its revision
+     * @throws NotAppliedException if the write was not applied
+     * @throws UnknownOutcomeException if the write may have been applied
      */
     public AppendResult append(String prefix, String value, CallOption... options) {
         return calls.await(TxnCalls.append(prefix(prefix), utf8(value), calls.options(options)));
     }
 
+    /**
+     * Stores a value under a new sequential key.
+     *
+     * @param prefix the key prefix
+     * @param value the value
+     * @param options overrides of the client's defaults for this call
+     * @return the new key and its revision
+     * @throws NotAppliedException if the write was not applied
+     * @throws UnknownOutcomeException if the write may have been applied
+     * @see #append(String, String, CallOption...)
+     */
     public AppendResult append(Key prefix, byte[] value, CallOption... options) {
         return calls.await(TxnCalls.append(prefix, copy(value), calls.options(options)));
     }
 
+    /**
+     * Stores a value under a new sequential key.
+     *
+     * @param prefix the key prefix
+     * @param value the value
+     * @param options overrides of the client's defaults for this call
+     * @return the new key and its revision
+     * @throws NotAppliedException if the write was not applied
+     * @throws UnknownOutcomeException if the write may have been applied
+     * @see #append(String, String, CallOption...)
+     */
     public AppendResult append(String prefix, byte[] value, CallOption... options) {
         return append(prefix(prefix), value, options);
     }
 
+    /**
+     * Stores a value under a new sequential key.
+     *
+     * @param prefix the key prefix
+     * @param value the value
+     * @param options overrides of the client's defaults for this call
+     * @return the new key and its revision
+     * @throws NotAppliedException if the write was not applied
+     * @throws UnknownOutcomeException if the write may have been applied
+     * @see #append(String, String, CallOption...)
+     */
     public AppendResult append(Key prefix, String value, CallOption... options) {
         return calls.await(TxnCalls.append(prefix, utf8(value), calls.options(options)));
     }
 
+    /**
+     * Asynchronous version of {@link #append(String, String, CallOption...)}.
+     *
+     * @param prefix the key prefix
+     * @param value the value
+     * @param options overrides of the client's defaults for this call
+     * @return a future that completes with the new key and its revision
+     */
     public CompletableFuture<AppendResult> appendAsync(String prefix, String value, CallOption... options) {
         return calls.start(TxnCalls.append(prefix(prefix), utf8(value), calls.options(options)));
     }
 
+    /**
+     * Asynchronous version of {@link #append(Key, byte[], CallOption...)}.
+     *
+     * @param prefix the key prefix
+     * @param value the value
+     * @param options overrides of the client's defaults for this call
+     * @return a future that completes with the new key and its revision
+     */
     public CompletableFuture<AppendResult> appendAsync(Key prefix, byte[] value, CallOption... options) {
         return calls.start(TxnCalls.append(prefix, copy(value), calls.options(options)));
     }
 
+    /**
+     * Asynchronous version of {@link #append(String, byte[], CallOption...)}.
+     *
+     * @param prefix the key prefix
+     * @param value the value
+     * @param options overrides of the client's defaults for this call
+     * @return a future that completes with the new key and its revision
+     */
     public CompletableFuture<AppendResult> appendAsync(String prefix, byte[] value, CallOption... options) {
         return appendAsync(prefix(prefix), value, options);
     }
 
+    /**
+     * Asynchronous version of {@link #append(Key, String, CallOption...)}.
+     *
+     * @param prefix the key prefix
+     * @param value the value
+     * @param options overrides of the client's defaults for this call
+     * @return a future that completes with the new key and its revision
+     */
     public CompletableFuture<AppendResult> appendAsync(Key prefix, String value, CallOption... options) {
         return calls.start(TxnCalls.append(prefix, utf8(value), calls.options(options)));
     }
 
-    /** One page; {@link Page#cursor} leads to the next. */
+    /**
+     * Reads one page of keys.
+     *
+     * @param query the keys to select
+     * @param options overrides of the client's defaults for this call
+     * @return the page, with a cursor if more keys follow
+     * @throws NotAppliedException if the request fails
+     */
     public Page listPage(ListQuery query, CallOption... options) {
         return calls.await(KeyCalls.page(query, calls.options(options)));
     }
 
+    /**
+     * Asynchronous version of {@link #listPage(ListQuery, CallOption...)}.
+     *
+     * @param query the keys to select
+     * @param options overrides of the client's defaults for this call
+     * @return a future that completes with the page, with a cursor if more keys follow
+     */
     public CompletableFuture<Page> listPageAsync(ListQuery query, CallOption... options) {
         return calls.start(KeyCalls.page(query, calls.options(options)));
     }
 
     /**
-     * Every item, fetched a page at a time as the stream is read; each page is a call of its own with its own deadline.
-     * Keys that change meanwhile may be seen in their old or new state; a key that exists all the time is seen once.
+     * Lists keys, fetching further pages as the stream is consumed. Each page is a separate call with its own deadline,
+     * so the result is not a snapshot: a key that changes may appear in its old or new state. A key that exists
+     * throughout appears exactly once.
+     *
+     * @param query the keys to select
+     * @param options overrides of the client's defaults for this call
+     * @return a stream of the matching entries
+     * @throws NotAppliedException if a page cannot be read; consuming the stream can also throw it
      */
     public Stream<KeyValue> list(ListQuery query, CallOption... options) {
         return Stream.iterate(
@@ -356,69 +909,140 @@ public final class BalsaClient implements AutoCloseable {
                 .flatMap(page -> page.items().stream());
     }
 
-    /** How many keys the query's prefix or range holds; its other parts do not matter here. */
+    /**
+     * Counts the keys in the query's prefix or range. The other settings of the query are ignored.
+     *
+     * @param query the keys to select
+     * @param options overrides of the client's defaults for this call
+     * @return the number of keys
+     * @throws NotAppliedException if the request fails
+     */
     public KeyCount count(ListQuery query, CallOption... options) {
         return calls.await(KeyCalls.count(query, calls.options(options)));
     }
 
+    /**
+     * Asynchronous version of {@link #count(ListQuery, CallOption...)}.
+     *
+     * @param query the keys to select
+     * @param options overrides of the client's defaults for this call
+     * @return a future that completes with the number of keys
+     */
     public CompletableFuture<KeyCount> countAsync(ListQuery query, CallOption... options) {
         return calls.start(KeyCalls.count(query, calls.options(options)));
     }
 
-    /** The number that is kept under this key. Asks nothing yet. */
+    /**
+     * Returns an atomic counter that is stored under a key. This method sends no request.
+     *
+     * @param key the key
+     * @return the counter
+     */
     public Counter counter(String key) {
         return counter(Key.of(key));
     }
 
+    /**
+     * Returns an atomic counter that is stored under a key.
+     *
+     * @param key the key
+     * @return the counter
+     * @see #counter(String)
+     */
     public Counter counter(Key key) {
         return new Counter(this, key);
     }
 
-    /** Keys whose values are objects, as {@code codec} reads and writes them. Asks nothing yet. */
+    /**
+     * Returns a view of the store that converts values to and from objects. This method sends no request.
+     *
+     * @param <T> the type of the values
+     * @param codec the codec for the values
+     * @return the typed view
+     */
     public <T> TypedKeys<T> typed(Codec<T> codec) {
         return new TypedKeys<>(this, codec);
     }
 
     /**
-     * Tells the listener of each change of these keys: in the order of their revisions, each once, and a revision always whole.
+     * Watches keys for changes. The listener receives each revision once, complete and in order.
      *
-     * <p>It goes on until {@link Watch#close}, or that of this client. Whatever ends a connection, it goes on at another server where it
-     * was. What can no longer be told is never passed over in silence: see {@link WatchListener#reset}.
+     * <p>The watch runs until it is closed, the client is closed, or access is denied. After a connection failure, it
+     * resumes on another server. If the missed changes are no longer available, it calls {@link WatchListener#reset}.
      *
-     * <p>The watch sees every write made after this method returns. To that end it waits until a server has started the watch, unless {@link
-     * Watched#from} gives the starting point. It returns earlier if all servers have failed, the client's deadline has passed, the thread is
-     * interrupted, or it is the client's I/O or timer thread. The watch then starts in the background, with {@code reset(0)}.
+     * <p>The watch sees every write made after this method returns. To guarantee this, the method waits until a server
+     * has started the watch, unless {@link Watched#from} sets the starting point. It returns earlier if all servers
+     * have failed, the client's deadline has passed, the thread is interrupted, or it is called on the client's I/O or
+     * timer thread. The watch then starts in the background and begins with {@code reset(0)}.
      *
      * <pre>{@code
      * Watch watch = client.watch(Watched.prefix("app/"), changes -> System.out.println(changes));
      * }</pre>
+     *
+     * @param what the keys to watch, and the starting point
+     * @param listener the listener to notify
+     * @return the watch, which the caller must close
+     * @throws NotAppliedException if the client is closed
      */
     public Watch watch(Watched what, WatchListener listener) {
         Duration wait = calls.mustNotBlock() ? Duration.ZERO : calls.options().deadline();
         return calls.watches().openAndWait(what, listener, wait);
     }
 
-    /** Like {@link #watch}, without blocking: the future completes when that would return. Cancelling it closes the watch. */
+    /**
+     * Starts a watch without blocking. Cancelling the future closes the watch.
+     *
+     * @param what the keys to watch, and the starting point
+     * @param listener the listener to notify
+     * @return a future that completes when {@link #watch} would return
+     */
     public CompletableFuture<Watch> watchAsync(Watched what, WatchListener listener) {
         return calls.watches().openAsync(what, listener, calls.options().deadline());
     }
 
     /**
-     * A copy in memory of all keys with this prefix, which follows the store until it is closed. It is there when this returns; if no server
-     * gives it within the deadline, {@link NotAppliedException}.
+     * Loads all keys with a prefix into an in-memory cache. A watch keeps the cache up to date until it is closed.
+     *
+     * @param prefix the key prefix
+     * @param options overrides of the client's defaults for this call
+     * @return the loaded cache, which the caller must close
+     * @throws NotAppliedException if access is denied or the keys cannot be loaded within the deadline
      */
     public CachedPrefix cached(String prefix, CallOption... options) {
         return calls.await("cached", () -> cachedAsync(prefix, options));
     }
 
+    /**
+     * Loads all keys with a prefix into an in-memory cache.
+     *
+     * @param prefix the key prefix
+     * @param options overrides of the client's defaults for this call
+     * @return the loaded cache, which the caller must close
+     * @throws NotAppliedException if access is denied or the keys cannot be loaded within the deadline
+     * @see #cached(String, CallOption...)
+     */
     public CachedPrefix cached(Key prefix, CallOption... options) {
         return calls.await("cached", () -> cachedAsync(prefix, options));
     }
 
+    /**
+     * Asynchronous version of {@link #cached(String, CallOption...)}.
+     *
+     * @param prefix the key prefix
+     * @param options overrides of the client's defaults for this call
+     * @return a future that completes with the loaded cache, which the caller must close
+     */
     public CompletableFuture<CachedPrefix> cachedAsync(String prefix, CallOption... options) {
         return cachedAsync(Watched.prefix(prefix), options);
     }
 
+    /**
+     * Asynchronous version of {@link #cached(Key, CallOption...)}.
+     *
+     * @param prefix the key prefix
+     * @param options overrides of the client's defaults for this call
+     * @return a future that completes with the loaded cache, which the caller must close
+     */
     public CompletableFuture<CachedPrefix> cachedAsync(Key prefix, CallOption... options) {
         return cachedAsync(Watched.prefix(prefix), options);
     }
@@ -428,193 +1052,428 @@ public final class BalsaClient implements AutoCloseable {
     }
 
     /**
-     * Makes a lease and keeps it alive until it is closed, for keys that end with it: {@link CallOption#lease}. It is there within half of
-     * its ttl, or not at all.
+     * Creates a lease and renews it until it is closed. Use {@link CallOption#lease(Lease)} to attach keys to it. The
+     * lease is lost if no renewal succeeds for two thirds of the TTL. The deadline of this call is at most half of the
+     * TTL.
      *
-     * @param ttl from 1 s to 365 days: how long the keys outlive this program if it is killed. It may be cut off from the servers for two
-     *     thirds of that
+     * @param ttl the time to live (TTL) after each renewal, from 1 second to 365 days
+     * @param options overrides of the client's defaults for this call
+     * @return the lease, which the caller must close
+     * @throws IllegalArgumentException if the TTL is out of range
+     * @throws NotAppliedException if the write was not applied
+     * @throws UnknownOutcomeException if the write may have been applied
      */
     public Lease lease(Duration ttl, CallOption... options) {
         return calls.leases().grant(ttl, calls.options(options));
     }
 
+    /**
+     * Asynchronous version of {@link #lease(Duration, CallOption...)}.
+     *
+     * @param ttl the time to live (TTL) after each renewal, from 1 second to 365 days
+     * @param options overrides of the client's defaults for this call
+     * @return a future that completes with the lease, which the caller must close
+     */
     public CompletableFuture<Lease> leaseAsync(Duration ttl, CallOption... options) {
         return calls.leases().grantAsync(ttl, calls.options(options));
     }
 
-    /** Keeps alive a lease that exists, whoever made it; {@link NotAppliedException} with {@code lease_not_found} if it is over. */
+    /**
+     * Starts renewing an existing lease, which another client may have created.
+     *
+     * @param lease the lease ID
+     * @param options overrides of the client's defaults for this call
+     * @return a handle that revokes the lease when it is closed
+     * @throws NotAppliedException if the request fails; the code is {@code lease_not_found} if the lease no longer
+     *     exists
+     */
     public Lease keepAlive(long lease, CallOption... options) {
         return calls.leases().adopt(lease, calls.options(options));
     }
 
+    /**
+     * Asynchronous version of {@link #keepAlive(long, CallOption...)}.
+     *
+     * @param lease the lease ID
+     * @param options overrides of the client's defaults for this call
+     * @return a future that completes with a handle that revokes the lease when it is closed
+     */
     public CompletableFuture<Lease> keepAliveAsync(long lease, CallOption... options) {
         return calls.leases().adoptAsync(lease, calls.options(options));
     }
 
-    /** What the servers know of a lease; {@code lease_not_found} if it is over. */
+    /**
+     * Reads the state of a lease.
+     *
+     * @param lease the lease ID
+     * @param options overrides of the client's defaults for this call
+     * @return the TTL, the remaining time and the number of attached keys
+     * @throws NotAppliedException if the request fails; the code is {@code lease_not_found} if the lease no longer
+     *     exists
+     */
     public LeaseInfo leaseInfo(long lease, CallOption... options) {
         return calls.await(LeaseCalls.info(lease, calls.options(options)));
     }
 
+    /**
+     * Asynchronous version of {@link #leaseInfo(long, CallOption...)}.
+     *
+     * @param lease the lease ID
+     * @param options overrides of the client's defaults for this call
+     * @return a future that completes with the TTL, the remaining time and the number of attached keys
+     */
     public CompletableFuture<LeaseInfo> leaseInfoAsync(long lease, CallOption... options) {
         return calls.start(LeaseCalls.info(lease, calls.options(options)));
     }
 
     /**
-     * Returns a page of up to 1,000 leases, including those of locks and of keys with a ttl. Only operators see other users' leases.
+     * Lists leases, including those of locks and of keys with a TTL. Only operators see other users' leases.
      *
-     * @param cursor null for the first page, then {@link LeasePage#cursor} until that is null
+     * @param cursor null for the first page, or the previous page's {@link LeasePage#cursor}
+     * @param options overrides of the client's defaults for this call
+     * @return a page of up to 1,000 leases
+     * @throws NotAppliedException if the request fails
      */
     public LeasePage listLeases(@Nullable String cursor, CallOption... options) {
         return calls.await(LeaseCalls.list(cursor, calls.options(options)));
     }
 
+    /**
+     * Asynchronous version of {@link #listLeases(String, CallOption...)}.
+     *
+     * @param cursor null for the first page, or the previous page's {@link LeasePage#cursor}
+     * @param options overrides of the client's defaults for this call
+     * @return a future that completes with a page of up to 1,000 leases
+     */
     public CompletableFuture<LeasePage> listLeasesAsync(@Nullable String cursor, CallOption... options) {
         return calls.start(LeaseCalls.list(cursor, calls.options(options)));
     }
 
-    /** Ends a lease, whoever made it, and answers how many keys ended with it; {@code lease_not_found} if it was over. */
+    /**
+     * Revokes a lease and deletes its keys.
+     *
+     * @param lease the lease ID
+     * @param options overrides of the client's defaults for this call
+     * @return the number of deleted keys
+     * @throws NotAppliedException if the request fails; the code is {@code lease_not_found} if the lease no longer
+     *     exists
+     * @throws UnknownOutcomeException if the write may have been applied
+     */
     public long endLease(long lease, CallOption... options) {
         return calls.await(LeaseCalls.end(lease, calls.options(options)));
     }
 
+    /**
+     * Asynchronous version of {@link #endLease(long, CallOption...)}.
+     *
+     * @param lease the lease ID
+     * @param options overrides of the client's defaults for this call
+     * @return a future that completes with the number of deleted keys
+     */
     public CompletableFuture<Long> endLeaseAsync(long lease, CallOption... options) {
         return calls.start(LeaseCalls.end(lease, calls.options(options)));
     }
 
-    /** The lock of this name. Asks nothing yet. */
+    /**
+     * Returns a distributed lock without acquiring it.
+     *
+     * @param name the lock name
+     * @return the lock
+     */
     public DistributedLock lock(String name) {
         return new DistributedLock(
                 calls, Key.of(Objects.requireNonNull(name, "name is null")).toString());
     }
 
-    /** The locks that are held whose names begin with {@code prefix}, by name; the first 1,000 of them. */
+    /**
+     * Lists the locks that are currently held.
+     *
+     * @param prefix the prefix of the lock names, or an empty string for all locks
+     * @param options overrides of the client's defaults for this call
+     * @return the holders of the first 1,000 locks, sorted by lock name
+     * @throws NotAppliedException if the request fails
+     */
     public List<Holder> locks(String prefix, CallOption... options) {
         return calls.await(LockCalls.holders(prefix, calls.options(options)));
     }
 
+    /**
+     * Asynchronous version of {@link #locks(String, CallOption...)}.
+     *
+     * @param prefix the prefix of the lock names, or an empty string for all locks
+     * @param options overrides of the client's defaults for this call
+     * @return a future that completes with the holders of the first 1,000 locks, sorted by lock name
+     */
     public CompletableFuture<List<Holder>> locksAsync(String prefix, CallOption... options) {
         return calls.start(LockCalls.holders(prefix, calls.options(options)));
     }
 
-    /** Returns a distributed semaphore. All its users must give the same number of permits. Sends no request. */
+    /**
+     * Returns a distributed semaphore with the given number of permits. This method sends no request.
+     *
+     * @param name the semaphore name
+     * @param permits the number of permits, which must be the same for all clients
+     * @return the semaphore
+     * @throws IllegalArgumentException if the number of permits is less than 1
+     */
     public Semaphore semaphore(String name, int permits) {
         return new Semaphore(calls, name, permits);
     }
 
-    /** Where {@code parties} wait for each other, at most 100. Asks nothing yet. */
+    /**
+     * Returns a distributed barrier for the given number of parties. This method sends no request.
+     *
+     * @param name the barrier name
+     * @param parties the number of parties, which must be the same for all clients
+     * @return the barrier
+     * @throws IllegalArgumentException if the number of parties is not between 1 and 100
+     */
     public Barrier barrier(String name, int parties) {
         return new Barrier(calls, name, parties);
     }
 
     /**
-     * Makes this program a candidate for leadership, until the election is closed.
+     * Joins a leader election as a candidate.
      *
-     * @param name of the election, which is the lock of that name
-     * @param value what the others see of this program when it leads, like its address
-     * @param work runs while it leads
+     * @param name the election name, which is also the name of the underlying lock
+     * @param value the value to publish while this process is the leader, such as its address
+     * @param work the task to run while this process is the leader
+     * @return the election; close it to resign and leave
+     * @throws NotAppliedException if the client is closed
      */
     public LeaderElection elect(String name, String value, Leadership work) {
         return lock(name).value(value).elect(work);
     }
 
-    /** The members of the cluster and who leads it, as one of the servers sees it. */
+    /**
+     * Reads the cluster's members, leader and health.
+     *
+     * @param options overrides of the client's defaults for this call
+     * @return the status as reported by one server
+     * @throws NotAppliedException if the request fails
+     */
     public ClusterStatus cluster(CallOption... options) {
         return calls.await(MemberCalls.cluster(calls.options(options)));
     }
 
+    /**
+     * Asynchronous version of {@link #cluster(CallOption...)}.
+     *
+     * @param options overrides of the client's defaults for this call
+     * @return a future that completes with the status as reported by one server
+     */
     public CompletableFuture<ClusterStatus> clusterAsync(CallOption... options) {
         return calls.start(MemberCalls.cluster(calls.options(options)));
     }
 
-    /** The last {@code limit} elections, at most 1,000, as the servers that can be reached remember them. */
+    /**
+     * Reads the recent Raft elections from all reachable servers.
+     *
+     * @param limit the maximum number of elections, up to 1,000
+     * @param options overrides of the client's defaults for this call
+     * @return the election history, newest first
+     * @throws NotAppliedException if the request fails
+     */
     public Elections elections(int limit, CallOption... options) {
         return calls.await(ElectionCalls.last(limit, calls.options(options)));
     }
 
+    /**
+     * Asynchronous version of {@link #elections(int, CallOption...)}.
+     *
+     * @param limit the maximum number of elections, up to 1,000
+     * @param options overrides of the client's defaults for this call
+     * @return a future that completes with the election history, newest first
+     */
     public CompletableFuture<Elections> electionsAsync(int limit, CallOption... options) {
         return calls.start(ElectionCalls.last(limit, calls.options(options)));
     }
 
-    /** One term's election, with its votes; a term that nobody remembers fails with {@code not_found}. */
+    /**
+     * Reads the Raft election of one term, including its votes.
+     *
+     * @param term the Raft term
+     * @param options overrides of the client's defaults for this call
+     * @return a history that contains only this election
+     * @throws NotAppliedException if the request fails; the code is {@code not_found} if no server has a record of the
+     *     term
+     */
     public Elections election(long term, CallOption... options) {
         return calls.await(ElectionCalls.of(term, calls.options(options)));
     }
 
+    /**
+     * Asynchronous version of {@link #election(long, CallOption...)}.
+     *
+     * @param term the Raft term
+     * @param options overrides of the client's defaults for this call
+     * @return a future that completes with a history that contains only this election
+     */
     public CompletableFuture<Elections> electionAsync(long term, CallOption... options) {
         return calls.start(ElectionCalls.of(term, calls.options(options)));
     }
 
     /**
-     * What one server says of itself. Asks no other, so a server that is down takes the whole deadline.
+     * Reads the status of one server. If that server is down, the call retries until its deadline.
      *
-     * @param endpoint {@code http://host:port} or {@code https://host:port}; need not be among the client's own
+     * @param endpoint the server's URL, which need not be one of the configured endpoints
+     * @param options overrides of the client's defaults for this call
+     * @return the server's status
+     * @throws NotAppliedException if the request fails
      */
     public ServerStatus status(String endpoint, CallOption... options) {
         return calls.awaitFrom(Endpoint.parse(endpoint), MemberCalls.status(calls.options(options)));
     }
 
+    /**
+     * Asynchronous version of {@link #status(String, CallOption...)}.
+     *
+     * @param endpoint the server's URL, which need not be one of the configured endpoints
+     * @param options overrides of the client's defaults for this call
+     * @return a future that completes with the server's status
+     */
     public CompletableFuture<ServerStatus> statusAsync(String endpoint, CallOption... options) {
         return calls.startFrom(Endpoint.parse(endpoint), MemberCalls.status(calls.options(options)));
     }
 
     /**
-     * Takes a server in, as a learner that is promoted once it has caught up. The leader dials it first and refuses ({@code
-     * member_unusable}) when it is not there, not empty, or of another cluster.
+     * Adds a server to the cluster as a learner, which can be promoted automatically once it has caught up. The call
+     * fails with the code {@code member_unusable} if the server is unreachable, is not empty, or belongs to another
+     * cluster.
+     *
+     * @param member the server to add
+     * @param options overrides of the client's defaults for this call
+     * @return the cluster status after the change
+     * @throws PreconditionFailedException if the membership revision does not match
+     * @throws NotAppliedException if the write was not applied
+     * @throws UnknownOutcomeException if the write may have been applied
      */
     public ClusterStatus addMember(NewMember member, CallOption... options) {
         return calls.await(MemberCalls.add(member, calls.options(options)));
     }
 
+    /**
+     * Asynchronous version of {@link #addMember(NewMember, CallOption...)}.
+     *
+     * @param member the server to add
+     * @param options overrides of the client's defaults for this call
+     * @return a future that completes with the cluster status after the change
+     */
     public CompletableFuture<ClusterStatus> addMemberAsync(NewMember member, CallOption... options) {
         return calls.start(MemberCalls.add(member, calls.options(options)));
     }
 
-    /** The same with each part of {@link NewMember} by itself. */
+    /**
+     * Adds a server to the cluster as a learner, which can be promoted automatically once it has caught up.
+     *
+     * @param id the server ID, such as {@code n4}
+     * @param raftAddress the server's Raft address, as {@code host:port}
+     * @param promote whether the server becomes a voter once it has caught up
+     * @param revision the expected {@link ClusterStatus#membershipRevision}, or null to skip the check
+     * @param options overrides of the client's defaults for this call
+     * @return the cluster status after the change
+     * @throws PreconditionFailedException if the membership revision does not match
+     * @throws NotAppliedException if the write was not applied
+     * @throws UnknownOutcomeException if the write may have been applied
+     * @see #addMember(NewMember, CallOption...)
+     */
     public ClusterStatus addMember(
             String id, String raftAddress, boolean promote, @Nullable Long revision, CallOption... options) {
         return addMember(new NewMember(id, raftAddress, promote, revision), options);
     }
 
-    /** Lets a server go; refused ({@code quorum_at_risk}) when too few voters that live would be left. */
+    /**
+     * Removes a server from the cluster. The call fails with the code {@code quorum_at_risk} if too few live voters
+     * would remain.
+     *
+     * @param id the server ID, such as {@code n4}
+     * @param revision the expected {@link ClusterStatus#membershipRevision}, or null to skip the check
+     * @param options overrides of the client's defaults for this call
+     * @return the cluster status after the change
+     * @throws PreconditionFailedException if the membership revision does not match
+     * @throws NotAppliedException if the write was not applied
+     * @throws UnknownOutcomeException if the write may have been applied
+     */
     public ClusterStatus removeMember(String id, @Nullable Long revision, CallOption... options) {
         return calls.await(MemberCalls.remove(id, revision, calls.options(options)));
     }
 
+    /**
+     * Asynchronous version of {@link #removeMember(String, Long, CallOption...)}.
+     *
+     * @param id the server ID, such as {@code n4}
+     * @param revision the expected {@link ClusterStatus#membershipRevision}, or null to skip the check
+     * @param options overrides of the client's defaults for this call
+     * @return a future that completes with the cluster status after the change
+     */
     public CompletableFuture<ClusterStatus> removeMemberAsync(
             String id, @Nullable Long revision, CallOption... options) {
         return calls.start(MemberCalls.remove(id, revision, calls.options(options)));
     }
 
-    /** Makes a learner a voter; refused ({@code not_caught_up}) while it lacks too much. */
+    /**
+     * Promotes a learner to a voter. The call fails with the code {@code not_caught_up} if the learner lags too far
+     * behind the leader.
+     *
+     * @param id the server ID, such as {@code n4}
+     * @param revision the expected {@link ClusterStatus#membershipRevision}, or null to skip the check
+     * @param options overrides of the client's defaults for this call
+     * @return the cluster status after the change
+     * @throws PreconditionFailedException if the membership revision does not match
+     * @throws NotAppliedException if the write was not applied
+     * @throws UnknownOutcomeException if the write may have been applied
+     */
     public ClusterStatus promoteMember(String id, @Nullable Long revision, CallOption... options) {
         return calls.await(MemberCalls.promote(id, revision, calls.options(options)));
     }
 
+    /**
+     * Asynchronous version of {@link #promoteMember(String, Long, CallOption...)}.
+     *
+     * @param id the server ID, such as {@code n4}
+     * @param revision the expected {@link ClusterStatus#membershipRevision}, or null to skip the check
+     * @param options overrides of the client's defaults for this call
+     * @return a future that completes with the cluster status after the change
+     */
     public CompletableFuture<ClusterStatus> promoteMemberAsync(
             String id, @Nullable Long revision, CallOption... options) {
         return calls.start(MemberCalls.promote(id, revision, calls.options(options)));
     }
 
     /**
-     * Hands leadership over, and answers who leads then.
+     * Transfers Raft leadership to another server.
      *
-     * @param target null: whoever has caught up best
+     * @param target the ID of the new leader, or null for the most up-to-date follower
+     * @param options overrides of the client's defaults for this call
+     * @return the ID of the new leader
+     * @throws NotAppliedException if the write was not applied
+     * @throws UnknownOutcomeException if the write may have been applied
      */
     public String transferLeadership(@Nullable String target, CallOption... options) {
         return calls.await(MemberCalls.transfer(target, calls.options(options)));
     }
 
+    /**
+     * Asynchronous version of {@link #transferLeadership(String, CallOption...)}.
+     *
+     * @param target the ID of the new leader, or null for the most up-to-date follower
+     * @param options overrides of the client's defaults for this call
+     * @return a future that completes with the ID of the new leader
+     */
     public CompletableFuture<String> transferLeadershipAsync(@Nullable String target, CallOption... options) {
         return calls.start(MemberCalls.transfer(target, calls.options(options)));
     }
 
     /**
-     * Writes a backup of everything to {@code out}, from any server; {@code balsa restore} makes a new cluster of it. Whatever was
-     * acknowledged before the call is in it. Blocks until it is whole, and fails if it is cut off: use nothing of it then.
+     * Downloads a backup of the entire store, and blocks until it is complete. The backup contains every write that was
+     * acknowledged before the call. Use {@code balsa restore} to create a cluster from it. If this method fails,
+     * discard the partial output.
      *
-     * @return how many bytes it has
-     * @throws IOException when {@code out} fails
+     * @param out the destination, which this method does not close
+     * @return the size of the backup in bytes
+     * @throws NotAppliedException if access is denied, no server provides a backup, or the download breaks off
+     * @throws IOException if writing to {@code out} fails
+     * @throws InterruptedException if the thread is interrupted
      */
     public long backup(OutputStream out) throws IOException, InterruptedException {
         Operation<?> operation = Operation.read("backup", RequestTarget.path("/v1/snapshot"), reply -> "");
@@ -622,17 +1481,18 @@ public final class BalsaClient implements AutoCloseable {
         return calls.download(call, Objects.requireNonNull(out, "out is null"));
     }
 
-    /** Who may do what. Asks nothing yet. */
+    /** {@return the API for managing authentication, roles, users and tokens} */
     public Access access() {
         return new Access(calls);
     }
 
     /**
-     * Ends all calls, waits, watches and elections, and frees threads and connections. Waiting and later calls fail with {@code closed}.
-     * Leases, locks and permits that are still held are reported as lost, and expire with their ttl.
+     * Stops all calls, waits, watches and elections, and releases threads and connections. Pending and later calls fail
+     * with the code {@code closed}. Leases, locks and permits that are still held are reported as lost, and expire
+     * after their TTL.
      *
-     * <p>Waits for queue entries and closed leases to be removed from the servers, even if the thread is interrupted: for at most a fifth of
-     * the client's deadline, within 1 to 5 s.
+     * <p>This method waits until queue entries and closed leases are removed from the servers, even if the thread is
+     * interrupted. The wait is limited to a fifth of the client's deadline, clamped to between 1 and 5 seconds.
      */
     @Override
     public void close() {

@@ -5,15 +5,16 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A call that did not succeed. The subclass says what may be concluded: {@link NotAppliedException} or
- * {@link UnknownOutcomeException}. The message is one line and names the endpoints that were tried.
+ * Thrown when a call fails. The subclass, {@link NotAppliedException} or {@link UnknownOutcomeException}, indicates
+ * whether a write may have taken effect. The message is a single line that lists the endpoints tried.
  */
 public abstract sealed class BalsaException extends RuntimeException
         permits NotAppliedException, UnknownOutcomeException {
     private static final long serialVersionUID = 1L;
 
+    /** The error code. */
     private final String code;
-    /** Null in one that was written by a client which left them out. */
+    /** The endpoints tried, or null if an older client serialized this exception. */
     private final Attempt @Nullable [] attempts;
 
     BalsaException(String code, String message, List<Attempt> attempts, @Nullable Throwable cause) {
@@ -23,15 +24,18 @@ public abstract sealed class BalsaException extends RuntimeException
     }
 
     /**
-     * The reason for a program: the server's {@code code} ({@code no_leader}, {@code too_large} …), or one of the
-     * client's own: {@code deadline}, {@code unreachable}, {@code tls_failed}, {@code bad_answer}, {@code interrupted}, {@code closed}, {@code lease_lost},
-     * {@code barrier_closed}, {@code count_mismatch}.
+     * Returns the machine-readable error code. It is either a server code, such as {@code no_leader}, or a client code,
+     * such as {@code deadline}, {@code no_answer}, {@code leader_changed}, {@code tls_failed}, {@code bad_answer},
+     * {@code client_busy}, {@code interrupted}, {@code closed}, {@code lease_lost}, {@code barrier_closed} or
+     * {@code count_mismatch}.
+     *
+     * @return the error code
      */
     public String code() {
         return code;
     }
 
-    /** Every endpoint that was tried, in the order of the first try; empty when none was. */
+    /** {@return the endpoints that were tried, in order of first use} */
     public List<Attempt> attempts() {
         return attempts == null ? List.of() : List.of(attempts);
     }

@@ -5,11 +5,14 @@ import java.time.Duration;
 import java.util.Objects;
 
 /**
- * Makes a number of parties wait for each other: all of them pass, or none. Immutable and thread-safe.
+ * A distributed barrier that blocks a fixed number of parties until all have arrived. Either all parties pass or none
+ * does. This class is immutable and thread-safe.
  *
- * <p>A barrier opens once and stays open for a day, during which any later caller passes immediately. Use a new name for each round.
+ * <p>A barrier opens once and stays open for a day, during which later callers pass immediately. Use a new name for
+ * each round.
  *
- * <p>Each party is a key below {@code barriers/NAME/} that expires with its lease, so a party that has died stops counting after 15 s.
+ * <p>Each party is stored as a key with a lease under {@code barriers/NAME/}, so a crashed party stops counting after
+ * 15 seconds.
  */
 public final class Barrier {
     private static final int PARTIES_MAX = 100;
@@ -28,12 +31,14 @@ public final class Barrier {
     }
 
     /**
-     * Waits until all parties have arrived, through any outage. A party that times out or is interrupted withdraws; if the barrier has opened
-     * by then, it passes with the others.
+     * Waits until all parties have arrived, and keeps waiting during server outages. A party that times out or is
+     * interrupted withdraws. If the barrier has already opened by then, the party passes with the others.
      *
-     * @throws NotAppliedException with {@code barrier_closed} if they did not arrive in time, {@code count_mismatch} if earlier parties use
-     *     another number, {@code deadline} if the servers were unavailable, {@code interrupted} or {@code closed}
-     * @throws UnknownOutcomeException with the same codes if no server confirmed the withdrawal, so that the others may still pass
+     * @param wait the maximum time to wait
+     * @throws NotAppliedException with the code {@code barrier_closed} on timeout, {@code count_mismatch} if earlier
+     *     callers specified a different number of parties, {@code deadline} if the servers were unavailable,
+     *     {@code interrupted} or {@code closed}
+     * @throws UnknownOutcomeException if no server confirmed the withdrawal, so the other parties may still pass
      */
     public void await(Duration wait) {
         String prefix = "barriers/" + name + "/";
@@ -45,7 +50,7 @@ public final class Barrier {
         }
     }
 
-    /** For people, not for programs. */
+    /** {@return a human-readable description, whose format may change} */
     @Override
     public String toString() {
         return "barrier " + OneLine.of(name);

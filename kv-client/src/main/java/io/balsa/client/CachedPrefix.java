@@ -16,11 +16,11 @@ import java.util.concurrent.locks.ReentrantReadWriteLock;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A copy in memory of all keys with a prefix, kept up to date by a watch. Thread-safe.
+ * An in-memory cache of all keys with a prefix, kept up to date by a watch. This class is thread-safe.
  *
- * <p>What it shows is always a state that the store had, never a part of a change, and it never goes back to an older one. How far it is
- * behind depends on the network: {@link #await} waits for a change of your own, and {@link #staleFor} grows while no server can be
- * reached. Reading it asks nobody and never waits for the network.
+ * <p>Reads are served from local memory. The cache always shows a consistent state of the store: it never exposes part
+ * of a transaction and never returns to an older state. It can lag behind the servers. Use {@link #await} to wait for a
+ * specific write, and {@link #staleFor} to detect an outage.
  */
 public final class CachedPrefix implements AutoCloseable {
     private final ReentrantReadWriteLock lock = new ReentrantReadWriteLock();
@@ -50,7 +50,12 @@ public final class CachedPrefix implements AutoCloseable {
         ready.complete(this);
     }
 
-    /** One that shows these keys and follows nothing, for tests of programs that read one. */
+    /**
+     * Creates a cache with fixed contents, for tests.
+     *
+     * @param items the entries to cache
+     * @return the cache
+     */
     public static CachedPrefix of(Collection<KeyValue> items) {
         return new CachedPrefix(Objects.requireNonNull(items, "items is null"));
     }
@@ -169,11 +174,22 @@ public final class CachedPrefix implements AutoCloseable {
         newer.signalAll();
     }
 
-    /** The key's value and history; empty when it does not exist, or has another prefix. */
+    /**
+     * Looks up a key in the cache.
+     *
+     * @param key the key
+     * @return the entry, or empty if the key does not exist or is outside the prefix
+     */
     public Optional<KeyValue> get(String key) {
         return get(Key.of(key));
     }
 
+    /**
+     * Looks up a key in the cache.
+     *
+     * @param key the key
+     * @return the entry, or empty if the key does not exist or is outside the prefix
+     */
     public Optional<KeyValue> get(Key key) {
         lock.readLock().lock();
         try {
@@ -198,7 +214,7 @@ public final class CachedPrefix implements AutoCloseable {
         }
     }
 
-    /** All changes up to here are in what is shown. */
+    /** {@return the store revision up to which all changes are included in the cache} */
     public long revision() {
         lock.readLock().lock();
         try {
@@ -209,10 +225,13 @@ public final class CachedPrefix implements AutoCloseable {
     }
 
     /**
-     * Waits until a change is shown, for instance one's own: {@code cached.await(client.put("app/a", "x").modRevision(), …)}. A revision
-     * that changed other keys only may take 20 seconds to be heard of.
+     * Waits until the cache has reached a revision. If that revision changed only keys outside the prefix, this can
+     * take up to 20 seconds.
      *
-     * @return false: it is not within {@code timeMax}, or this was closed
+     * @param wanted the revision to wait for, such as the {@link PutResult#modRevision} of a write
+     * @param timeMax the maximum time to wait
+     * @return true if the revision was reached, or false if the wait timed out or the cache was closed
+     * @throws InterruptedException if the thread is interrupted
      */
     public boolean await(long wanted, Duration timeMax) throws InterruptedException {
         long left = TimeUnit.NANOSECONDS.convert(timeMax);
@@ -228,8 +247,10 @@ public final class CachedPrefix implements AutoCloseable {
     }
 
     /**
-     * Returns the time since a server last updated this copy or confirmed that it is current. That happens at least every 20 seconds, so a
-     * longer time means that no server is reachable, access was denied, or this cache is closed.
+     * Returns the time since a server last updated the cache or confirmed that it is current. A value above 20 seconds
+     * means that no server is reachable, access was denied, or the cache is closed.
+     *
+     * @return the time since the last update or confirmation
      */
     public Duration staleFor() {
         lock.readLock().lock();
@@ -240,7 +261,7 @@ public final class CachedPrefix implements AutoCloseable {
         }
     }
 
-    /** Follows the store no longer. What is shown stays. */
+    /** Stops updating the cache. Its contents remain readable. */
     @Override
     public void close() {
         watch.close();

@@ -4,13 +4,20 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What is asked of the servers.
+ * Describes a call to a {@link ClientObserver}.
  *
- * @param kind the method that was called, in a word or a few: {@code get}, {@code compareAndSet}, {@code add member}
- * @param key or name that it is about; null: none in particular
- * @param byClient the client makes it by itself: to renew a lease, or to wait for a lock
+ * @param kind the operation name, such as {@code get}, {@code compareAndSet} or {@code add member}
+ * @param key the key or resource name, or null if the call has none
+ * @param byClient whether this is a background call, such as a lease renewal or a lock wait
  */
 public record CallInfo(String kind, @Nullable Key key, boolean byClient) {
+    /**
+     * Creates an instance from its components.
+     *
+     * @param kind the operation name, such as {@code get}, {@code compareAndSet} or {@code add member}
+     * @param key the key or resource name, or null if the call has none
+     * @param byClient whether this is a background call, such as a lease renewal or a lock wait
+     */
     public CallInfo {
         Objects.requireNonNull(kind, "kind is null");
     }

@@ -3,9 +3,11 @@ package io.balsa.client;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Hears of one call, from {@link ClientObserver#called} to its end. All that is said there of threads and exceptions holds here. */
+/**
+ * Receives the events of a single call. The rules for threads and exceptions in {@link ClientObserver} also apply here.
+ */
 public interface CallObserver {
-    /** Does not care. */
+    /** An observer that ignores all events. */
     CallObserver NONE = new CallObserver() {};
 
     /**
@@ -17,17 +19,18 @@ public interface CallObserver {
     }
 
     /**
-     * A server was asked, and this came of it. A call may need several attempts, or have none when it fails at once.
+     * Called after each attempt. A call can have several attempts, or none if it fails immediately.
      *
-     * @param server {@code http://host:port} or {@code https://host:port}
-     * @param problem why another attempt may follow, in words; null: the server has done it
+     * @param server the server's URL
+     * @param problem a description of the error or redirect, or null if the attempt succeeded
      */
     default void attempted(String server, @Nullable String problem) {}
 
     /**
-     * The call is over; told once, before its caller hears of it.
+     * Called once when the call finishes, before the caller receives the result.
      *
-     * @param failure null: it succeeded; a {@link BalsaException}, or a {@link java.util.concurrent.CancellationException} if the caller has given up
+     * @param failure null on success; otherwise a {@link BalsaException}, or a
+     *     {@link java.util.concurrent.CancellationException} if the call was cancelled
      */
     default void ended(@Nullable RuntimeException failure) {}
 }

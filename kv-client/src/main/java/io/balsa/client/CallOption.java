@@ -5,7 +5,7 @@ import io.balsa.client.internal.protocol.Lifetime;
 import java.time.Duration;
 import java.util.Objects;
 
-/** One deviation from the client's defaults, for one call. Where two options contradict each other the later one counts. */
+/** Overrides a client default for a single call. If two options conflict, the later one takes precedence. */
 public final class CallOption {
     enum Kind {
         DEADLINE,
@@ -27,27 +27,45 @@ public final class CallOption {
         this.value = value;
     }
 
-    /** The call ends within this time, whatever happens. */
+    /**
+     * Sets the timeout of the call, including all retries.
+     *
+     * @param deadline the maximum duration of the call
+     * @return the option
+     * @throws IllegalArgumentException if the duration is not positive or exceeds 1 hour
+     */
     public static CallOption deadline(Duration deadline) {
         return new CallOption(Kind.DEADLINE, CallOptions.checked("deadline", deadline));
     }
 
-    /** How fresh a read must be; writes pay no attention. */
+    /**
+     * Sets the consistency level of a read. Writes ignore this option.
+     *
+     * @param consistency the consistency level
+     * @return the option
+     */
     public static CallOption consistency(Consistency consistency) {
         return new CallOption(Kind.CONSISTENCY, Objects.requireNonNull(consistency, "consistency is null"));
     }
 
     /**
-     * The write is applied once at most, under a random 128-bit {@code Idempotency-Key}, and the client repeats it
-     * after an unknown outcome. Reads pay no attention.
+     * Sends a write with a random 128-bit idempotency key. The client can then retry after an unknown outcome, and the
+     * write is applied at most once. Reads ignore this option.
+     *
+     * @return the option
      */
     public static CallOption exactlyOnce() {
         return EXACTLY_ONCE;
     }
 
     /**
-     * As {@link #exactlyOnce}, under a key of your own, so that the write can be repeated by another call or process too: as long as the
-     * servers remember the key ({@code /v1/limits}). Later it is a new write.
+     * Sends a write with the given idempotency key, so that another call or process can also retry it safely. The
+     * servers retain keys for a limited period (see {@code /v1/limits}). After that, a call with the same key is a new
+     * write.
+     *
+     * @param key the idempotency key
+     * @return the option
+     * @throws IllegalArgumentException if the key is empty or contains anything but visible ASCII characters
      */
     public static CallOption idempotencyKey(String key) {
         if (Objects.requireNonNull(key, "key is null").isEmpty() || !key.chars().allMatch(c -> c > ' ' && c < 0x7f)) {
@@ -57,37 +75,63 @@ public final class CallOption {
     }
 
     /**
-     * The key that is written ends after this time, from 1 s to 365 days, unless it is written again. It has a lease of its own, whose
-     * number is the key's {@code modRevision}. Of put, create, update, compareAndSet and append; reads and deletes pay no attention.
+     * Makes the written key expire after a time to live (TTL), unless it is overwritten. The key gets a dedicated
+     * lease, whose ID is the key's {@code modRevision}. This option applies to {@code put}, {@code create},
+     * {@code update}, {@code compareAndSet} and {@code append}. Reads and deletes ignore it.
+     *
+     * @param ttl the time to live, from 1 second to 365 days
+     * @return the option
+     * @throws IllegalArgumentException if the TTL is out of range
      */
     public static CallOption ttl(Duration ttl) {
         return new CallOption(Kind.TTL, Lifetime.ttl(ttl));
     }
 
     /**
-     * The key that is written ends with this lease, unless it is written again without; for the same calls as {@link #ttl}. If the lease is
-     * lost or closed, nothing is written: {@link NotAppliedException} with {@code lease_lost}, or {@code lease_not_found} if only the
-     * servers know that yet.
+     * Attaches the written key to a lease, so that the key is deleted when the lease expires or is revoked. A later
+     * write without the lease detaches the key. This option applies to the same calls as {@link #ttl}.
+     *
+     * <p>If the lease is lost or closed, the write fails with a {@link NotAppliedException}. The code is
+     * {@code lease_lost} if the client detects this, and {@code lease_not_found} if the server does.
+     *
+     * @param lease the lease
+     * @return the option
      */
     public static CallOption lease(Lease lease) {
         return new CallOption(Kind.LEASE, Lifetime.of(lease));
     }
 
-    /** The same with a lease that somebody else keeps alive: {@link Lease#id}. */
+    /**
+     * Attaches the written key to a lease that is renewed elsewhere.
+     *
+     * @param lease the lease ID
+     * @return the option
+     * @throws IllegalArgumentException if the ID is less than 1
+     */
     public static CallOption lease(long lease) {
         return new CallOption(Kind.LEASE, Lifetime.of(lease));
     }
 
     /**
-     * The write takes place only while this lock is held: {@link FenceLostException} if it is lost, and nothing changes. The servers
-     * compare the fence as they apply the write, so it holds for a process that was paused, too. Of all writes of keys, and of {@link
-     * BalsaClient#commit}; reads pay no attention.
+     * Guards a write with a lock's fencing token. If the lock is no longer held, the write fails with a
+     * {@link FenceLostException}. The servers check the token when they apply the write, so the check is safe even if
+     * this process was paused. This option applies to all key writes and to transactions. Reads ignore it.
+     *
+     * @param held the lock that must still be held
+     * @return the option
      */
     public static CallOption fence(Held held) {
         return new CallOption(Kind.FENCE, Fence.of(held));
     }
 
-    /** The same with a lock that somebody else keeps alive: {@link Held#fence}. */
+    /**
+     * Guards a write with the fencing token of a lock that was acquired elsewhere.
+     *
+     * @param lock the lock name
+     * @param fence the holder's fencing token
+     * @return the option
+     * @throws IllegalArgumentException if the name is empty or the token is less than 1
+     */
     public static CallOption fence(String lock, long fence) {
         return new CallOption(Kind.FENCE, Fence.of(Objects.requireNonNull(lock, "lock is null"), fence));
     }

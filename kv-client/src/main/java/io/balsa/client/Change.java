@@ -4,7 +4,7 @@ import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** What happened to one key. Immutable. */
+/** A put or delete of one key, as reported by a watch. This class is immutable. */
 public final class Change {
     private final Key key;
     private final long revision;
@@ -16,25 +16,38 @@ public final class Change {
         this.now = now;
     }
 
-    /** The key was put, or is there. */
+    /**
+     * Creates a change that represents a written or existing key.
+     *
+     * @param now the key with its new value
+     * @return the change
+     */
     public static Change put(KeyValue now) {
         return new Change(now.key(), now.modRevision(), now);
     }
 
+    /**
+     * Creates a change that represents a deleted key.
+     *
+     * @param key the key
+     * @param revision the revision of the deletion
+     * @return the change
+     */
     public static Change delete(Key key, long revision) {
         return new Change(key, revision, null);
     }
 
+    /** {@return the key that changed} */
     public Key key() {
         return key;
     }
 
-    /** That changed the key: the {@code modRevision} of what was put. */
+    /** {@return the revision of the change} */
     public long revision() {
         return revision;
     }
 
-    /** The key with its new value; empty: it was deleted. */
+    /** {@return the key with its new value, or empty if the key was deleted} */
     public Optional<KeyValue> now() {
         return Optional.ofNullable(now);
     }
@@ -52,7 +65,7 @@ public final class Change {
         return Objects.hash(key, revision, now);
     }
 
-    /** For people, not for programs. */
+    /** {@return a human-readable description, whose format may change} */
     @Override
     public String toString() {
         return (now == null ? "delete " : "put ") + key;

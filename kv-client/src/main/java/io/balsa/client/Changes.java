@@ -4,7 +4,9 @@ import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** Changes that belong together. Immutable. */
+/**
+ * The changes that one revision made to the watched keys, or a part of the initial listing. This class is immutable.
+ */
 public final class Changes {
     private final long revision;
     private final List<Change> changes;
@@ -14,20 +16,29 @@ public final class Changes {
         this.changes = List.copyOf(changes);
     }
 
-    /** For tests of listeners. */
+    /**
+     * Creates a group of changes, for testing listeners.
+     *
+     * @param revision the revision, or 0 for the initial listing
+     * @param changes the changes in order
+     * @return the group
+     */
     public static Changes of(long revision, List<Change> changes) {
         return new Changes(revision, changes);
     }
 
     /**
-     * The revision that made these changes, all of which are here. 0: these are present keys, told at the beginning with {@link
-     * Watched#initial}. They come in parts, and some may come again, newer or deleted; at {@link WatchListener#progress} they are whole.
+     * Returns the revision that made these changes. The value 0 marks existing keys that were requested with
+     * {@link Watched#initial}. That listing can arrive in several parts, and a key can reappear as updated or deleted.
+     * It is complete at the next {@link WatchListener#progress} call.
+     *
+     * @return the revision, or 0 for the initial listing
      */
     public long revision() {
         return revision;
     }
 
-    /** In the order in which they were made; at least one. */
+    /** {@return one or more changes, in the order in which they were made} */
     public List<Change> changes() {
         return changes;
     }
@@ -42,7 +53,7 @@ public final class Changes {
         return Objects.hash(revision, changes);
     }
 
-    /** For people, not for programs. */
+    /** {@return a human-readable description, whose format may change} */
     @Override
     public String toString() {
         return revision + ": " + changes;

@@ -20,7 +20,7 @@ import java.util.Objects;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
-/** Collects what a {@link BalsaClient} needs; only endpoints have no default. Not thread-safe. */
+/** Configures and creates a {@link BalsaClient}. Only the endpoints are required. This class is not thread-safe. */
 public final class ClientBuilder {
     private static final Duration DEADLINE = Duration.ofSeconds(5);
     private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(1);
@@ -45,11 +45,13 @@ public final class ClientBuilder {
     ClientBuilder() {}
 
     /**
-     * The servers, each as {@code http://host:port}, or {@code https://host:port} for TLS; one is enough, all of them is better.
+     * Sets the server URLs. One is sufficient, but listing all servers lets the client start while one is down.
      *
-     * <p>If all are {@code https}, the client sends nothing to a plain address: when a server redirects it to {@code http://}, the call
-     * fails and says so. While the servers of a cluster change from plain HTTP to TLS one after the other, give both URLs of each; then the
-     * client goes wherever the leader is.
+     * <p>If all URLs use {@code https}, the client never uses plain HTTP, even when redirected. While a cluster
+     * migrates to TLS, list both URLs of each server.
+     *
+     * @param urls the URLs, such as {@code http://host:port} or {@code https://host:port}
+     * @return this builder
      */
     public ClientBuilder endpoints(List<String> urls) {
         for (String url : Objects.requireNonNull(urls, "endpoints is null")) {
@@ -59,16 +61,24 @@ public final class ClientBuilder {
         return this;
     }
 
+    /**
+     * Sets the server URLs.
+     *
+     * @param urls the URLs, such as {@code http://host:port} or {@code https://host:port}
+     * @return this builder
+     * @see #endpoints(List)
+     */
     public ClientBuilder endpoints(String... urls) {
         return endpoints(Arrays.asList(Objects.requireNonNull(urls, "endpoints is null")));
     }
 
     /**
-     * The authorities (CA) whose servers are trusted at {@code https} endpoints; at first those that the JVM trusts. A server's certificate
-     * must be for the host of its URL. The file is read again when it has changed, for connections that come after; while the new one cannot
-     * be used, the old certificates stay.
+     * Sets the certificate authorities (CAs) used to verify servers. The default is the JVM's trust store. A server's
+     * certificate must match the host in its URL. When the file changes, it is reloaded for new connections. If the new
+     * contents are invalid, the previous certificates remain in use.
      *
-     * @param pem their certificates
+     * @param pem a PEM file with the CA certificates
+     * @return this builder
      */
     public ClientBuilder trust(Path pem) {
         tlsFiles = new TlsFiles(Objects.requireNonNull(pem, "pem is null"), tlsFiles.certificate(), tlsFiles.key());
@@ -76,11 +86,12 @@ public final class ClientBuilder {
     }
 
     /**
-     * The client's own certificate, for servers that ask for one; none at first. It is shown within TLS alone. Both files are read again as
-     * those of {@link #trust} are.
+     * Sets the client certificate for mutual TLS. By default the client has none. Both files are reloaded as described
+     * for {@link #trust}.
      *
-     * @param pem the certificate, with those between it and its authority behind it, if there are any
-     * @param key its private key, as PEM (PKCS#8, PKCS#1 or SEC1) without a password; it may be in the same file
+     * @param pem a PEM file with the certificate and any intermediate certificates
+     * @param key a PEM file with the unencrypted private key (PKCS#8, PKCS#1 or SEC1); may be the same file
+     * @return this builder
      */
     public ClientBuilder certificate(Path pem, Path key) {
         tlsFiles = new TlsFiles(
@@ -91,11 +102,12 @@ public final class ClientBuilder {
     }
 
     /**
-     * By which the servers know this client ({@code balsa_…}); none at first. It goes with every request, and nobody else sees it: no
-     * message and no log shows it. To an {@code http://} address it goes in plain text, and to none that was not given to this client if
-     * another of its endpoints is {@code https}.
+     * Sets the authentication token, and replaces any {@link #tokenFile} setting. The token never appears in messages
+     * or logs. It is sent unencrypted to {@code http} endpoints. If any endpoint uses {@code https}, the token is not
+     * sent to {@code http} addresses other than the configured ones.
      *
-     * <p>A token in a file can be replaced while the program runs: {@link #tokenFile}. The later one of both counts.
+     * @param secret the token, which starts with {@code balsa_}
+     * @return this builder
      */
     public ClientBuilder token(String secret) {
         token = Objects.requireNonNull(secret, "token is null");
@@ -104,8 +116,12 @@ public final class ClientBuilder {
     }
 
     /**
-     * The same from a file that holds the token and nothing else. It is read again when it has changed, so that the token can be replaced
-     * without a restart: write the new one, and revoke the old one some seconds later. While the new one cannot be used, the old one stays.
+     * Reads the authentication token from a file, and replaces any {@link #token} setting. The file is reloaded when it
+     * changes. To rotate a token without a restart, write the new token to the file and revoke the old one a few
+     * seconds later. If the file becomes unreadable or invalid, the previous token remains in use.
+     *
+     * @param file a file that contains only the token
+     * @return this builder
      */
     public ClientBuilder tokenFile(Path file) {
         tokenFile = Objects.requireNonNull(file, "tokenFile is null");
@@ -113,39 +129,73 @@ public final class ClientBuilder {
         return this;
     }
 
-    /** Of calls that bring none; 5 s at first. */
+    /**
+     * Sets the timeout of each call, including all retries. The default is 5 seconds.
+     *
+     * @param perCall the maximum duration of a call
+     * @return this builder
+     * @throws IllegalArgumentException if the duration is not positive or exceeds 1 hour
+     */
     public ClientBuilder deadline(Duration perCall) {
         deadline = CallOptions.checked("deadline", perCall);
         return this;
     }
 
-    /** Of reads that bring none; linearizable at first. */
+    /**
+     * Sets the consistency level of reads. The default is {@link Consistency#LINEARIZABLE}.
+     *
+     * @param ofReads the consistency level
+     * @return this builder
+     */
     public ClientBuilder consistency(Consistency ofReads) {
         consistency = Objects.requireNonNull(ofReads, "consistency is null");
         return this;
     }
 
-    /** How long a server may take to accept a connection, with TLS if it is one, before another is asked; 1 s at first. */
+    /**
+     * Sets the timeout for opening a connection, including the TLS handshake. The default is 1 second.
+     *
+     * @param perConnection the time after which the client tries another server
+     * @return this builder
+     * @throws IllegalArgumentException if the duration is not positive or exceeds 1 hour
+     */
     public ClientBuilder connectTimeout(Duration perConnection) {
         connectTimeout = CallOptions.checked("connectTimeout", perConnection);
         return this;
     }
 
-    /** Connections to one server at most; calls beyond that wait for one. 64 at first. */
+    /**
+     * Sets the size of the connection pool for each server. Further calls wait for a free connection. The default is
+     * 64.
+     *
+     * @param connections the maximum number of pooled connections
+     * @return this builder
+     * @throws IllegalArgumentException if the number is less than 1
+     */
     public ClientBuilder connectionsPerEndpointMax(int connections) {
         connectionsPerEndpointMax = atLeastOne("connectionsPerEndpointMax", connections);
         return this;
     }
 
-    /** Calls that have not ended, at most; further ones fail at once with {@code client_busy}. 10,000 at first. */
+    /**
+     * Limits the number of concurrent calls. Further calls fail immediately with the code {@code client_busy}. The
+     * default is 10,000.
+     *
+     * @param calls the maximum number of calls in flight
+     * @return this builder
+     * @throws IllegalArgumentException if the number is less than 1
+     */
     public ClientBuilder inFlightMax(int calls) {
         inFlightMax = atLeastOne("inFlightMax", calls);
         return this;
     }
 
     /**
-     * Sets whether the client also uses the addresses that the cluster's members advertise, as far as it can reach them. The default is
-     * true. With false it connects only to the given endpoints, which forward its writes to the leader.
+     * Sets whether the client also uses the reachable addresses that cluster members advertise. The default is true. If
+     * false, the client connects only to the configured endpoints, which forward its writes to the leader.
+     *
+     * @param enabled whether to discover cluster members
+     * @return this builder
      */
     public ClientBuilder discovery(boolean enabled) {
         discovery = enabled;
@@ -153,8 +203,12 @@ public final class ClientBuilder {
     }
 
     /**
-     * Whether reads and writes of single keys that are started while a request is under way go together in the next
-     * one; on at first. It changes no result, delays nothing, and is a multiple faster for many calls at a time.
+     * Sets whether concurrent single-key calls are combined into batch requests. The default is true. Calls that start
+     * while a request is in flight are sent together in the next request. This increases throughput and does not change
+     * results.
+     *
+     * @param on whether to batch calls
+     * @return this builder
      */
     public ClientBuilder batching(boolean on) {
         batching = on;
@@ -162,18 +216,27 @@ public final class ClientBuilder {
     }
 
     /**
-     * Who runs what is attached to the futures; at first four threads of the client's own, so that one that blocks by mistake
-     * holds up no other call. {@code Runnable::run} has the event loop run it that brought the answer, which saves a change of
-     * thread for each call and is a tenth faster for who starts the next call there: if anything attached blocks there, every call
-     * of the client waits for it, and a call in its waiting form is an IllegalStateException. What fails without an answer, at its
-     * deadline for instance, may be told on another thread. It is not shut down with the client.
+     * Sets the executor that runs callbacks attached to futures. The default is a pool of four threads.
+     *
+     * <p>With {@code Runnable::run}, callbacks run on the I/O thread, which saves a thread switch per call. A callback
+     * that blocks then stalls the whole client, and blocking client methods throw {@link IllegalStateException}.
+     * Failures without a response, such as timeouts, may be delivered on a different thread.
+     *
+     * @param executor the executor, which the client does not shut down
+     * @return this builder
      */
     public ClientBuilder callbackExecutor(Executor executor) {
         callbackExecutor = executor;
         return this;
     }
 
-    /** Hears what the client does, beside those that were given before; nobody at first. For metrics and traces there are some. */
+    /**
+     * Adds an observer of the client's activity. The {@code balsa-telemetry} module provides observers for metrics and
+     * tracing.
+     *
+     * @param observer the observer to add
+     * @return this builder
+     */
     public ClientBuilder observer(ClientObserver observer) {
         observers.add(Objects.requireNonNull(observer, "observer is null"));
         return this;
@@ -185,7 +248,12 @@ public final class ClientBuilder {
         return this;
     }
 
-    /** Throws IllegalArgumentException for a missing or malformed endpoint, and for files that cannot be used. */
+    /**
+     * Creates the client. Connections are opened on first use.
+     *
+     * @return the client, which the caller must close
+     * @throws IllegalArgumentException if there is no endpoint, or an endpoint, token or file is invalid
+     */
     public BalsaClient build() {
         if (endpoints.isEmpty()) {
             throw new IllegalArgumentException("a client needs at least one endpoint: http://host:port");

@@ -1,31 +1,40 @@
 package io.balsa.client;
 
 /**
- * Hears what a client does, for metrics and traces: see {@link ClientBuilder#observer}. Thread-safe.
+ * Receives client events for metrics and tracing. Register an observer with {@link ClientBuilder#observer}.
  *
- * <p>Its methods run in the middle of what they tell of, on threads of the client or of its callers. So they return at once, and make no calls
- * of this client. What they throw is logged, and changes nothing else.
+ * <p>The methods are invoked synchronously on client or application threads. They must be thread-safe, return quickly
+ * and not call the client. Exceptions that they throw do not affect calls; the first one is logged.
  */
 public interface ClientObserver {
     /**
-     * A call begins, on the thread that makes it. Watches and backups are no calls.
+     * Called on the calling thread when a call starts. Watches and backups are not reported.
      *
-     * @return hears how it goes on
+     * @param call a description of the call
+     * @return an observer for the remaining events of this call
      */
     default CallObserver called(CallInfo call) {
         return CallObserver.NONE;
     }
 
     /**
-     * A connection was opened, with TLS if it is one.
+     * Called when a connection is established, after any TLS handshake.
      *
-     * @param server {@code http://host:port} or {@code https://host:port}
+     * @param server the server's URL
      */
     default void connected(String server) {}
 
-    /** One of those was closed, by whichever end. */
+    /**
+     * Called when either side closes a connection.
+     *
+     * @param server the server's URL
+     */
     default void disconnected(String server) {}
 
-    /** The client keeps something alive no longer, though nobody has closed it. */
+    /**
+     * Called when a lease, lock or leadership is lost before the application has released it.
+     *
+     * @param loss the lost resource and the reason
+     */
     default void lost(LeaseLoss loss) {}
 }

@@ -1,12 +1,13 @@
 package io.balsa.client;
 
-/** What a {@link Role} allows beside keys and locks. */
+/** A cluster-wide permission of a {@link Role}. */
 public enum ClusterRight {
+    /** Grants no cluster-wide permission. */
     NONE,
-    /** To see status, metrics, members and elections. */
+    /** Allows reading status, metrics, members and elections. */
     VIEW,
-    /** To change members, leadership, roles and users; includes {@link #VIEW} and {@link #BACKUP}. */
+    /** Allows changing members, leadership, roles and users. Includes {@link #VIEW} and {@link #BACKUP}. */
     OPERATE,
-    /** To download backups, which contain every value; includes {@link #VIEW}. */
+    /** Allows downloading backups, which contain every value. Includes {@link #VIEW}. */
     BACKUP
 }

@@ -4,14 +4,21 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The cluster, as one server sees it.
+ * The cluster's members, leader and health, as reported by one server. Use {@link BalsaClient#cluster} to get the
+ * health fields. Older servers do not report them.
  *
  * @param term the Raft term
- * @param leader the name of the leader; null when none is known
- * @param leaderUrl where the leader serves HTTP; null when that is not known
- * @param membershipRevision changes with each change of the members
- * @param failureTolerance how many of the voters may fail before writes stop, including any that are already down
- * @param members in the order of their names
+ * @param leader the leader's ID, or null if no leader is known
+ * @param leaderUrl the leader's client URL, or null if unknown
+ * @param membershipRevision a number that changes with each membership change
+ * @param failureTolerance the number of voters that can fail without stopping writes, including any that are already
+ *     down
+ * @param members the members, sorted by ID
+ * @param health {@code healthy}, {@code degraded}, {@code unavailable}, or {@code unknown} if it was not checked or
+ *     reported
+ * @param healthSummary a human-readable summary, or an empty string if not reported
+ * @param currentFailureTolerance the number of additional voters that can fail right now, or -1 if not reported
+ * @param findings the problems and warnings found by the health check
  */
 public record ClusterStatus(
         long term,
@@ -24,12 +31,38 @@ public record ClusterStatus(
         String healthSummary,
         long currentFailureTolerance,
         List<Finding> findings) {
+    /**
+     * Creates an instance from its components.
+     *
+     * @param term the Raft term
+     * @param leader the leader's ID, or null if no leader is known
+     * @param leaderUrl the leader's client URL, or null if unknown
+     * @param membershipRevision a number that changes with each membership change
+     * @param failureTolerance the number of voters that can fail without stopping writes, including any that are
+     *     already down
+     * @param members the members, sorted by ID
+     * @param health {@code healthy}, {@code degraded}, {@code unavailable}, or {@code unknown} if it was not checked or
+     *     reported
+     * @param healthSummary a human-readable summary, or an empty string if not reported
+     * @param currentFailureTolerance the number of additional voters that can fail right now, or -1 if not reported
+     * @param findings the problems and warnings found by the health check
+     */
     public ClusterStatus {
         members = List.copyOf(members);
         findings = List.copyOf(findings);
     }
 
-    /** Creates a status without health information. */
+    /**
+     * Creates a status without health information.
+     *
+     * @param term the Raft term
+     * @param leader the leader's ID, or null if no leader is known
+     * @param leaderUrl the leader's client URL, or null if unknown
+     * @param membershipRevision a number that changes with each membership change
+     * @param failureTolerance the number of voters that can fail without stopping writes, including any that are
+     *     already down
+     * @param members the members, sorted by ID
+     */
     public ClusterStatus(
             long term,
             @Nullable String leader,
@@ -40,16 +73,25 @@ public record ClusterStatus(
         this(term, leader, leaderUrl, membershipRevision, failureTolerance, members, "unknown", "", -1, List.of());
     }
 
-    /** A problem or warning from the health check. */
+    /**
+     * A problem or warning found by the health check.
+     *
+     * @param name a stable identifier, such as {@code member-down}
+     * @param location the ID of the affected server, or {@code the cluster}
+     * @param problem a description of the problem
+     * @param remedy advice on how to fix the problem
+     */
     public record Finding(String name, String location, String problem, String remedy) {}
 
     /**
-     * One server of the cluster.
+     * A server in the cluster.
      *
+     * @param id the server ID
      * @param role {@code voter} or {@code learner}
-     * @param raftAddress where its peers reach it; null when it is not known
-     * @param httpUrl where it serves HTTP; null when it is not known
-     * @param lag entries that it is behind; -1 when the server that was asked does not lead
+     * @param raftAddress the address for peer connections, or null if unknown
+     * @param httpUrl the client URL, or null if unknown
+     * @param lag the replication lag in log entries, or -1 if the responding server is not the leader
+     * @param health {@code up}, {@code behind}, {@code cut-off}, {@code down} or {@code unknown}
      */
     public record Member(
             String id,
@@ -58,7 +100,15 @@ public record ClusterStatus(
             @Nullable String httpUrl,
             long lag,
             String health) {
-        /** Creates a member whose health is unknown. */
+        /**
+         * Creates a member whose health is unknown.
+         *
+         * @param id the server ID
+         * @param role {@code voter} or {@code learner}
+         * @param raftAddress the address for peer connections, or null if unknown
+         * @param httpUrl the client URL, or null if unknown
+         * @param lag the replication lag in log entries, or -1 if the responding server is not the leader
+         */
         public Member(String id, String role, @Nullable String raftAddress, @Nullable String httpUrl, long lag) {
             this(id, role, raftAddress, httpUrl, lag, "unknown");
         }

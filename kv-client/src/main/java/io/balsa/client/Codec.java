@@ -6,31 +6,75 @@ import java.nio.charset.StandardCharsets;
 import java.util.Objects;
 
 /**
- * How values of a type are kept as bytes; for {@link BalsaClient#typed}. Thread-safe.
+ * Converts values to and from bytes for {@link BalsaClient#typed}. Implementations must be thread-safe.
  *
  * <pre>{@code
  * Codec<Config> json = Codec.of(mapper::writeValueAsBytes, bytes -> mapper.readValue(bytes, Config.class));   // Jackson's ObjectMapper
  * }</pre>
+ *
+ * @param <T> the type of the values
  */
 public interface Codec<T> {
-    /** Whatever it throws comes as the cause of an IllegalArgumentException, and nothing is written. */
+    /**
+     * Encodes a value.
+     *
+     * @param value the value
+     * @return the bytes to store
+     * @throws Exception if encoding fails; the write then throws an {@link IllegalArgumentException} with this cause
+     */
     byte[] encode(T value) throws Exception;
 
-    /** Whatever it throws comes as the cause of an {@link UndecodableException}. */
+    /**
+     * Decodes a value.
+     *
+     * @param value the stored bytes
+     * @return the decoded value, never null
+     * @throws Exception if decoding fails; it becomes the cause of an {@link UndecodableException}
+     */
     T decode(byte[] value) throws Exception;
 
-    /** One half of a codec. */
+    /**
+     * The encoding function of a codec.
+     *
+     * @param <T> the type of the values
+     */
     @FunctionalInterface
     interface Encoder<T> {
+        /**
+         * Encodes a value.
+         *
+         * @param value the value
+         * @return the bytes to store
+         * @throws Exception if encoding fails
+         */
         byte[] encode(T value) throws Exception;
     }
 
-    /** The other half. */
+    /**
+     * The decoding function of a codec.
+     *
+     * @param <T> the type of the values
+     */
     @FunctionalInterface
     interface Decoder<T> {
+        /**
+         * Decodes a value.
+         *
+         * @param value the stored bytes
+         * @return the decoded value, never null
+         * @throws Exception if decoding fails
+         */
         T decode(byte[] value) throws Exception;
     }
 
+    /**
+     * Creates a codec from two functions.
+     *
+     * @param <T> the type of the values
+     * @param encoder the encoding function
+     * @param decoder the decoding function
+     * @return the codec
+     */
     static <T> Codec<T> of(Encoder<T> encoder, Decoder<T> decoder) {
         Objects.requireNonNull(encoder, "encoder is null");
         Objects.requireNonNull(decoder, "decoder is null");
@@ -47,7 +91,7 @@ public interface Codec<T> {
         };
     }
 
-    /** UTF-8. Unlike {@link KeyValue#valueText}, it takes no other bytes for text. */
+    /** {@return a strict UTF-8 codec that rejects malformed bytes, unlike {@link KeyValue#valueText}} */
     static Codec<String> text() {
         return of(
                 value -> Utf8.encode(value, "value"),

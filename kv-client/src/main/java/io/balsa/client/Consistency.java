@@ -1,15 +1,19 @@
 package io.balsa.client;
 
-/** How fresh a read must be. */
+/** The consistency level of a read. */
 public enum Consistency {
-    /** Sees every write that was acknowledged before the read began, on whichever server. */
+    /** Reflects every write that was acknowledged before the read began, on any server. */
     LINEARIZABLE,
     /**
-     * The same; the leader answers without asking the others while it holds a lease, if the servers were started with {@code
-     * --read-leases}. That trusts that no server's clock is wrong by more than a tenth. Everywhere else it is served as {@link
-     * #LINEARIZABLE}. The client sends it to the leader once a write has shown that.
+     * Like {@link #LINEARIZABLE}, but a leader with a read lease responds without contacting the followers. This
+     * requires the server option {@code --read-leases}, and assumes that clock rates are accurate to within 10%.
+     * Without a read lease, and on followers, the read is served as {@link #LINEARIZABLE}. The client sends these reads
+     * to the leader if it is known.
      */
     LEASE,
-    /** Whatever the asked server has applied; cheap, answered without a leader, behind by any time. */
+    /**
+     * Reads the local state of one server. This is fast and works without a leader, but the result can be arbitrarily
+     * old.
+     */
     STALE
 }

@@ -7,9 +7,11 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * A number that many clients add to, kept under one key as decimal text; 0 while the key does not exist. Thread-safe, and asks nothing
- * until it is used: make as many for a key as you like. A value that is no number of 64 bits ends as {@link NotAppliedException} with
- * {@code not_a_number}, and so does a sum that would be none.
+ * A distributed atomic counter, stored as decimal text under one key. A missing key counts as 0. This class is
+ * thread-safe, and any number of instances can share a key.
+ *
+ * <p>If the value or a sum is not a 64-bit integer, the call throws a {@link NotAppliedException} with the code
+ * {@code not_a_number}.
  */
 public final class Counter {
     private final BalsaClient client;
@@ -21,24 +23,46 @@ public final class Counter {
     }
 
     /**
-     * Adds, and answers the sum. Counts once, however often the client had to repeat it; if that cannot be known within the deadline,
-     * {@link UnknownOutcomeException}.
+     * Atomically adds to the counter. The addition is applied at most once, even if the client retries it.
      *
-     * @param by may be negative
+     * @param by the amount to add, which may be negative
+     * @param options overrides of the client's defaults for this call
+     * @return the new value
+     * @throws NotAppliedException if the write was not applied
+     * @throws UnknownOutcomeException if the write may have been applied
      */
     public long add(long by, CallOption... options) {
         return client.commit(adding(by), options).number(0);
     }
 
+    /**
+     * Asynchronous version of {@link #add(long, CallOption...)}.
+     *
+     * @param by the amount to add, which may be negative
+     * @param options overrides of the client's defaults for this call
+     * @return a future that completes with the new value
+     */
     public CompletableFuture<Long> addAsync(long by, CallOption... options) {
         return Futures.map(client.commitAsync(adding(by), options), result -> result.number(0));
     }
 
-    /** The number now. */
+    /**
+     * Reads the counter.
+     *
+     * @param options overrides of the client's defaults for this call
+     * @return the current value
+     * @throws NotAppliedException if the request fails
+     */
     public long get(CallOption... options) {
         return number(client.get(key, options));
     }
 
+    /**
+     * Asynchronous version of {@link #get(CallOption...)}.
+     *
+     * @param options overrides of the client's defaults for this call
+     * @return a future that completes with the current value
+     */
     public CompletableFuture<Long> getAsync(CallOption... options) {
         return Futures.map(client.getAsync(key, options), this::number);
     }

@@ -12,16 +12,17 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
 /**
- * A lock that all clients of a cluster share: first come, first served. Immutable, thread-safe, and asks nothing until it is acquired.
+ * A distributed lock that is granted in first-come, first-served order. This class is immutable and thread-safe.
  *
  * <pre>{@code
  * try (Held held = client.lock("report").acquire(Duration.ofMinutes(1))) {
- *     client.put("report", text, CallOption.fence(held));     // FenceLostException, if it is another's by now
+ *     client.put("report", text, CallOption.fence(held));     // throws if the lock was lost
  * }
  * }</pre>
  *
- * <p>Each acquisition is a lease of its own. So no thread owns a lock, two acquisitions in one program exclude each other, and to close an old
- * one frees no newer one. What {@link Held} says of pauses and partitions holds for all of them.
+ * <p>Each acquisition has its own lease. The lock is not reentrant and is not owned by a thread: two acquisitions in
+ * the same process exclude each other. Closing an old acquisition never releases a newer one. See {@link Held} for the
+ * behavior during pauses and network partitions.
  */
 public final class DistributedLock {
     private static final Duration TTL = Duration.ofSeconds(15);
@@ -42,18 +43,30 @@ public final class DistributedLock {
         this.value = value;
     }
 
-    /** This lock, held for so long after the last renewal; 15 s at first. See {@link BalsaClient#lease}. */
+    /**
+     * Sets how long the lock remains held after its last renewal. The default is 15 seconds.
+     *
+     * @param newTtl the time to live, from 1 second to 365 days
+     * @return a copy of this lock with the new TTL
+     * @throws IllegalArgumentException if the TTL is out of range
+     */
     public DistributedLock ttl(Duration newTtl) {
         String unused = Lifetime.text(newTtl);
         return new DistributedLock(calls, name, newTtl, value);
     }
 
-    /** This lock, with what its holder tells others of itself, like an address; at most 1,024 bytes. */
+    /**
+     * Sets the value that other clients see while the lock is held, such as the holder's address.
+     *
+     * @param newValue the value, of up to 1,024 bytes
+     * @return a copy of this lock with the new value
+     */
     public DistributedLock value(String newValue) {
         byte[] unused = Utf8.encode(Objects.requireNonNull(newValue, "value is null"), "value");
         return new DistributedLock(calls, name, ttl, newValue);
     }
 
+    /** {@return the lock name} */
     public String name() {
         return name;
     }
@@ -67,14 +80,26 @@ public final class DistributedLock {
     }
 
     /**
-     * Waits until the lock is held, whatever servers fail meanwhile. {@link NotAppliedException} with {@code lock_held} when another one
-     * holds it all the time. Who is interrupted leaves the queue.
+     * Acquires the lock, waiting if necessary. The wait continues during server outages. A caller that times out or is
+     * interrupted leaves the queue.
+     *
+     * @param wait the maximum time to wait
+     * @return the held lock; close it to release the lock
+     * @throws NotAppliedException with the code {@code lock_held} if the lock did not become free in time,
+     *     {@code deadline} if the servers were unavailable, {@code interrupted} or {@code closed}
+     * @throws IllegalArgumentException if the wait is negative
      */
     public Held acquire(Duration wait) {
         return calls.await("lock " + OneLine.of(name), () -> acquireAsync(wait));
     }
 
-    /** The same; to cancel it is to leave the queue. */
+    /**
+     * Acquires the lock asynchronously. Cancelling the future removes the caller from the queue.
+     *
+     * @param wait the maximum time to wait
+     * @return a future that completes with the held lock, or fails as described for {@link #acquire}
+     * @throws IllegalArgumentException if the wait is negative
+     */
     public CompletableFuture<Held> acquireAsync(Duration wait) {
         if (Objects.requireNonNull(wait, "wait is null").isNegative()) {
             throw new IllegalArgumentException("nobody waits " + wait);
@@ -87,12 +112,24 @@ public final class DistributedLock {
         return new LockAcquisition(this, calls.leases(), TimeLimit.FOREVER, LeaseLoss.Kind.LEADERSHIP, queued).start();
     }
 
-    /** The lock, if nobody holds it. */
+    /**
+     * Acquires the lock only if it is free.
+     *
+     * @return the held lock, or empty if the lock is already held
+     * @throws NotAppliedException if the request fails
+     * @throws UnknownOutcomeException if the lock may have been granted; it then expires after its TTL
+     */
     public Optional<Held> tryAcquire() {
         return calls.leases().tryAcquire(this);
     }
 
-    /** Who holds it; empty when nobody does. */
+    /**
+     * Reads the current holder of the lock.
+     *
+     * @param options overrides of the client's defaults for this call
+     * @return the holder, or empty if the lock is free
+     * @throws NotAppliedException if the request fails
+     */
     public Optional<Holder> holder(CallOption... options) {
         try {
             return Optional.of(calls.await(LockCalls.holder(name, calls.options(options))));
@@ -101,6 +138,12 @@ public final class DistributedLock {
         }
     }
 
+    /**
+     * Asynchronous version of {@link #holder(CallOption...)}.
+     *
+     * @param options overrides of the client's defaults for this call
+     * @return a future that completes with the holder, or empty if the lock is free
+     */
     public CompletableFuture<Optional<Holder>> holderAsync(CallOption... options) {
         return Futures.map(
                 calls.start(LockCalls.holder(name, calls.options(options))),
@@ -116,21 +159,29 @@ public final class DistributedLock {
     }
 
     /**
-     * Tells {@code listener} who holds the lock: at first, and whenever that may have changed, until the watch is closed. Each call is newer
-     * than the one before; who held it only for a moment may be left out. It runs on a thread that may block.
+     * Reports the current holder of the lock, and then each change of holder. Notifications arrive in order, but
+     * short-lived holders may be skipped.
+     *
+     * @param listener receives the holder, or empty if the lock is free; it may block
+     * @return the watch, which the caller must close
+     * @throws NotAppliedException if the client is closed
      */
     public Watch onChange(Consumer<Optional<Holder>> listener) {
         return HolderWatch.open(this, calls.watches(), listener);
     }
 
     /**
-     * Makes this program a candidate: {@code work} runs while it holds the lock, and so leads. See {@link LeaderElection}.
+     * Joins a leader election in which the holder of this lock is the leader.
+     *
+     * @param work the task to run while this process is the leader
+     * @return the election; close it to resign and leave
+     * @throws NotAppliedException if the client is closed
      */
     public LeaderElection elect(Leadership work) {
         return new LeaderElection(this, calls.leases().lifecycle(), Objects.requireNonNull(work, "work is null"));
     }
 
-    /** For people, not for programs. */
+    /** {@return a human-readable description, whose format may change} */
     @Override
     public String toString() {
         return "lock " + name;

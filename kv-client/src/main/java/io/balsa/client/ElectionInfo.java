@@ -4,15 +4,16 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One term's election, as the servers that could be asked remember it.
+ * The Raft election of one term, as recorded by the reachable servers.
  *
- * @param at when it began, as ISO 8601, by a server's wall clock
- * @param trigger what began it, in a word like {@code timeout} or {@code pause}
- * @param leader who won; null: nobody, as far as known
- * @param previousLeader who led before; null: not known
- * @param leaderlessMillis from the old leader's last word until the new one was known; -1: not known
- * @param explanation a sentence for people
- * @param votes who voted for whom; empty unless one term was asked for
+ * @param term the Raft term
+ * @param at the start time in ISO 8601 format, from a server's wall clock
+ * @param trigger the cause of the election, such as {@code timeout} or {@code pause}
+ * @param leader the ID of the winner, or null if no winner is known
+ * @param previousLeader the ID of the previous leader, or null if unknown
+ * @param leaderlessMillis the time from the old leader's last message until the new leader was known, or -1 if unknown
+ * @param explanation a human-readable explanation
+ * @param votes the votes, which only {@link BalsaClient#election} returns
  */
 public record ElectionInfo(
         long term,
@@ -23,16 +24,32 @@ public record ElectionInfo(
         long leaderlessMillis,
         String explanation,
         List<Vote> votes) {
+    /**
+     * Creates an instance from its components.
+     *
+     * @param term the Raft term
+     * @param at the start time in ISO 8601 format, from a server's wall clock
+     * @param trigger the cause of the election, such as {@code timeout} or {@code pause}
+     * @param leader the ID of the winner, or null if no winner is known
+     * @param previousLeader the ID of the previous leader, or null if unknown
+     * @param leaderlessMillis the time from the old leader's last message until the new leader was known, or -1 if
+     *     unknown
+     * @param explanation a human-readable explanation
+     * @param votes the votes, which only {@link BalsaClient#election} returns
+     */
     public ElectionInfo {
         votes = List.copyOf(votes);
     }
 
     /**
-     * A vote.
+     * A vote in a Raft election.
      *
-     * @param node whose knowledge this is
-     * @param preVote only whether the voter would vote so
-     * @param reason in words
+     * @param node the server that recorded the vote
+     * @param candidate the server that requested the vote
+     * @param voter the server that voted
+     * @param preVote whether this was a non-binding pre-vote
+     * @param granted whether the vote was granted
+     * @param reason a human-readable reason for the decision
      */
     public record Vote(String node, String candidate, String voter, boolean preVote, boolean granted, String reason) {}
 }

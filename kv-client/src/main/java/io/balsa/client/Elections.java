@@ -3,17 +3,28 @@ package io.balsa.client;
 import java.util.List;
 
 /**
- * What a cluster remembers of its elections.
+ * The cluster's history of Raft elections.
  *
- * @param elections the latest first
- * @param unreachable servers that did not answer when they were asked, each with the reason
+ * @param elections the elections, newest first
+ * @param unreachable the servers whose records could not be retrieved
  */
 public record Elections(List<ElectionInfo> elections, List<Unreachable> unreachable) {
+    /**
+     * Creates an instance from its components.
+     *
+     * @param elections the elections, newest first
+     * @param unreachable the servers whose records could not be retrieved
+     */
     public Elections {
         elections = List.copyOf(elections);
         unreachable = List.copyOf(unreachable);
     }
 
-    /** A server that did not answer. */
+    /**
+     * A server that did not respond.
+     *
+     * @param node the server ID
+     * @param reason a description of the error
+     */
     public record Unreachable(String node, String reason) {}
 }

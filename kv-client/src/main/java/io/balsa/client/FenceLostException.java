@@ -3,11 +3,18 @@ package io.balsa.client;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** The lock under which this was to be done ({@link CallOption#fence}) is not held any more; nothing changed. */
+/**
+ * Thrown when a write is rejected because its fencing token belongs to a lock that is no longer held. See
+ * {@link CallOption#fence(Held)}.
+ */
 public final class FenceLostException extends NotAppliedException {
     private static final long serialVersionUID = 1L;
 
-    /** For tests of programs that catch it. */
+    /**
+     * Creates an exception, for example to test error handling.
+     *
+     * @param message the detail message
+     */
     public FenceLostException(String message) {
         this(message, List.of(), null);
     }

@@ -4,11 +4,15 @@ import io.balsa.client.internal.protocol.Problem;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** The servers know who this client is, and none of its roles allows this ({@code 403}). See {@link Access#putRole}. */
+/** Thrown when the client is authenticated but lacks the required permission (HTTP 403). See {@link Access#putRole}. */
 public final class ForbiddenException extends NotAppliedException {
     private static final long serialVersionUID = 1L;
 
-    /** For tests of programs that catch it. */
+    /**
+     * Creates an exception, for example to test error handling.
+     *
+     * @param message the detail message
+     */
     public ForbiddenException(String message) {
         this(message, List.of(), null);
     }

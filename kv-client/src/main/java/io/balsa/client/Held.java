@@ -1,33 +1,39 @@
 package io.balsa.client;
 
 /**
- * A lock that this client holds, or leads by, and keeps alive until it is closed. Thread-safe.
+ * An acquired lock or leadership, which the client renews until it is closed. Instances are thread-safe.
  *
- * <p>Nobody else holds it while {@link #isAlive} is true. That ends when two thirds of the ttl have passed since the last renewal that
- * succeeded, by this machine's own clock; the servers give the lock to the next one after the whole ttl. So a third of it is left to stop.
+ * <p>No other client holds the lock while {@link #isAlive} returns true. The client considers the lock lost when two
+ * thirds of the time to live (TTL) have passed on its own clock since the last successful renewal. The servers wait for
+ * the full TTL before they grant the lock to the next waiter, which leaves one third of the TTL to stop working.
  *
  * <pre>
- *   renewed         2/3 of the ttl          whole ttl
- *      |─────── alive ──────|── stop working ──|── another one may hold it
+ *   renewed         2/3 of the TTL          full TTL
+ *      |─────── alive ──────|── stop working ──|── another client may hold the lock
  * </pre>
  *
- * <p>Side by side with the leases of Kubernetes' client-go: its LeaseDuration is the ttl (15 s in both), its RenewDeadline (10 s) is two thirds
- * of it, and its RetryPeriod (2 s) is a quarter (3.75 s).
- *
- * <p>What may go wrong, and what happens then:
+ * <p>Compared with leader election in Kubernetes' client-go, the TTL corresponds to {@code LeaseDuration}, two thirds
+ * of it to {@code RenewDeadline}, and a quarter of it to {@code RetryPeriod}.
  *
  * <ul>
- *   <li>This process is paused, or its machine: when it wakes up, {@link #isAlive} is false, and {@link #lost} tells. A write that was on its way
- *       changes nothing if it has a fence ({@link CallOption#fence}); without one it takes place.
- *   <li>It is cut off from the servers: the same, after two thirds of the ttl. If it gets through again before, it still holds the lock.
- *   <li>The servers change their leader, stall or restart: nothing. No lease ends early by that.
- *   <li>Once lost, it is lost for good, whatever comes. To hold the lock again, acquire it anew.
+ *   <li>If the process or machine is paused for too long, {@link #isAlive} returns false afterwards and {@link #lost}
+ *       completes. A delayed write is rejected only if it carries the fencing token: see
+ *       {@link CallOption#fence(Held)}.
+ *   <li>If the client cannot reach the servers, it keeps the lock provided that a renewal succeeds in time.
+ *   <li>A leader change, stall or restart of the servers never makes the lease expire early.
+ *   <li>A loss is permanent. To continue, acquire the lock again.
  * </ul>
  */
 public interface Held extends Lease {
+    /** {@return the lock name} */
     String name();
 
-    /** Greater than that of any holder before: resources other than Balsa can refuse smaller ones. The same as {@link #id}. */
+    /**
+     * Returns the fencing token, which is greater than that of every previous holder. External systems can use it to
+     * reject requests from former holders.
+     *
+     * @return the fencing token, which equals {@link #id}
+     */
     default long fence() {
         return id();
     }

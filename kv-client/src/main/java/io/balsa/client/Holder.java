@@ -3,9 +3,12 @@ package io.balsa.client;
 import java.time.Duration;
 
 /**
- * Who holds a lock, as the servers know it.
+ * The current holder of a lock, as reported by a server.
  *
- * @param value what the holder says of itself, like its address
- * @param remaining before the lock is another's, unless the holder renews it
+ * @param name the lock name
+ * @param fence the holder's fencing token
+ * @param value the value that the holder published, such as its address
+ * @param ttl the time to live of the holder's lease
+ * @param remaining the time until the lease expires unless it is renewed
  */
 public record Holder(String name, long fence, String value, Duration ttl, Duration remaining) {}

@@ -10,8 +10,8 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A key, or the bound of a range: at least one byte, immutable, ordered as unsigned bytes. The servers limit its length
- * (480 bytes unless configured otherwise) and refuse a longer one by name, so the client does not repeat the limit.
+ * An immutable, non-empty key or range boundary. Keys are ordered as sequences of unsigned bytes. The servers enforce
+ * the maximum key length, which is 480 bytes.
  */
 public final class Key implements Comparable<Key> {
     private final byte[] bytes;
@@ -23,22 +23,34 @@ public final class Key implements Comparable<Key> {
         this.bytes = bytes;
     }
 
-    /** The key whose bytes are the UTF-8 form of {@code text}; throws IllegalArgumentException for a lone surrogate. */
+    /**
+     * Creates a key from the UTF-8 encoding of a string.
+     *
+     * @param text the key as text
+     * @return the key
+     * @throws IllegalArgumentException if the string is empty or contains an unpaired surrogate
+     */
     public static Key of(String text) {
         return new Key(Utf8.encode(Objects.requireNonNull(text, "key is null"), "key"));
     }
 
-    /** Copies. */
+    /**
+     * Creates a key from bytes.
+     *
+     * @param bytes the bytes, which are copied
+     * @return the key
+     * @throws IllegalArgumentException if the array is empty
+     */
     public static Key of(byte[] bytes) {
         return new Key(Objects.requireNonNull(bytes, "key is null").clone());
     }
 
-    /** A copy of the bytes. */
+    /** {@return a copy of the key's bytes} */
     public byte[] bytes() {
         return bytes.clone();
     }
 
-    /** The key as text, or null when its bytes are not UTF-8. */
+    /** {@return the key as text, or null if it is not valid UTF-8} */
     public @Nullable String text() {
         try {
             return StandardCharsets.UTF_8
@@ -65,7 +77,10 @@ public final class Key implements Comparable<Key> {
         return Arrays.hashCode(bytes);
     }
 
-    /** The text when the bytes are UTF-8, else {@code 0x} and hexadecimal. For people, not for programs. */
+    /**
+     * {@return the key for display: as text if it is valid UTF-8, and otherwise in hexadecimal with the prefix
+     * {@code 0x}}
+     */
     @Override
     public String toString() {
         String text = text();

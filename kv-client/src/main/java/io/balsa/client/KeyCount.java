@@ -1,8 +1,9 @@
 package io.balsa.client;
 
 /**
- * How many keys there are.
+ * The result of counting keys.
  *
- * @param capped the servers stopped counting: there are more than {@code keys}
+ * @param keys the number of keys counted
+ * @param capped whether the server stopped at its limit, so that the actual number is higher
  */
 public record KeyCount(long keys, boolean capped) {}

@@ -13,8 +13,8 @@ import java.util.logging.Logger;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A program that stands for election until it is closed. One candidate leads at a time; see {@link Held} for what that means while one is
- * paused or cut off.
+ * A candidate in a leader election. At most one candidate is the leader at a time. See {@link Held} for the behavior
+ * during pauses and network partitions.
  *
  * <pre>{@code
  * LeaderElection election = client.elect("scheduler", "10.0.0.7:8080", held -> {
@@ -24,8 +24,9 @@ import org.jspecify.annotations.Nullable;
  * });
  * }</pre>
  *
- * <p>When {@link Leadership#lead} returns or throws, leadership is given up, never before: no other candidate leads while this one still works,
- * unless it works on after it was interrupted. Then it stands again, behind the others. Closing the client closes its elections.
+ * <p>The candidate resigns only after {@link Leadership#lead} has returned or thrown, and then rejoins at the end of
+ * the queue. If leadership is lost, the task is interrupted and must stop promptly, or it may overlap with the next
+ * leader. Closing the client also closes its elections.
  */
 public final class LeaderElection implements AutoCloseable {
     private static final Logger LOG = Logger.getLogger(LeaderElection.class.getName());
@@ -154,7 +155,7 @@ public final class LeaderElection implements AutoCloseable {
         }
     }
 
-    /** Whether this program leads, by its own clock. */
+    /** {@return whether this candidate is the leader, based on the local clock and without sending a request} */
     public boolean isLeader() {
         Held now;
         synchronized (this) {
@@ -164,30 +165,50 @@ public final class LeaderElection implements AutoCloseable {
     }
 
     /**
-     * Returns why the servers reject this candidate, such as a {@link ForbiddenException}. It retries every second; the result is empty again
-     * once it is accepted. An outage is not a rejection.
+     * Returns the reason why the servers reject this candidate, such as a {@link ForbiddenException}. A rejected
+     * candidate retries every second. An outage does not count as a rejection.
+     *
+     * @return the error, or empty if the candidate is not being rejected
      */
     public Optional<BalsaException> rejection() {
         return Optional.ofNullable(rejection);
     }
 
-    /** Who leads; asks a server. */
+    /**
+     * Reads the current leader of this election from a server.
+     *
+     * @param options overrides of the client's defaults for this call
+     * @return the leader, or empty if there is none
+     * @throws NotAppliedException if the request fails
+     */
     public Optional<Holder> leader(CallOption... options) {
         return lock.holder(options);
     }
 
+    /**
+     * Asynchronous version of {@link #leader(CallOption...)}.
+     *
+     * @param options overrides of the client's defaults for this call
+     * @return a future that completes with the leader, or empty if there is none
+     */
     public CompletableFuture<Optional<Holder>> leaderAsync(CallOption... options) {
         return lock.holderAsync(options);
     }
 
-    /** Tells who leads, as {@link DistributedLock#onChange} does. */
+    /**
+     * Reports the current leader, and then each change of leader. See {@link DistributedLock#onChange}.
+     *
+     * @param listener receives the leader, or empty if there is none; it may block
+     * @return the watch, which the caller must close
+     * @throws NotAppliedException if the client is closed
+     */
     public Watch onChange(Consumer<Optional<Holder>> listener) {
         return lock.onChange(listener);
     }
 
     /**
-     * Stands no more. One that leads is interrupted; this waits for its work to end, and then gives up leadership: the next one leads a round
-     * trip later. When the work itself calls this, it does not wait.
+     * Leaves the election. If this candidate is the leader, this method interrupts its task, waits for the task to
+     * finish, and then resigns. It does not wait if it is called from the task itself or from an interrupted thread.
      */
     @Override
     public void close() {

@@ -1,11 +1,14 @@
 package io.balsa.client;
 
-/** What a leader does; see {@link LeaderElection}. */
+/** The task that the leader of a {@link LeaderElection} runs. */
 @FunctionalInterface
 public interface Leadership {
     /**
-     * Called when this program has become the leader, on a thread of its own. It leads until this returns, or until leadership is lost:
-     * then the thread is interrupted, and {@code held} is not alive any more.
+     * Runs on a dedicated thread when this process becomes the leader. Returning from this method resigns the
+     * leadership. If leadership is lost, the thread is interrupted and {@code held.isAlive()} returns false.
+     *
+     * @param held the lock that represents the leadership and provides the fencing token
+     * @throws Exception if the task fails; the candidate logs the error, resigns, and rejoins after one second
      */
     void lead(Held held) throws Exception;
 }

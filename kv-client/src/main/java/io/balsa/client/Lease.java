@@ -4,11 +4,12 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * A lease that the client keeps alive until it is closed; the keys that were written with it end with it. Thread-safe, and no method
- * waits for a server.
+ * A lease that the client renews until it is closed. Attached keys are deleted when the lease expires or is revoked.
+ * Instances are thread-safe, and no method waits for a server.
  *
- * <p>Whatever keeps the client from renewing it, it tries on. When two thirds of the ttl have passed since the last success, the lease is
- * lost for good: what is done under it has the last third to stop before the servers end its keys.
+ * <p>The client retries failed renewals. If none succeeds for two thirds of the time to live (TTL), the lease is
+ * permanently lost. The application then has the last third of the TTL to stop its work before the servers delete the
+ * keys.
  *
  * <pre>{@code
  * try (Lease lease = client.lease(Duration.ofSeconds(15))) {
@@ -18,24 +19,26 @@ import java.util.concurrent.CompletableFuture;
  * }</pre>
  */
 public interface Lease extends AutoCloseable {
-    /** Its number, by which others can use it, too; that of each new lease is larger. */
+    /** {@return the lease ID, which other clients can also use and which is greater for each new lease} */
     long id();
 
-    /** False once it was lost or closed; it never becomes true again. */
+    /** {@return true until the lease is lost or closed, and false from then on} */
     boolean isAlive();
 
-    /** How long it stays alive if it cannot be renewed any more; zero when it is not alive. */
+    /** {@return the time until the lease is considered lost unless it is renewed, or zero if it is lost or closed} */
     Duration remaining();
 
     /**
-     * Completed once the lease is lost, with the reason; never when it is closed first. What is attached may block: it runs on a thread
-     * that nobody waits for.
+     * Returns a future that completes when the lease is lost. It never completes if the lease is closed first. Attached
+     * callbacks run on a separate thread and may block.
+     *
+     * @return a future with the reason for the loss
      */
     CompletableFuture<String> lost();
 
     /**
-     * Has the servers end it, with all its keys. This does not wait for them; {@link BalsaClient#close} does, briefly. If they are
-     * unreachable, the client retries for as long as the ttl; after that the lease is left to expire.
+     * Revokes the lease in the background, which deletes its keys. {@link BalsaClient#close} waits briefly for pending
+     * revocations. If the servers are unreachable, the client retries for one TTL and then leaves the lease to expire.
      */
     @Override
     void close();

@@ -3,10 +3,11 @@ package io.balsa.client;
 import java.time.Duration;
 
 /**
- * What the servers know of a lease.
+ * The state of a lease, as reported by a server.
  *
- * @param id as {@link Lease#id} tells it
- * @param remaining when it ends unless it is kept alive
- * @param keys how many end with it
+ * @param id the lease ID
+ * @param ttl the time to live after each renewal
+ * @param remaining the time until the lease expires unless it is renewed
+ * @param keys the number of attached keys
  */
 public record LeaseInfo(long id, Duration ttl, Duration remaining, long keys) {}

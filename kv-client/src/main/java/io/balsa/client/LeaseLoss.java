@@ -3,20 +3,30 @@ package io.balsa.client;
 import java.util.Objects;
 
 /**
- * Something that this client kept alive and has lost.
+ * Describes a lease, lock or leadership that this client has lost.
  *
- * @param name of the lock or election; the number of a lease
- * @param reason in words
+ * @param kind the type of the lost resource
+ * @param name the name of the lock or election, or the lease ID
+ * @param reason a human-readable reason
  */
 public record LeaseLoss(Kind kind, String name, String reason) {
-    /** What was lost. */
+    /** The type of a lost resource. */
     public enum Kind {
+        /** A lease, including the lease of a semaphore permit or barrier party. */
         LEASE,
+        /** A distributed lock. */
         LOCK,
-        /** The lock of an election, by the one who led. */
+        /** The leadership of an election. */
         LEADERSHIP
     }
 
+    /**
+     * Creates an instance from its components.
+     *
+     * @param kind the type of the lost resource
+     * @param name the name of the lock or election, or the lease ID
+     * @param reason a human-readable reason
+     */
     public LeaseLoss {
         Objects.requireNonNull(kind, "kind is null");
         Objects.requireNonNull(name, "name is null");

@@ -4,22 +4,29 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A page of {@link BalsaClient#listLeases}.
+ * A page of results from {@link BalsaClient#listLeases}.
  *
- * @param items in the order of their ids; may be empty although more pages follow
- * @param cursor requests the next page; null on the last one
+ * @param items the leases, sorted by ID; may be empty even if more pages follow
+ * @param cursor the cursor for the next page, or null on the last page
  */
 public record LeasePage(List<Item> items, @Nullable String cursor) {
+    /**
+     * Creates an instance from its components.
+     *
+     * @param items the leases, sorted by ID; may be empty even if more pages follow
+     * @param cursor the cursor for the next page, or null on the last page
+     */
     public LeasePage {
         items = List.copyOf(items);
     }
 
     /**
-     * One lease.
+     * A lease with its owner and lock.
      *
-     * @param owner the user who created it; null if authentication was off
-     * @param lock the lock that it holds or waits for; null if none
-     * @param waiting whether the lease is still waiting for the lock; always false from older servers, which do not report it
+     * @param lease the state of the lease
+     * @param owner the user who created the lease, or null if authentication was disabled
+     * @param lock the name of the lock that the lease holds or waits for, or null
+     * @param waiting whether the lease is still waiting for the lock; always false with older servers
      */
     public record Item(
             LeaseInfo lease,
@@ -29,9 +36,9 @@ public record LeasePage(List<Item> items, @Nullable String cursor) {
         /**
          * Creates an item that is not waiting for a lock.
          *
-         * @param lease the lease
-         * @param owner the user who created the lease, or null
-         * @param lock the lock that the lease holds, or null
+         * @param lease the state of the lease
+         * @param owner the user who created the lease, or null if authentication was disabled
+         * @param lock the name of the lock that the lease holds or waits for, or null
          */
         public Item(LeaseInfo lease, @Nullable String owner, @Nullable String lock) {
             this(lease, owner, lock, false);

@@ -4,15 +4,15 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Which keys to list or count, and how. Immutable: each method returns a changed copy.
+ * Selects the keys to list or count. Queries are immutable, and each modifier returns a copy.
  *
- * @param prefix only keys that begin with it; null: no such limit
- * @param start the first key; null: from the beginning
- * @param end the first key behind the range; null: to the end
- * @param pageSize items in one answer at most; the server may send fewer
- * @param keysOnly leave the values empty
- * @param reverse from the last key to the first
- * @param cursor where an earlier page ended; null: from the beginning
+ * @param prefix the required key prefix, or null for any
+ * @param start the inclusive lower bound, or null for none
+ * @param end the exclusive upper bound, or null for none
+ * @param pageSize the maximum number of entries per page, at least 1
+ * @param keysOnly whether to omit the values
+ * @param reverse whether to list in descending key order
+ * @param cursor the cursor of the previous page, or null for the first page
  */
 public record ListQuery(
         @Nullable Key prefix,
@@ -24,53 +24,98 @@ public record ListQuery(
         @Nullable String cursor) {
     private static final int PAGE_SIZE = 100;
 
+    /**
+     * Creates an instance from its components.
+     *
+     * @param prefix the required key prefix, or null for any
+     * @param start the inclusive lower bound, or null for none
+     * @param end the exclusive upper bound, or null for none
+     * @param pageSize the maximum number of entries per page, at least 1
+     * @param keysOnly whether to omit the values
+     * @param reverse whether to list in descending key order
+     * @param cursor the cursor of the previous page, or null for the first page
+     */
     public ListQuery {
         if (pageSize < 1) {
             throw new IllegalArgumentException("a page has at least one item; asked for " + pageSize);
         }
     }
 
-    /** Every key. */
+    /** {@return a query for all keys} */
     public static ListQuery all() {
         return new ListQuery(null, null, null, PAGE_SIZE, false, false, null);
     }
 
-    /** The keys that begin with {@code prefix}; every key when it is empty. */
+    /**
+     * Selects the keys with a prefix. An empty string selects all keys.
+     *
+     * @param prefix the key prefix
+     * @return the query
+     */
     public static ListQuery prefix(String prefix) {
         return Objects.requireNonNull(prefix, "prefix is null").isEmpty() ? all() : prefix(Key.of(prefix));
     }
 
-    /** The keys that begin with {@code prefix}. */
+    /**
+     * Selects the keys with a prefix.
+     *
+     * @param prefix the key prefix
+     * @return the query
+     * @see #prefix(String)
+     */
     public static ListQuery prefix(Key prefix) {
         return new ListQuery(prefix, null, null, PAGE_SIZE, false, false, null);
     }
 
-    /** The keys from {@code start} up to, and without, {@code end}; null leaves that side open. */
+    /**
+     * Selects a range of keys.
+     *
+     * @param start the inclusive lower bound, or null for none
+     * @param end the exclusive upper bound, or null for none
+     * @return the query
+     */
     public static ListQuery range(@Nullable Key start, @Nullable Key end) {
         return new ListQuery(null, start, end, PAGE_SIZE, false, false, null);
     }
 
-    /** The same with the bounds as text. Not another {@code range}: programs that call that with two nulls would not compile. */
+    /**
+     * Selects a range of keys whose bounds are given as strings.
+     *
+     * @param start the inclusive lower bound, or null for none
+     * @param end the exclusive upper bound, or null for none
+     * @return the query
+     */
     public static ListQuery between(@Nullable String start, @Nullable String end) {
         return range(start == null ? null : Key.of(start), end == null ? null : Key.of(end));
     }
 
-    /** With at most {@code size} items in one answer. */
+    /**
+     * Sets the page size. The default is 100, and a server may return fewer entries.
+     *
+     * @param size the maximum number of entries per page
+     * @return the modified copy
+     * @throws IllegalArgumentException if the size is less than 1
+     */
     public ListQuery withPageSize(int size) {
         return new ListQuery(prefix, start, end, size, keysOnly, reverse, cursor);
     }
 
-    /** Without values. */
+    /** {@return a copy of this query that omits the values} */
     public ListQuery withoutValues() {
         return new ListQuery(prefix, start, end, pageSize, true, reverse, cursor);
     }
 
-    /** From the last key to the first. */
+    /** {@return a copy of this query that lists in descending key order} */
     public ListQuery reversed() {
         return new ListQuery(prefix, start, end, pageSize, keysOnly, true, cursor);
     }
 
-    /** From where the page ended that had this cursor. */
+    /**
+     * Continues a listing after an earlier page.
+     *
+     * @param pageCursor the previous page's {@link Page#cursor}, or null for the first page
+     * @return the modified copy
+     */
     public ListQuery from(@Nullable String pageCursor) {
         return new ListQuery(prefix, start, end, pageSize, keysOnly, reverse, pageCursor);
     }

@@ -4,35 +4,53 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A server that is to be taken into the cluster. Immutable: each method returns a changed copy.
+ * Describes a server to add to the cluster. Instances are immutable, and each modifier returns a copy.
  *
- * @param id of the new server, like {@code n4}
- * @param raftAddress where it listens for other servers, like {@code 10.0.0.4:9081}
- * @param promote it becomes a voter once it has caught up; false: it stays a learner
- * @param revision the {@link ClusterStatus#membershipRevision} that this is meant for; at another one {@link
- *     PreconditionFailedException}; null: any
+ * @param id the server ID, such as {@code n4}
+ * @param raftAddress the address for peer connections, such as {@code 10.0.0.4:9081}
+ * @param promote whether the server becomes a voter once it has caught up
+ * @param revision the expected {@link ClusterStatus#membershipRevision}, or null to skip the check
  */
 public record NewMember(
         String id,
         String raftAddress,
         boolean promote,
+    /**
+     * Creates an instance from its components.
+     *
+     * @param id the server ID, such as {@code n4}
+     * @param raftAddress the address for peer connections, such as {@code 10.0.0.4:9081}
+     * @param promote whether the server becomes a voter once it has caught up
+     * @param revision the expected {@link ClusterStatus#membershipRevision}, or null to skip the check
+     */
         @Nullable Long revision) {
     public NewMember {
         Objects.requireNonNull(id, "id is null");
         Objects.requireNonNull(raftAddress, "raftAddress is null");
     }
 
-    /** One that becomes a voter, whatever the members are now. */
+    /**
+     * Describes a server that becomes a voter once it has caught up.
+     *
+     * @param id the server ID, such as {@code n4}
+     * @param raftAddress the address for peer connections, such as {@code 10.0.0.4:9081}
+     * @return the new member
+     */
     public static NewMember of(String id, String raftAddress) {
         return new NewMember(id, raftAddress, true, null);
     }
 
-    /** It stays a learner: it has all data, and no vote. */
+    /** {@return a copy that remains a learner, which replicates all data but does not vote} */
     public NewMember asLearner() {
         return new NewMember(id, raftAddress, false, revision);
     }
 
-    /** Only if the members are still those of this {@link ClusterStatus#membershipRevision}. */
+    /**
+     * Makes the addition fail with a {@link PreconditionFailedException} if the membership has changed.
+     *
+     * @param membershipRevision the expected {@link ClusterStatus#membershipRevision}
+     * @return the modified copy
+     */
     public NewMember atRevision(long membershipRevision) {
         return new NewMember(id, raftAddress, promote, membershipRevision);
     }

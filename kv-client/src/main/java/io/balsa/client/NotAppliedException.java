@@ -3,7 +3,7 @@ package io.balsa.client;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** The call had no effect and will have none: it may be repeated as it is. Failed reads end with this one too. */
+/** Thrown when a call had no effect and never will, so it is safe to retry. Failed reads also throw this exception. */
 public sealed class NotAppliedException extends BalsaException
         permits FenceLostException,
                 ForbiddenException,
@@ -13,7 +13,12 @@ public sealed class NotAppliedException extends BalsaException
                 UndecodableException {
     private static final long serialVersionUID = 1L;
 
-    /** For tests of programs that catch it. */
+    /**
+     * Creates an exception, for example to test error handling.
+     *
+     * @param code the error code
+     * @param message the detail message
+     */
     public NotAppliedException(String code, String message) {
         this(code, message, List.of(), null);
     }

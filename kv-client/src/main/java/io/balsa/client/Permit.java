@@ -1,10 +1,12 @@
 package io.balsa.client;
 
-/** One of the permits of a {@link Semaphore}, kept alive until it is closed. */
+/** A permit of a {@link Semaphore}, which the client renews until it is closed. */
 public interface Permit extends Lease {
     /**
-     * The key that stands for it, which is gone when the permit is. A permit has no fence: whoever may be paused makes a write depend on this
-     * key, by {@link Txn#present}.
+     * Returns the key that exists as long as this permit is held. A permit has no fencing token. To protect a write
+     * against process pauses, make it conditional on this key with {@link Txn#present(Key)}.
+     *
+     * @return the permit's key
      */
     Key key();
 }

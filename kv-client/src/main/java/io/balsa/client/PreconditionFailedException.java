@@ -3,13 +3,19 @@ package io.balsa.client;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** The key was not as the write's condition demanded; nothing changed. */
+/** Thrown when a conditional write is rejected because its precondition is not met. */
 public final class PreconditionFailedException extends NotAppliedException {
     private static final long serialVersionUID = 1L;
 
+    /** The key's actual revision. */
     private final long modRevision;
 
-    /** For tests of programs that catch it. */
+    /**
+     * Creates an exception, for example to test error handling.
+     *
+     * @param message the detail message
+     * @param modRevision the key's actual revision, or 0 if it does not exist
+     */
     public PreconditionFailedException(String message, long modRevision) {
         this(message, List.of(), modRevision, null);
     }
@@ -19,7 +25,7 @@ public final class PreconditionFailedException extends NotAppliedException {
         this.modRevision = modRevision;
     }
 
-    /** The revision that the key has instead; 0 when it does not exist. */
+    /** {@return the key's actual revision, or 0 if the key does not exist} */
     public long modRevision() {
         return modRevision;
     }

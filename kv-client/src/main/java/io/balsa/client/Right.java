@@ -1,13 +1,13 @@
 package io.balsa.client;
 
-/** What a {@link Role} may allow for a prefix. */
+/** A permission that a {@link Role} can grant on a prefix. */
 public enum Right {
-    /** To read keys; also to see who holds locks. */
+    /** Allows reading keys and lock holders. */
     READ,
-    /** To write and delete keys. */
+    /** Allows writing and deleting keys. */
     WRITE,
-    /** To take locks, and so to lead. */
+    /** Allows acquiring locks and joining leader elections. */
     LOCK,
-    /** To be told of changes; also to see who holds locks. */
+    /** Allows watching for changes and reading lock holders. */
     WATCH
 }

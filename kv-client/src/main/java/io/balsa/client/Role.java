@@ -8,7 +8,7 @@ import java.util.Objects;
 import java.util.Set;
 
 /**
- * What its users may do. Immutable: each method returns a changed copy.
+ * A named set of permissions that can be assigned to users. Roles are immutable, and each modifier returns a copy.
  *
  * <pre>{@code
  * Role.named("app")
@@ -17,39 +17,71 @@ import java.util.Set;
  *         .with(ClusterRight.VIEW);
  * }</pre>
  *
- * @param name 1 to 64 letters, digits and {@code . _ - @}
- * @param cluster what it allows beside keys and locks
+ * @param name the role name, of 1 to 64 letters, digits or the characters {@code . _ - @}
+ * @param grants the permissions on keys and locks
+ * @param cluster the cluster-wide permission
  */
 public record Role(String name, List<Grant> grants, ClusterRight cluster) {
+    /**
+     * Creates an instance from its components.
+     *
+     * @param name the role name, of 1 to 64 letters, digits or the characters {@code . _ - @}
+     * @param grants the permissions on keys and locks
+     * @param cluster the cluster-wide permission
+     */
     public Role {
         Objects.requireNonNull(name, "name is null");
         Objects.requireNonNull(cluster, "cluster is null");
         grants = List.copyOf(grants);
     }
 
-    /** Allows nothing yet. */
+    /**
+     * Creates a role without permissions.
+     *
+     * @param name the role name, of 1 to 64 letters, digits or the characters {@code . _ - @}
+     * @return the role
+     */
     public static Role named(String name) {
         return new Role(name, List.of(), ClusterRight.NONE);
     }
 
-    /** Allows this, too, for all keys or locks whose names begin with {@code prefix}; an empty one is for all. */
+    /**
+     * Adds permissions on a prefix.
+     *
+     * @param prefix the prefix of the keys and lock names, or an empty string for all
+     * @param rights the permissions to grant
+     * @return the modified copy
+     * @throws IllegalArgumentException if no permission is given, or one is given twice
+     */
     public Role with(String prefix, Right... rights) {
         List<Grant> more = new ArrayList<>(grants);
         more.add(new Grant(prefix, Set.of(rights)));
         return new Role(name, more, cluster);
     }
 
+    /**
+     * Sets the cluster-wide permission.
+     *
+     * @param newCluster the permission that replaces the current one
+     * @return the modified copy
+     */
     public Role with(ClusterRight newCluster) {
         return new Role(name, grants, newCluster);
     }
 
     /**
-     * Rights for some keys or locks.
+     * The permissions on one prefix.
      *
-     * @param prefix with which their names begin; empty: all
-     * @param rights at least one
+     * @param prefix the prefix of the keys and lock names, or an empty string for all
+     * @param rights one or more permissions
      */
     public record Grant(String prefix, Set<Right> rights) {
+        /**
+         * Creates an instance from its components.
+         *
+         * @param prefix the prefix of the keys and lock names, or an empty string for all
+         * @param rights one or more permissions
+         */
         public Grant {
             Objects.requireNonNull(prefix, "prefix is null");
             if (rights.isEmpty()) {

@@ -9,10 +9,12 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Limits how many clients of a cluster hold a permit at a time. Immutable and thread-safe; sends no request until it is acquired.
+ * A distributed semaphore, which limits how many clients hold a permit at the same time. This class is immutable and
+ * thread-safe.
  *
- * <p>A permit is a key below {@code semaphores/NAME/} that expires with its lease. Waiters queue for the lock {@code semaphores/NAME}, and
- * only its holder may add a permit. A paused process may use its permit after it has expired: see {@link Permit#key}.
+ * <p>Each permit is stored as a key with a lease under {@code semaphores/NAME/}. Waiters queue for the lock
+ * {@code semaphores/NAME}, and only the lock holder can take a permit. A paused process may continue to use a permit
+ * that has expired: see {@link Permit#key}.
  */
 public final class Semaphore {
     private static final Duration TTL = Duration.ofSeconds(15);
@@ -38,17 +40,26 @@ public final class Semaphore {
         this.permits = new Participants(toString(), path + "/", permits, "permits");
     }
 
-    /** This semaphore, whose permits outlive a program that is killed for so long; 15 s at first. See {@link BalsaClient#lease}. */
+    /**
+     * Sets how long a permit remains held after its last renewal. The default is 15 seconds.
+     *
+     * @param newTtl the time to live, from 1 second to 365 days
+     * @return a copy of this semaphore with the new TTL
+     * @throws IllegalArgumentException if the TTL is out of range
+     */
     public Semaphore ttl(Duration newTtl) {
         return new Semaphore(calls, name, permits.count(), newTtl);
     }
 
     /**
-     * Waits for a permit, through any outage. A caller that fails leaves the queue.
+     * Acquires a permit, waiting if necessary. The wait continues during server outages. If the call fails, the caller
+     * leaves the queue.
      *
-     * @param wait how long to wait for a permit to become free; zero takes one only if it is free now
-     * @throws NotAppliedException with {@code lock_held} if none was free in time, {@code count_mismatch} if the current holders use another
-     *     number of permits, {@code deadline} if the servers were unavailable, {@code interrupted} or {@code closed}
+     * @param wait the maximum time to wait; zero acquires a permit only if one is free now
+     * @return the permit; close it to release it
+     * @throws NotAppliedException with the code {@code lock_held} if no permit became free in time,
+     *     {@code count_mismatch} if the current holders specified a different number of permits, {@code deadline} if
+     *     the servers were unavailable, {@code interrupted} or {@code closed}
      */
     public Permit acquire(Duration wait) {
         try (Waiter waiter = new Waiter(calls, toString(), wait)) {
@@ -137,7 +148,7 @@ public final class Semaphore {
 
     private record HeldPermit(Key key, Lease lease) implements Permit, LeaseView {}
 
-    /** For people, not for programs. */
+    /** {@return a human-readable description, whose format may change} */
     @Override
     public String toString() {
         return "semaphore " + OneLine.of(name);

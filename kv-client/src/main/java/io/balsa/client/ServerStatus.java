@@ -3,17 +3,17 @@ package io.balsa.client;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What one server says of itself.
+ * The status of one server.
  *
- * @param id its name in the cluster
+ * @param id the server ID
  * @param role {@code follower}, {@code pre-candidate}, {@code candidate} or {@code leader}
- * @param term the Raft term that it is in
- * @param leader the name of the leader; null when it knows none
- * @param leaderUrl where the leader serves HTTP; null when that is not known
- * @param commitIndex the last log entry that it knows to be on a majority's disks
- * @param lastApplied the last log entry that its state contains
- * @param revision of its state
- * @param version of its software
+ * @param term the server's current Raft term
+ * @param leader the leader's ID, or null if no leader is known
+ * @param leaderUrl the leader's client URL, or null if unknown
+ * @param commitIndex the index of the last log entry that is known to be committed
+ * @param lastApplied the index of the last log entry that the server has applied
+ * @param revision the server's current store revision
+ * @param version the server's software version
  */
 public record ServerStatus(
         String id,

@@ -4,16 +4,24 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The cluster has no room for more: a quota is reached, or a disk is nearly full. Reads and deletes are served, and the write
- * will be taken again once there is room; it is not repeated by itself, as that may take long.
+ * Thrown when a write is rejected because the storage quota is reached or a disk is nearly full. Reads and deletes
+ * still work. The client does not retry automatically, because freeing space can take a long time.
  */
 public final class SpaceQuotaException extends NotAppliedException {
     private static final long serialVersionUID = 1L;
 
+    /** The limit in bytes. */
     private final long limit;
+    /** The measured size in bytes. */
     private final long actual;
 
-    /** For tests of programs that catch it. */
+    /**
+     * Creates an exception, for example to test error handling.
+     *
+     * @param message the detail message
+     * @param limit the quota or the required free space, in bytes
+     * @param actual the used or the free space, in bytes
+     */
     public SpaceQuotaException(String message, long limit, long actual) {
         this(message, List.of(), limit, actual, null);
     }
@@ -24,12 +32,12 @@ public final class SpaceQuotaException extends NotAppliedException {
         this.actual = actual;
     }
 
-    /** In bytes: what may be taken, or must stay free; -1 when the server did not say. */
+    /** {@return the quota or the required free disk space in bytes, or -1 if not reported} */
     public long limit() {
         return limit;
     }
 
-    /** In bytes: what is taken, or free; -1 when the server did not say. */
+    /** {@return the used space (for a quota) or the free disk space in bytes, or -1 if not reported} */
     public long actual() {
         return actual;
     }

@@ -4,12 +4,12 @@ import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Describes a token without revealing it.
+ * Describes an authentication token without revealing its secret.
  *
- * @param id for {@link Access#deleteToken}
- * @param label empty if it has none
- * @param created null if the token was created before the cluster recorded dates
- * @param expires null if it does not expire
+ * @param id the ID to pass to {@link Access#deleteToken}
+ * @param label the label, or an empty string if there is none
+ * @param created the creation time, or null if an older release created the token
+ * @param expires the expiry time, or null if the token does not expire
  */
 public record TokenInfo(
         String id,

@@ -7,8 +7,9 @@ import java.util.List;
 import java.util.Objects;
 
 /**
- * A transaction: one step that happens whole or not at all. If all conditions hold, the operations of {@link #then} are done, else
- * those of {@link #otherwise}. Each operation sees what those before it did. Immutable: each method returns a changed copy.
+ * An atomic transaction. If all conditions are true, the {@link #then} operations are executed; otherwise the
+ * {@link #otherwise} operations are. Each operation sees the effects of the previous ones. Transactions are immutable,
+ * and each modifier returns a copy.
  *
  * <pre>{@code
  * import static io.balsa.client.Txn.*;
@@ -18,8 +19,8 @@ import java.util.Objects;
  *         .otherwise(get("from"), get("to")));
  * }</pre>
  *
- * <p>A key can be written once in {@code then}, and once in {@code otherwise}. Keys are text: bytes that are not UTF-8 are refused
- * here, as the servers refuse them.
+ * <p>Each branch can write a key at most once. Keys must be valid UTF-8; the factory methods throw
+ * {@link IllegalArgumentException} for other keys.
  */
 public final class Txn {
     final List<TxnCondition> conditions;
@@ -32,17 +33,32 @@ public final class Txn {
         this.otherwise = otherwise;
     }
 
-    /** Begins a transaction; without conditions {@link #then} is always done. */
+    /**
+     * Starts building a transaction. Without conditions, the {@link #then} branch is always executed.
+     *
+     * @param conditions the conditions that must all be true
+     * @return a transaction without operations
+     */
     public static Txn when(TxnCondition... conditions) {
         return new Txn(List.of(Objects.requireNonNull(conditions, "conditions is null")), List.of(), List.of());
     }
 
-    /** Adds operations that are done if all conditions hold, behind those that are there already. */
+    /**
+     * Appends operations to the branch that is executed if all conditions are true.
+     *
+     * @param operations the operations to append
+     * @return the modified copy
+     */
     public Txn then(TxnOperation... operations) {
         return new Txn(conditions, joined(then, operations), otherwise);
     }
 
-    /** Adds operations that are done if one of the conditions does not hold, behind those that are there already. */
+    /**
+     * Appends operations to the branch that is executed if any condition is false.
+     *
+     * @param operations the operations to append
+     * @return the modified copy
+     */
     public Txn otherwise(TxnOperation... operations) {
         return new Txn(conditions, then, joined(otherwise, operations));
     }
@@ -53,139 +69,328 @@ public final class Txn {
         return List.copyOf(all);
     }
 
-    /** Holds if the key exists. */
+    /**
+     * Tests whether a key exists.
+     *
+     * @param key the key
+     * @return the condition
+     */
     public static TxnCondition present(String key) {
         return present(Key.of(key));
     }
 
+    /**
+     * Tests whether a key exists.
+     *
+     * @param key the key
+     * @return the condition
+     */
     public static TxnCondition present(Key key) {
         return TxnCondition.exists(key, true);
     }
 
-    /** Holds if the key does not exist. */
+    /**
+     * Tests whether a key is missing.
+     *
+     * @param key the key
+     * @return the condition
+     */
     public static TxnCondition absent(String key) {
         return absent(Key.of(key));
     }
 
+    /**
+     * Tests whether a key is missing.
+     *
+     * @param key the key
+     * @return the condition
+     */
     public static TxnCondition absent(Key key) {
         return TxnCondition.exists(key, false);
     }
 
     /**
-     * Holds if the key was last changed at this revision: {@link KeyValue#modRevision}, {@link PutResult#modRevision}.
+     * Tests whether a key was last modified at the given revision.
      *
-     * @param revision 0: holds if the key does not exist; so with the next two
+     * @param key the key
+     * @param revision the expected revision, or 0 for a missing key
+     * @return the condition
+     * @throws IllegalArgumentException if the revision is negative
      */
     public static TxnCondition modRevision(String key, long revision) {
         return modRevision(Key.of(key), revision);
     }
 
+    /**
+     * Tests whether a key was last modified at the given revision.
+     *
+     * @param key the key
+     * @param revision the expected revision, or 0 for a missing key
+     * @return the condition
+     * @throws IllegalArgumentException if the revision is negative
+     */
     public static TxnCondition modRevision(Key key, long revision) {
         return TxnCondition.number(key, "modRevision", revision);
     }
 
-    /** Holds if the key was created at this revision, and so was not deleted since. */
+    /**
+     * Tests whether a key was created at the given revision and has not been deleted since.
+     *
+     * @param key the key
+     * @param revision the expected revision, or 0 for a missing key
+     * @return the condition
+     * @throws IllegalArgumentException if the revision is negative
+     */
     public static TxnCondition createRevision(String key, long revision) {
         return createRevision(Key.of(key), revision);
     }
 
+    /**
+     * Tests whether a key was created at the given revision and has not been deleted since.
+     *
+     * @param key the key
+     * @param revision the expected revision, or 0 for a missing key
+     * @return the condition
+     * @throws IllegalArgumentException if the revision is negative
+     */
     public static TxnCondition createRevision(Key key, long revision) {
         return TxnCondition.number(key, "createRevision", revision);
     }
 
-    /** Holds if the key was put so often since it was created. */
+    /**
+     * Tests whether a key has the given version.
+     *
+     * @param key the key
+     * @param version the expected {@link KeyValue#version}, or 0 for a missing key
+     * @return the condition
+     * @throws IllegalArgumentException if the version is negative
+     */
     public static TxnCondition version(String key, long version) {
         return version(Key.of(key), version);
     }
 
+    /**
+     * Tests whether a key has the given version.
+     *
+     * @param key the key
+     * @param version the expected {@link KeyValue#version}, or 0 for a missing key
+     * @return the condition
+     * @throws IllegalArgumentException if the version is negative
+     */
     public static TxnCondition version(Key key, long version) {
         return TxnCondition.number(key, "version", version);
     }
 
-    /** Holds if the key exists and has this value. */
+    /**
+     * Tests whether a key exists and has the given value.
+     *
+     * @param key the key
+     * @param value the value
+     * @return the condition
+     */
     public static TxnCondition value(String key, String value) {
         return TxnCondition.value(Key.of(key), text(value));
     }
 
+    /**
+     * Tests whether a key exists and has the given value.
+     *
+     * @param key the key
+     * @param value the value
+     * @return the condition
+     */
     public static TxnCondition value(Key key, byte[] value) {
         return TxnCondition.value(key, copy(value));
     }
 
+    /**
+     * Tests whether a key exists and has the given value.
+     *
+     * @param key the key
+     * @param value the value
+     * @return the condition
+     */
     public static TxnCondition value(String key, byte[] value) {
         return value(Key.of(key), value);
     }
 
+    /**
+     * Tests whether a key exists and has the given value.
+     *
+     * @param key the key
+     * @param value the value
+     * @return the condition
+     */
     public static TxnCondition value(Key key, String value) {
         return TxnCondition.value(key, text(value));
     }
 
-    /** Sets the key to the value; {@link TxnResult#put} tells its revision. */
+    /**
+     * Creates or overwrites a key.
+     *
+     * @param key the key
+     * @param value the value
+     * @return the operation, whose result is available from {@link TxnResult#put}
+     */
     public static TxnOperation put(String key, String value) {
         return TxnOperation.put(Key.of(key), text(value), null);
     }
 
+    /**
+     * Creates or overwrites a key.
+     *
+     * @param key the key
+     * @param value the value
+     * @return the operation, whose result is available from {@link TxnResult#put}
+     */
     public static TxnOperation put(Key key, byte[] value) {
         return TxnOperation.put(key, copy(value), null);
     }
 
+    /**
+     * Creates or overwrites a key.
+     *
+     * @param key the key
+     * @param value the value
+     * @return the operation, whose result is available from {@link TxnResult#put}
+     */
     public static TxnOperation put(String key, byte[] value) {
         return put(Key.of(key), value);
     }
 
+    /**
+     * Creates or overwrites a key.
+     *
+     * @param key the key
+     * @param value the value
+     * @return the operation, whose result is available from {@link TxnResult#put}
+     */
     public static TxnOperation put(Key key, String value) {
         return TxnOperation.put(key, text(value), null);
     }
 
-    /** Sets the key to the value until the lease ends; if that is over, the whole transaction is refused, as {@link CallOption#lease} says. */
+    /**
+     * Writes a key and attaches it to a lease. If the lease is lost or closed, the whole transaction is rejected.
+     *
+     * @param key the key
+     * @param value the value
+     * @param lease the lease
+     * @return the operation
+     */
     public static TxnOperation put(String key, String value, Lease lease) {
         return TxnOperation.put(Key.of(key), text(value), Lifetime.of(lease));
     }
 
+    /**
+     * Writes a key and attaches it to a lease.
+     *
+     * @param key the key
+     * @param value the value
+     * @param lease the lease
+     * @return the operation
+     * @see #put(String, String, Lease)
+     */
     public static TxnOperation put(Key key, byte[] value, Lease lease) {
         return TxnOperation.put(key, copy(value), Lifetime.of(lease));
     }
 
+    /**
+     * Writes a key and attaches it to a lease.
+     *
+     * @param key the key
+     * @param value the value
+     * @param lease the lease
+     * @return the operation
+     * @see #put(String, String, Lease)
+     */
     public static TxnOperation put(String key, byte[] value, Lease lease) {
         return put(Key.of(key), value, lease);
     }
 
-    /** The same with a lease that somebody else keeps alive: {@link Lease#id}. */
+    /**
+     * Writes a key and attaches it to a lease that is renewed elsewhere.
+     *
+     * @param key the key
+     * @param value the value
+     * @param lease the lease ID
+     * @return the operation
+     */
     public static TxnOperation put(Key key, byte[] value, long lease) {
         return TxnOperation.put(key, copy(value), Lifetime.of(lease));
     }
 
+    /**
+     * Writes a key and attaches it to a lease that is renewed elsewhere.
+     *
+     * @param key the key
+     * @param value the value
+     * @param lease the lease ID
+     * @return the operation
+     */
     public static TxnOperation put(String key, String value, long lease) {
         return TxnOperation.put(Key.of(key), text(value), Lifetime.of(lease));
     }
 
-    /** Deletes the key; {@link TxnResult#deleted} tells whether it existed. */
+    /**
+     * Deletes a key.
+     *
+     * @param key the key
+     * @return the operation, whose result is available from {@link TxnResult#deleted}
+     */
     public static TxnOperation delete(String key) {
         return delete(Key.of(key));
     }
 
+    /**
+     * Deletes a key.
+     *
+     * @param key the key
+     * @return the operation, whose result is available from {@link TxnResult#deleted}
+     */
     public static TxnOperation delete(Key key) {
         return TxnOperation.of(TxnOperation.Kind.DELETE, key);
     }
 
-    /** Reads the key; {@link TxnResult#get} has it. */
+    /**
+     * Reads a key.
+     *
+     * @param key the key
+     * @return the operation, whose result is available from {@link TxnResult#get}
+     */
     public static TxnOperation get(String key) {
         return get(Key.of(key));
     }
 
+    /**
+     * Reads a key.
+     *
+     * @param key the key
+     * @return the operation, whose result is available from {@link TxnResult#get}
+     */
     public static TxnOperation get(Key key) {
         return TxnOperation.of(TxnOperation.Kind.GET, key);
     }
 
     /**
-     * Adds to a number, which is kept as decimal text and is 0 while the key does not exist; {@link TxnResult#number} has the sum.
-     * If the value is no number, or the sum does not fit a {@code long}, the whole transaction is refused ({@code not_a_number}).
+     * Adds to a number that is stored as decimal text. A missing key counts as 0. If the value or the sum is not a
+     * 64-bit integer, the whole transaction is rejected with the code {@code not_a_number}.
      *
-     * @param by may be negative
+     * @param key the key
+     * @param by the amount to add, which may be negative
+     * @return the operation, whose result is available from {@link TxnResult#number}
      */
     public static TxnOperation increment(String key, long by) {
         return increment(Key.of(key), by);
     }
 
+    /**
+     * Adds to a number that is stored as decimal text.
+     *
+     * @param key the key
+     * @param by the amount to add, which may be negative
+     * @return the operation, whose result is available from {@link TxnResult#number}
+     * @see #increment(String, long)
+     */
     public static TxnOperation increment(Key key, long by) {
         return TxnOperation.increment(key, by);
     }
@@ -198,7 +403,7 @@ public final class Txn {
         return Objects.requireNonNull(value, "value is null").clone();
     }
 
-    /** For people, not for programs. */
+    /** {@return a human-readable description, whose format may change} */
     @Override
     public String toString() {
         return "when " + conditions + " then " + then + " otherwise " + otherwise;

@@ -3,7 +3,7 @@ package io.balsa.client;
 import io.balsa.client.internal.support.JsonBytes;
 import org.jspecify.annotations.Nullable;
 
-/** What must hold of one key for a {@link Txn} to do its {@code then}. Immutable; made by {@code Txn}'s static methods. */
+/** An immutable condition on one key in a transaction. The static methods of {@link Txn} create conditions. */
 public final class TxnCondition {
     private final Key key;
     private final String member;
@@ -46,7 +46,7 @@ public final class TxnCondition {
         out.raw("}");
     }
 
-    /** For people, not for programs. */
+    /** {@return a human-readable description, whose format may change} */
     @Override
     public String toString() {
         return member + " of " + key + (json == null ? "" : " = " + json);

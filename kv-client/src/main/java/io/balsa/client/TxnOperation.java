@@ -8,7 +8,7 @@ import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** One operation of a {@link Txn}. Immutable; made by {@code Txn}'s static methods. */
+/** An immutable operation in a transaction. The static methods of {@link Txn} create operations. */
 public final class TxnOperation {
     /** What an operation does, which decides what its result is. */
     enum Kind {
@@ -81,7 +81,7 @@ public final class TxnOperation {
         out.raw("}}");
     }
 
-    /** For people, not for programs. */
+    /** {@return a human-readable description, whose format may change} */
     @Override
     public String toString() {
         return kind.member + " " + key;

@@ -5,8 +5,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What a {@link Txn} has done. There is one result for each operation of the part that was done, {@code then} or {@code otherwise},
- * counted from 0; which of the methods tells it depends on the operation, and another one throws IllegalArgumentException.
+ * The result of a {@link Txn}, with one entry for each operation of the executed branch. Read each entry with the
+ * method that matches the type of its operation.
  */
 public final class TxnResult {
     private final boolean succeeded;
@@ -24,9 +24,13 @@ public final class TxnResult {
     }
 
     /**
-     * For tests of programs that commit transactions.
+     * Creates a result, for tests.
      *
-     * @param results in their order, each as its method tells it: a {@link PutResult}, a Boolean, an {@code Optional<KeyValue>} or a Long
+     * @param succeeded whether all conditions were true
+     * @param revision the store revision after the transaction
+     * @param results one {@link PutResult}, {@code Boolean}, {@code Optional<KeyValue>} or {@code Long} per operation
+     * @return the result
+     * @throws IllegalArgumentException if an entry has an unsupported type
      */
     public static TxnResult of(boolean succeeded, long revision, Object... results) {
         for (Object result : results) {
@@ -37,37 +41,61 @@ public final class TxnResult {
         return new TxnResult(succeeded, revision, List.of(), List.of(results));
     }
 
-    /** True: all conditions held, and {@code then} was done. False: {@code otherwise} was. */
+    /** {@return true if the {@code then} branch was executed, or false if the {@code otherwise} branch was} */
     public boolean succeeded() {
         return succeeded;
     }
 
-    /** The store's revision behind this transaction; that of all its changes, if it made any. */
+    /** {@return the store revision after the transaction, which is also the revision of all its changes} */
     public long revision() {
         return revision;
     }
 
-    /** How many results there are. */
+    /** {@return the number of operations in the executed branch} */
     public int size() {
         return results.size();
     }
 
-    /** Of {@link Txn#put}. */
+    /**
+     * Returns the result of a put operation.
+     *
+     * @param index the operation's zero-based position in the executed branch
+     * @return the key's new version and revisions
+     * @throws IllegalArgumentException if there is no put at this index
+     */
     public PutResult put(int index) {
         return (PutResult) result(index, TxnOperation.Kind.PUT);
     }
 
-    /** Of {@link Txn#delete}: whether the key existed. */
+    /**
+     * Returns the result of a delete operation.
+     *
+     * @param index the operation's zero-based position in the executed branch
+     * @return whether the key existed
+     * @throws IllegalArgumentException if there is no delete at this index
+     */
     public boolean deleted(int index) {
         return (Boolean) result(index, TxnOperation.Kind.DELETE);
     }
 
-    /** Of {@link Txn#get}: empty when the key does not exist. */
+    /**
+     * Returns the result of a get operation.
+     *
+     * @param index the operation's zero-based position in the executed branch
+     * @return the entry, or empty if the key does not exist
+     * @throws IllegalArgumentException if there is no get at this index
+     */
     public Optional<KeyValue> get(int index) {
         return ((Optional<?>) result(index, TxnOperation.Kind.GET)).map(KeyValue.class::cast);
     }
 
-    /** Of {@link Txn#increment}: the sum. */
+    /**
+     * Returns the result of an increment operation.
+     *
+     * @param index the operation's zero-based position in the executed branch
+     * @return the new value
+     * @throws IllegalArgumentException if there is no increment at this index
+     */
     public long number(int index) {
         return (Long) result(index, TxnOperation.Kind.INCREMENT);
     }
@@ -85,7 +113,7 @@ public final class TxnResult {
         return result;
     }
 
-    /** For people, not for programs. */
+    /** {@return a human-readable description, whose format may change} */
     @Override
     public String toString() {
         return (succeeded ? "then" : "otherwise") + " at revision " + revision + ": " + results;

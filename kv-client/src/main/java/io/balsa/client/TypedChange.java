@@ -4,7 +4,11 @@ import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** What happened to one key whose values have a type. Immutable. */
+/**
+ * A put or delete of one key, with the decoded value. This class is immutable.
+ *
+ * @param <T> the type of the values
+ */
 public final class TypedChange<T> {
     private final Key key;
     private final long revision;
@@ -16,30 +20,45 @@ public final class TypedChange<T> {
         this.now = now;
     }
 
-    /** The key was put, or is there. */
+    /**
+     * Creates a change that represents a written or existing key.
+     *
+     * @param <T> the type of the values
+     * @param now the key with its new value
+     * @return the change
+     */
     public static <T> TypedChange<T> put(TypedValue<T> now) {
         return new TypedChange<>(now.key(), now.modRevision(), now);
     }
 
+    /**
+     * Creates a change that represents a deleted key.
+     *
+     * @param <T> the type of the values
+     * @param key the key
+     * @param revision the revision of the deletion
+     * @return the change
+     */
     public static <T> TypedChange<T> delete(Key key, long revision) {
         return new TypedChange<>(key, revision, null);
     }
 
+    /** {@return the key that changed} */
     public Key key() {
         return key;
     }
 
-    /** That changed the key. */
+    /** {@return the revision of the change} */
     public long revision() {
         return revision;
     }
 
-    /** The new value; empty: the key was deleted. */
+    /** {@return the new value, or empty if the key was deleted} */
     public Optional<T> value() {
         return now().map(TypedValue::value);
     }
 
-    /** The key with its new value; empty: it was deleted. */
+    /** {@return the key with its new value, or empty if the key was deleted} */
     public Optional<TypedValue<T>> now() {
         return Optional.ofNullable(now);
     }
@@ -57,7 +76,7 @@ public final class TypedChange<T> {
         return Objects.hash(key, revision, now);
     }
 
-    /** For people, not for programs. */
+    /** {@return a human-readable description, whose format may change} */
     @Override
     public String toString() {
         return now == null ? "delete " + key : "put " + now;

@@ -7,16 +7,20 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 
 /**
- * Keys whose values have a type. It shares the client's connections and needs no end; thread-safe.
+ * A view of the store that converts values with a {@link Codec}. It is thread-safe, shares the client's connections,
+ * and does not need to be closed.
  *
  * <pre>{@code
  * TypedKeys<Config> configs = client.typed(Codec.of(mapper::writeValueAsBytes, bytes -> mapper.readValue(bytes, Config.class)));
  * configs.put("config/web", new Config("blue"));
  * TypedValue<Config> found = configs.get("config/web").orElseThrow();
- * configs.compareAndSet(found, found.value().withColour("red"));       // PreconditionFailedException: somebody was faster
+ * configs.compareAndSet(found, found.value().withColour("red"));       // throws if the key has changed
  * }</pre>
  *
- * <p>Deletes and everything else go through the client itself: the keys are the same.
+ * <p>Writes throw {@link IllegalArgumentException} if the value cannot be encoded. For deletes and other operations,
+ * use the {@link BalsaClient} with the same keys.
+ *
+ * @param <T> the type of the values
  */
 public final class TypedKeys<T> {
     private final BalsaClient client;
@@ -27,28 +31,72 @@ public final class TypedKeys<T> {
         this.codec = Objects.requireNonNull(codec, "codec is null");
     }
 
-    /** The key's value and history; empty when it does not exist. */
+    /**
+     * Reads and decodes a key.
+     *
+     * @param key the key
+     * @param options overrides of the client's defaults for this call
+     * @return the value and its metadata, or empty if the key does not exist
+     * @throws NotAppliedException if the request fails
+     */
     public Optional<TypedValue<T>> get(String key, CallOption... options) {
         return get(Key.of(key), options);
     }
 
+    /**
+     * Reads and decodes a key.
+     *
+     * @param key the key
+     * @param options overrides of the client's defaults for this call
+     * @return the value and its metadata, or empty if the key does not exist
+     * @throws NotAppliedException if the request fails
+     */
     public Optional<TypedValue<T>> get(Key key, CallOption... options) {
         return client.get(key, options).map(this::decoded);
     }
 
+    /**
+     * Asynchronous version of {@link #get(String, CallOption...)}.
+     *
+     * @param key the key
+     * @param options overrides of the client's defaults for this call
+     * @return a future that completes with the value and its metadata, or empty if the key does not exist
+     */
     public CompletableFuture<Optional<TypedValue<T>>> getAsync(String key, CallOption... options) {
         return getAsync(Key.of(key), options);
     }
 
+    /**
+     * Asynchronous version of {@link #get(Key, CallOption...)}.
+     *
+     * @param key the key
+     * @param options overrides of the client's defaults for this call
+     * @return a future that completes with the value and its metadata, or empty if the key does not exist
+     */
     public CompletableFuture<Optional<TypedValue<T>>> getAsync(Key key, CallOption... options) {
         return Futures.map(client.getAsync(key, options), found -> found.map(this::decoded));
     }
 
-    /** As {@link BalsaClient#refresh}: {@code known} itself if it has not changed, and then it is not decoded again either. */
+    /**
+     * Reads a key again, and transfers and decodes its value only if it has changed.
+     *
+     * @param known the result of an earlier read
+     * @param options overrides of the client's defaults for this call
+     * @return {@code known} itself if the key is unchanged, the new entry if it changed, or empty if it was deleted
+     * @throws NotAppliedException if the request fails
+     */
     public Optional<TypedValue<T>> refresh(TypedValue<T> known, CallOption... options) {
         return client.refresh(raw(known), options).map(now -> newer(known, now));
     }
 
+    /**
+     * Asynchronous version of {@link #refresh(TypedValue, CallOption...)}.
+     *
+     * @param known the result of an earlier read
+     * @param options overrides of the client's defaults for this call
+     * @return a future that completes with {@code known} itself if the key is unchanged, the new entry if it changed,
+     *     or empty if it was deleted
+     */
     public CompletableFuture<Optional<TypedValue<T>>> refreshAsync(TypedValue<T> known, CallOption... options) {
         return Futures.map(client.refreshAsync(raw(known), options), found -> found.map(now -> newer(known, now)));
     }
@@ -57,63 +105,175 @@ public final class TypedKeys<T> {
         return now.equals(known.raw()) ? known : decoded(now);
     }
 
-    /** Sets the key to the value, whether or not it existed. */
+    /**
+     * Creates or overwrites a key.
+     *
+     * @param key the key
+     * @param value the value
+     * @param options overrides of the client's defaults for this call
+     * @return the key's new version and revisions
+     * @throws NotAppliedException if the write was not applied
+     * @throws UnknownOutcomeException if the write may have been applied
+     */
     public PutResult put(String key, T value, CallOption... options) {
         return put(Key.of(key), value, options);
     }
 
+    /**
+     * Creates or overwrites a key.
+     *
+     * @param key the key
+     * @param value the value
+     * @param options overrides of the client's defaults for this call
+     * @return the key's new version and revisions
+     * @throws NotAppliedException if the write was not applied
+     * @throws UnknownOutcomeException if the write may have been applied
+     */
     public PutResult put(Key key, T value, CallOption... options) {
         return client.put(key, encoded(value), options);
     }
 
+    /**
+     * Asynchronous version of {@link #put(String, T, CallOption...)}.
+     *
+     * @param key the key
+     * @param value the value
+     * @param options overrides of the client's defaults for this call
+     * @return a future that completes with the key's new version and revisions
+     */
     public CompletableFuture<PutResult> putAsync(String key, T value, CallOption... options) {
         return putAsync(Key.of(key), value, options);
     }
 
+    /**
+     * Asynchronous version of {@link #put(Key, T, CallOption...)}.
+     *
+     * @param key the key
+     * @param value the value
+     * @param options overrides of the client's defaults for this call
+     * @return a future that completes with the key's new version and revisions
+     */
     public CompletableFuture<PutResult> putAsync(Key key, T value, CallOption... options) {
         return client.putAsync(key, encoded(value), options);
     }
 
-    /** Sets the key only if it does not exist; else {@link PreconditionFailedException}. */
+    /**
+     * Creates a key if it does not exist.
+     *
+     * @param key the key
+     * @param value the value
+     * @param options overrides of the client's defaults for this call
+     * @return the key's version and revisions
+     * @throws PreconditionFailedException if the key already exists
+     * @throws NotAppliedException if the write was not applied
+     * @throws UnknownOutcomeException if the write may have been applied
+     */
     public PutResult create(String key, T value, CallOption... options) {
         return create(Key.of(key), value, options);
     }
 
+    /**
+     * Creates a key if it does not exist.
+     *
+     * @param key the key
+     * @param value the value
+     * @param options overrides of the client's defaults for this call
+     * @return the key's version and revisions
+     * @throws PreconditionFailedException if the key already exists
+     * @throws NotAppliedException if the write was not applied
+     * @throws UnknownOutcomeException if the write may have been applied
+     */
     public PutResult create(Key key, T value, CallOption... options) {
         return client.create(key, encoded(value), options);
     }
 
+    /**
+     * Asynchronous version of {@link #create(String, T, CallOption...)}.
+     *
+     * @param key the key
+     * @param value the value
+     * @param options overrides of the client's defaults for this call
+     * @return a future that completes with the key's version and revisions
+     */
     public CompletableFuture<PutResult> createAsync(String key, T value, CallOption... options) {
         return createAsync(Key.of(key), value, options);
     }
 
+    /**
+     * Asynchronous version of {@link #create(Key, T, CallOption...)}.
+     *
+     * @param key the key
+     * @param value the value
+     * @param options overrides of the client's defaults for this call
+     * @return a future that completes with the key's version and revisions
+     */
     public CompletableFuture<PutResult> createAsync(Key key, T value, CallOption... options) {
         return client.createAsync(key, encoded(value), options);
     }
 
-    /** Replaces a value that was read, only if it has not changed since; else {@link PreconditionFailedException}. */
+    /**
+     * Overwrites a key if it has not changed since it was read.
+     *
+     * @param known the result of an earlier read
+     * @param value the value
+     * @param options overrides of the client's defaults for this call
+     * @return the key's new version and revisions
+     * @throws PreconditionFailedException if the key was modified or deleted
+     * @throws NotAppliedException if the write was not applied
+     * @throws UnknownOutcomeException if the write may have been applied
+     */
     public PutResult compareAndSet(TypedValue<T> known, T value, CallOption... options) {
         KeyValue raw = raw(known);
         return client.compareAndSet(raw.key(), encoded(value), raw.modRevision(), options);
     }
 
+    /**
+     * Asynchronous version of {@link #compareAndSet(TypedValue, T, CallOption...)}.
+     *
+     * @param known the result of an earlier read
+     * @param value the value
+     * @param options overrides of the client's defaults for this call
+     * @return a future that completes with the key's new version and revisions
+     */
     public CompletableFuture<PutResult> compareAndSetAsync(TypedValue<T> known, T value, CallOption... options) {
         KeyValue raw = raw(known);
         return client.compareAndSetAsync(raw.key(), encoded(value), raw.modRevision(), options);
     }
 
-    /** As {@link BalsaClient#list}, for queries with values. One that cannot be decoded ends nothing: see {@link TypedValue#value}. */
+    /**
+     * Lists and decodes keys, as described for {@link BalsaClient#list}. A value that cannot be decoded does not stop
+     * the stream: see {@link TypedValue#value}.
+     *
+     * @param query the keys to select; the query must include values
+     * @param options overrides of the client's defaults for this call
+     * @return a stream of the matching entries
+     * @throws NotAppliedException if the request fails
+     */
     public Stream<TypedValue<T>> list(ListQuery query, CallOption... options) {
         return client.list(query, options).map(this::decoded);
     }
 
-    /** As {@link BalsaClient#watch}. A value that cannot be decoded does not end it: see {@link TypedListener#undecodable}. */
+    /**
+     * Watches keys and decodes their values, as described for {@link BalsaClient#watch}. A value that cannot be decoded
+     * does not stop the watch: see {@link TypedListener#undecodable}.
+     *
+     * @param what the keys to watch, and the starting point
+     * @param listener the listener to notify
+     * @return the watch, which the caller must close
+     * @throws NotAppliedException if the client is closed
+     */
     public Watch watch(Watched what, TypedListener<T> listener) {
         Objects.requireNonNull(what, "what is null");
         return client.watch(what, new DecodingListener<>(codec, Objects.requireNonNull(listener, "listener is null")));
     }
 
-    /** As {@link BalsaClient#watchAsync}. */
+    /**
+     * Asynchronous version of {@link #watch(Watched, TypedListener)}.
+     *
+     * @param what the keys to watch, and the starting point
+     * @param listener the listener to notify
+     * @return a future that completes with the watch, which the caller must close
+     */
     public CompletableFuture<Watch> watchAsync(Watched what, TypedListener<T> listener) {
         Objects.requireNonNull(what, "what is null");
         return client.watchAsync(

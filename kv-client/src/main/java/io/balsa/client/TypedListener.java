@@ -4,35 +4,59 @@ import java.util.List;
 import java.util.logging.Level;
 import java.util.logging.Logger;
 
-/** Hears of changes of keys whose values have a type. All that {@link WatchListener} says of threads and exceptions holds here. */
+/**
+ * Receives the decoded events of a watch. The rules for threads and exceptions in {@link WatchListener} also apply
+ * here.
+ *
+ * @param <T> the type of the values
+ */
 @FunctionalInterface
 public interface TypedListener<T> {
     /**
-     * All changes of one revision that the watch is about and whose values can be decoded; at least one.
+     * Called with the changes that one revision made to the watched keys.
      *
-     * @param revision 0: some of the present keys, as with {@link Changes#revision}
+     * @param revision the revision, or 0 for the initial listing (see {@link Changes#revision})
+     * @param changes one or more changes, excluding values that cannot be decoded
      */
     void changed(long revision, List<TypedChange<T>> changes);
 
     /**
-     * A key has got a value that cannot be decoded. Told before the other changes of its revision, and the watch goes on. Unless it is
-     * overridden, it is logged.
+     * Called for a value that cannot be decoded, before the other changes of its revision. The watch continues. The
+     * default implementation logs a warning.
+     *
+     * @param value the error, which identifies the key and its revision
      */
     default void undecodable(UndecodableException value) {
         Logger.getLogger(BalsaClient.class.getName())
                 .log(Level.WARNING, "passed over by a watch: {0}", value.getMessage());
     }
 
-    /** As {@link WatchListener#reset}. */
+    /**
+     * Called when changes may have been missed. See {@link WatchListener#reset}.
+     *
+     * @param revision the last revision that was completely delivered, or 0 if none was
+     */
     default void reset(long revision) {}
 
-    /** As {@link WatchListener#progress}. */
+    /**
+     * Called when the watch is up to date. See {@link WatchListener#progress}.
+     *
+     * @param revision the revision up to which all changes have been delivered
+     */
     default void progress(long revision) {}
 
-    /** As {@link WatchListener#disconnected}. */
+    /**
+     * Called when no server can serve the watch. See {@link WatchListener#disconnected}.
+     *
+     * @param reason a description of the last error
+     */
     default void disconnected(String reason) {}
 
-    /** As {@link WatchListener#refused}. */
+    /**
+     * Called when the watch stops because access is denied. The default implementation logs a warning.
+     *
+     * @param reason an {@link UnauthenticatedException} or {@link ForbiddenException}
+     */
     default void refused(NotAppliedException reason) {
         DecodingListener.REFUSED.refused(reason);
     }

@@ -4,8 +4,10 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A key with its value as an object, and its history. One whose value cannot be decoded is there all the same: only {@link #value} throws. So
- * it spoils no list, and can be replaced.
+ * A key with its decoded value and metadata. If decoding fails, only {@link #value} throws an exception, so the entry
+ * can still be listed and replaced.
+ *
+ * @param <T> the type of the values
  */
 public final class TypedValue<T> {
     private final KeyValue raw;
@@ -19,7 +21,14 @@ public final class TypedValue<T> {
         this.failure = failure;
     }
 
-    /** Decodes a key's value. */
+    /**
+     * Decodes a stored entry.
+     *
+     * @param <T> the type of the values
+     * @param raw the stored entry
+     * @param codec the codec for the values
+     * @return the typed entry, even if decoding fails
+     */
     public static <T> TypedValue<T> of(KeyValue raw, Codec<T> codec) {
         Objects.requireNonNull(codec, "codec is null");
         try {
@@ -30,11 +39,17 @@ public final class TypedValue<T> {
         }
     }
 
+    /** {@return the key} */
     public Key key() {
         return raw.key();
     }
 
-    /** Throws {@link UndecodableException}, which names the key and its revision, when the codec cannot read it. */
+    /**
+     * Returns the decoded value.
+     *
+     * @return the value, never null
+     * @throws UndecodableException if the codec could not decode the value
+     */
     public T value() {
         if (value == null) {
             throw Objects.requireNonNull(failure).inCallersThread();
@@ -42,12 +57,12 @@ public final class TypedValue<T> {
         return value;
     }
 
-    /** The revision that last changed the key: what {@link TypedKeys#compareAndSet} compares with. */
+    /** {@return the revision that last modified the key, as used by {@link TypedKeys#compareAndSet}} */
     public long modRevision() {
         return raw.modRevision();
     }
 
-    /** As the servers keep it. */
+    /** {@return the stored entry with its undecoded value} */
     public KeyValue raw() {
         return raw;
     }
@@ -68,7 +83,7 @@ public final class TypedValue<T> {
         return raw.hashCode();
     }
 
-    /** For people, not for programs. */
+    /** {@return a human-readable description, whose format may change} */
     @Override
     public String toString() {
         return raw.key() + "@" + raw.modRevision() + ": " + (failure == null ? value : failure.getMessage());

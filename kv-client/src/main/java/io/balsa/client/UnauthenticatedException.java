@@ -5,13 +5,17 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The servers do not know who this client is ({@code 401}): it has shown no token, or one that was revoked or mistyped. See {@link
- * ClientBuilder#tokenFile}.
+ * Thrown when the client's credentials are missing, invalid, expired or revoked (HTTP 401). See
+ * {@link ClientBuilder#tokenFile}.
  */
 public final class UnauthenticatedException extends NotAppliedException {
     private static final long serialVersionUID = 1L;
 
-    /** For tests of programs that catch it. */
+    /**
+     * Creates an exception, for example to test error handling.
+     *
+     * @param message the detail message
+     */
     public UnauthenticatedException(String message) {
         this(message, List.of(), null);
     }

@@ -4,16 +4,24 @@ import io.balsa.client.internal.support.OneLine;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** A value is there, and the {@link Codec} cannot read it. The message names the key and its revision. */
+/** Thrown when a {@link Codec} cannot decode a stored value. The message includes the key and its revision. */
 public final class UndecodableException extends NotAppliedException {
     private static final String CODE = "undecodable";
 
     private static final long serialVersionUID = 1L;
 
+    /** The key's bytes. */
     private final byte[] key;
+    /** The revision that wrote the value. */
     private final long modRevision;
 
-    /** For tests of programs that catch it. */
+    /**
+     * Creates an exception, for example to test error handling.
+     *
+     * @param message the detail message
+     * @param key the key
+     * @param modRevision the revision that wrote the value
+     */
     public UndecodableException(String message, Key key, long modRevision) {
         this(message, key.bytes(), modRevision, null);
     }
@@ -30,11 +38,12 @@ public final class UndecodableException extends NotAppliedException {
         return new UndecodableException(message, item.key().bytes(), item.modRevision(), cause);
     }
 
+    /** {@return the key whose value cannot be decoded} */
     public Key key() {
         return Key.of(key);
     }
 
-    /** The revision that has brought the value: by {@code compareAndSet} or {@code deleteIf} it can be replaced. */
+    /** {@return the revision that wrote the value, for use with {@code compareAndSet} or {@code deleteIf}} */
     public long modRevision() {
         return modRevision;
     }

@@ -4,13 +4,19 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The write may have been applied, or may yet be. Read before repeating it, or send it with
- * {@link CallOption#exactlyOnce} in the first place.
+ * Thrown when a write may have been applied, or may still be applied later. Retrying it without an idempotency key can
+ * apply it twice, so read the current state first. With {@link CallOption#exactlyOnce}, the client retries safely until
+ * the deadline.
  */
 public final class UnknownOutcomeException extends BalsaException {
     private static final long serialVersionUID = 1L;
 
-    /** For tests of programs that catch it. */
+    /**
+     * Creates an exception, for example to test error handling.
+     *
+     * @param code the error code
+     * @param message the detail message
+     */
     public UnknownOutcomeException(String code, String message) {
         this(code, message, List.of(), null);
     }

@@ -4,12 +4,20 @@ import java.util.List;
 import java.util.Objects;
 
 /**
- * Somebody whom the servers know.
+ * A user account.
  *
- * @param roles the names of those that the user has
- * @param tokens their ids, by which they can be revoked: {@link Access#deleteToken}
+ * @param name the user name
+ * @param roles the names of the user's roles
+ * @param tokens the IDs of the user's tokens, for use with {@link Access#deleteToken}
  */
 public record User(String name, List<String> roles, List<String> tokens) {
+    /**
+     * Creates an instance from its components.
+     *
+     * @param name the user name
+     * @param roles the names of the user's roles
+     * @param tokens the IDs of the user's tokens, for use with {@link Access#deleteToken}
+     */
     public User {
         Objects.requireNonNull(name, "name is null");
         roles = List.copyOf(roles);

@@ -1,8 +1,8 @@
 package io.balsa.client;
 
-/** A watch that goes on; see {@link BalsaClient#watch}. Thread-safe. */
+/** A handle to a running watch, as returned by {@link BalsaClient#watch}. Instances are thread-safe. */
 public interface Watch extends AutoCloseable {
-    /** Ends it. No call of its listener begins any more; one that runs is not waited for. */
+    /** Stops the watch. No further listener calls start, but this method does not wait for a running call. */
     @Override
     void close();
 }

@@ -4,44 +4,53 @@ import java.util.logging.Level;
 import java.util.logging.Logger;
 
 /**
- * Hears of changes, one call at a time, on a thread of the client that runs nothing else meanwhile: it may block, and may use the
- * client's waiting calls. Nothing more is read from the server before a call has returned.
+ * Receives the events of a watch, one call at a time. The methods run on a separate thread, so they may block and use
+ * the client's blocking methods. The watch reads no further events until a call returns.
  *
- * <p>If a call throws, it is logged and made again after a pause, since its change would be missed otherwise; what comes later waits.
- * So whoever wants to pass a change over catches his own exceptions.
+ * <p>If a method throws an exception, the client logs it and repeats the call after a delay, so that no change is
+ * missed. Later events wait. To skip a change, catch the exception in the listener.
  */
 @FunctionalInterface
 public interface WatchListener {
-    /** All changes of one revision that the watch is about, or some of the present keys: see {@link Changes#revision}. */
+    /**
+     * Called with all changes that one revision made to the watched keys, or with a part of the initial listing.
+     *
+     * @param changes the changes; see {@link Changes#revision}
+     */
     void changed(Changes changes);
 
     /**
-     * Some changes will never be told: the servers no longer know them, or are those of another store. Whoever keeps a copy discards
-     * it. With {@link Watched#initial} all present keys follow. Without it, what is changed from now on does: read the keys here.
+     * Called when changes may have been missed, because the history was compacted or the store was restored. Discard
+     * any cached state. With {@link Watched#initial}, all existing keys are delivered next. Otherwise only new changes
+     * follow, so read the keys again in this method.
      *
-     * <p>Also precedes the first change if {@link BalsaClient#watch} had to return before a server started the watch.
+     * <p>This method is also called before the first change if {@link BalsaClient#watch} returned before a server had
+     * started the watch.
      *
-     * @param revision up to which everything had been told; 0: there is none
+     * @param revision the last revision that was completely delivered, or 0 if none was
      */
     default void reset(long revision) {}
 
     /**
-     * Everything up to this revision has been told. Comes when the watch has caught up, then at least every 20 seconds or so while
-     * nothing changes. To go on later, in another process for instance, begin with {@code from(revision + 1)}.
+     * Called when the watch has caught up, and then at least every 20 seconds while nothing changes. To resume later,
+     * for example in another process, start a watch with {@code from(revision + 1)}.
+     *
+     * @param revision the revision up to which all changes have been delivered
      */
     default void progress(long revision) {}
 
     /**
-     * Each server has failed to serve the watch, which goes on trying. Called once until one of them does.
+     * Called once per outage, when no server can serve the watch. The watch keeps reconnecting.
      *
-     * @param reason of the last one, in words
+     * @param reason a description of the last error
      */
     default void disconnected(String reason) {}
 
     /**
-     * This client may not watch these keys. The watch has ended, and this is its last call. Unless it is overridden, it is logged.
+     * Called when the watch stops because access is denied. No further calls follow. The default implementation logs a
+     * warning.
      *
-     * @param reason {@link UnauthenticatedException} or {@link ForbiddenException}
+     * @param reason an {@link UnauthenticatedException} or {@link ForbiddenException}
      */
     default void refused(NotAppliedException reason) {
         Logger.getLogger(BalsaClient.class.getName()).log(Level.WARNING, "a watch has ended: {0}", reason.getMessage());

@@ -9,8 +9,8 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Which keys a watch is about, and where it begins: at the call of {@link BalsaClient#watch}, unless {@link #initial} or {@link #from} says
- * otherwise. Immutable: each method returns a changed copy.
+ * Selects the keys and the starting point of a watch. By default, a watch reports the changes made after
+ * {@link BalsaClient#watch} returns. Instances are immutable, and each modifier returns a copy.
  */
 public final class Watched {
     /** Names and values of parameters in the request. */
@@ -26,23 +26,46 @@ public final class Watched {
         this.from = from;
     }
 
-    /** The keys that begin with {@code prefix}; every key when it is empty. */
+    /**
+     * Selects the keys with a prefix. An empty string selects all keys.
+     *
+     * @param prefix the key prefix
+     * @return the selection
+     */
     public static Watched prefix(String prefix) {
         return Objects.requireNonNull(prefix, "prefix is null").isEmpty()
                 ? new Watched(List.of(new Selector("prefix", null)), false, -1)
                 : prefix(Key.of(prefix));
     }
 
-    /** The keys that begin with {@code prefix}. */
+    /**
+     * Selects the keys with a prefix.
+     *
+     * @param prefix the key prefix
+     * @return the selection
+     * @see #prefix(String)
+     */
     public static Watched prefix(Key prefix) {
         return new Watched(
                 List.of(new Selector("prefix", Objects.requireNonNull(prefix, "prefix is null"))), false, -1);
     }
 
+    /**
+     * Selects a single key.
+     *
+     * @param key the key
+     * @return the selection
+     */
     public static Watched key(String key) {
         return key(Key.of(key));
     }
 
+    /**
+     * Selects a single key.
+     *
+     * @param key the key
+     * @return the selection
+     */
     public static Watched key(Key key) {
         return new Watched(List.of(new Selector("key", Objects.requireNonNull(key, "key is null"))), false, -1);
     }
@@ -52,7 +75,12 @@ public final class Watched {
         return new Watched(List.of(new Selector("lock", Key.of(name))), false, -1);
     }
 
-    /** The keys of this one and those of {@code other}, of which nothing else counts. The servers take 16 keys and prefixes in all. */
+    /**
+     * Combines two selections. A watch can have up to 16 keys and prefixes.
+     *
+     * @param other the keys to add; its starting point is ignored
+     * @return the combined selection
+     */
     public Watched and(Watched other) {
         List<Selector> both = new ArrayList<>(selectors);
         both.addAll(other.selectors);
@@ -60,16 +88,23 @@ public final class Watched {
     }
 
     /**
-     * First tells the keys that are there, and tells them all again where changes were lost. So whoever puts what he is told into a map
-     * has a copy.
+     * Delivers the existing keys first, and again after each {@link WatchListener#reset}. This lets a listener maintain
+     * a complete copy of the keys.
+     *
+     * @return the modified copy
      */
     public Watched initial() {
         return new Watched(selectors, true, from);
     }
 
     /**
-     * Begins with the changes of this revision. If the servers no longer know them all, the watch begins with {@link
-     * WatchListener#reset}. Together with {@link #initial} the present keys are told only then.
+     * Starts the watch at a revision. If that revision has been compacted, the watch begins with
+     * {@link WatchListener#reset}. In combination with {@link #initial}, the existing keys are delivered only after a
+     * reset.
+     *
+     * @param revision the first revision to deliver
+     * @return the modified copy
+     * @throws IllegalArgumentException if the revision is less than 1
      */
     public Watched from(long revision) {
         if (revision < 1) {
@@ -99,7 +134,7 @@ public final class Watched {
                 "GET", target.toString(), Map.of("Accept", "application/x-ndjson"), HttpTransport.Request.NO_BODY);
     }
 
-    /** For people, not for programs. */
+    /** {@return a human-readable description, whose format may change} */
     @Override
     public String toString() {
         StringBuilder text = new StringBuilder();

@@ -19,12 +19,16 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 
 /**
- * Makes a {@link BalsaClient} of {@link BalsaProperties}, unless the application has one, and closes it behind everything that uses it. It asks
- * no server before it is used. Each {@link ClientObserver} that is a bean hears of its calls.
+ * Creates a {@link BalsaClient} bean from {@link BalsaProperties}, unless the application defines one. The client
+ * connects on first use and is closed after all beans that depend on it. All {@link ClientObserver} beans are
+ * registered with it.
  */
 @AutoConfiguration
 @EnableConfigurationProperties(BalsaProperties.class)
 public class BalsaAutoConfiguration {
+    /** Creates the configuration. Spring Boot calls this constructor. */
+    public BalsaAutoConfiguration() {}
+
     @Bean(destroyMethod = "close")
     @ConditionalOnMissingBean
     BalsaClient balsaClient(

@@ -2,8 +2,16 @@ package io.balsa.spring;
 
 import io.balsa.client.ClientBuilder;
 
-/** A bean that has the last word on the client before it is built: for what {@link BalsaProperties} do not have. */
+/**
+ * Customizes the auto-configured client. Declare a bean of this type for settings that {@link BalsaProperties} does not
+ * cover.
+ */
 @FunctionalInterface
 public interface BalsaClientCustomizer {
+    /**
+     * Adjusts the builder before the client is created.
+     *
+     * @param builder the builder, with the properties already applied
+     */
     void customize(ClientBuilder builder);
 }

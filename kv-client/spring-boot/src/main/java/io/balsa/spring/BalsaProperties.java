@@ -9,14 +9,14 @@ import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.bind.DefaultValue;
 
 /**
- * What the client is made of.
+ * The {@code balsa.*} configuration properties of the client.
  *
- * @param endpoints URLs of the servers; https for TLS
- * @param token By which the servers know this application, where access is limited
- * @param tokenFile File that holds the token; read again when it has changed
- * @param deadline Time after which a call ends, whatever happens
- * @param consistency How fresh reads are
- * @param tls Files for TLS
+ * @param endpoints Server URLs. Use https for TLS.
+ * @param token Authentication token.
+ * @param tokenFile File that contains the authentication token. It is reloaded when it changes.
+ * @param deadline Timeout of each call, including all retries.
+ * @param consistency Consistency level of reads.
+ * @param tls TLS settings.
  */
 @ConfigurationProperties("balsa")
 public record BalsaProperties(
@@ -30,18 +30,18 @@ public record BalsaProperties(
         @DefaultValue Tls tls) {
 
     /**
-     * Files for TLS, all of them PEM. They are read again when they have changed.
+     * The PEM files for TLS. They are reloaded when they change.
      *
-     * @param trust Certificates of the authorities whose servers are trusted; by default those that the JVM trusts
-     * @param certificate Certificate that is shown to the servers, if they want one
-     * @param key Private key of the certificate, PEM without a password
+     * @param trust CA certificates used to verify servers. Defaults to the JVM's trust store.
+     * @param certificate Client certificate for mutual TLS.
+     * @param key Unencrypted private key of the client certificate. Defaults to the certificate file.
      */
     public record Tls(
             @Nullable Path trust,
             @Nullable Path certificate,
             @Nullable Path key) {}
 
-    /** Without the token. */
+    /** {@return a description that omits the token} */
     @Override
     public String toString() {
         return "balsa" + endpoints;

@@ -1,6 +1,7 @@
 /**
- * The Java client of Balsa as a bean of Spring Boot. {@link io.balsa.spring.BalsaAutoConfiguration} makes it of {@link
- * io.balsa.spring.BalsaProperties}; what the properties do not have, a {@link io.balsa.spring.BalsaClientCustomizer} sets.
+ * Spring Boot integration for the Balsa client. {@link io.balsa.spring.BalsaAutoConfiguration} creates the client bean
+ * from {@link io.balsa.spring.BalsaProperties}. Use a {@link io.balsa.spring.BalsaClientCustomizer} for further
+ * settings.
  */
 @NullMarked
 package io.balsa.spring;

@@ -22,25 +22,23 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Counts and times what clients do. Thread-safe; one may observe several clients, and write into several registries.
+ * Records client metrics in Micrometer. This class is thread-safe. One instance can observe several clients and be
+ * bound to several registries.
  *
  * <pre>{@code
  * BalsaClient client = BalsaClient.builder().endpoints(urls).observer(ClientMetrics.in(registry)).build();
  * }</pre>
  *
- * <table>
- *   <caption>Meters</caption>
- *   <tr><th>name</th><th>what</th><th>tags</th></tr>
- *   <tr><td>{@code balsa.client.calls}</td><td>timer: calls that have ended, with all their attempts</td>
- *       <td>{@code kind}: {@code get}, {@code put} …; {@code outcome}: {@code done}, {@code not_applied}, {@code unknown} or
- *       {@code cancelled}; {@code code}: that of the exception, or {@code none}; {@code server}: the last one that was asked, or {@code
- *       none}</td></tr>
- *   <tr><td>{@code balsa.client.attempts}</td><td>counter</td><td>{@code kind}; {@code server}; {@code result}: {@code done} or {@code
- *       failed}</td></tr>
- *   <tr><td>{@code balsa.client.connections}</td><td>gauge: open ones</td><td>{@code server}</td></tr>
- *   <tr><td>{@code balsa.client.lost}</td><td>counter: what was kept alive and is lost</td><td>{@code what}: {@code lease}, {@code lock} or
- *       {@code leadership}</td></tr>
- * </table>
+ * <ul>
+ *   <li>{@code balsa.client.calls} times completed calls, including retries. Its tags are {@code kind} (such as
+ *       {@code get}), {@code outcome} ({@code done}, {@code not_applied}, {@code unknown} or {@code cancelled}),
+ *       {@code code} (the error code or {@code none}) and {@code server} (the last server tried or {@code none}).
+ *   <li>{@code balsa.client.attempts} counts attempts. Its tags are {@code kind}, {@code server} and {@code result}
+ *       ({@code done} or {@code failed}).
+ *   <li>{@code balsa.client.connections} is a gauge of open connections, with the tag {@code server}.
+ *   <li>{@code balsa.client.lost} counts lost resources, with the tag {@code what} ({@code lease}, {@code lock} or
+ *       {@code leadership}).
+ * </ul>
  */
 public final class ClientMetrics implements ClientObserver, MeterBinder {
     private static final String NO_TAG = "none";
@@ -48,10 +46,18 @@ public final class ClientMetrics implements ClientObserver, MeterBinder {
     private final List<Meters> bound = new CopyOnWriteArrayList<>();
     private final Map<String, AtomicInteger> connections = new ConcurrentHashMap<>();
 
-    /** Counts nothing before {@link #bindTo}, which Spring Boot calls by itself, but for connections. */
+    /**
+     * Creates an unbound instance, which tracks only connections until {@link #bindTo} is called. Spring Boot binds it
+     * automatically.
+     */
     public ClientMetrics() {}
 
-    /** Metrics that are bound already. */
+    /**
+     * Creates an instance that is bound to a registry.
+     *
+     * @param registry the registry to record in
+     * @return the observer to register with the client
+     */
     public static ClientMetrics in(MeterRegistry registry) {
         ClientMetrics metrics = new ClientMetrics();
         metrics.bindTo(registry);

@@ -21,15 +21,15 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes a span of each call, with an event for each attempt, and passes its context on to the servers and to what lies in between: as {@code
- * traceparent}, unless the application has chosen another format. Thread-safe.
+ * Creates an OpenTelemetry span for each call, with an event for each attempt. The trace context is sent to servers and
+ * proxies in the application's propagation format, usually {@code traceparent}. This class is thread-safe.
  *
  * <pre>{@code
  * BalsaClient client = BalsaClient.builder().endpoints(urls).observer(new ClientTracing(openTelemetry)).build();
  * }</pre>
  *
- * <p>Spans show keys, and never values or tokens. What the client does by itself, like renewing leases, has a span only as part of another one.
- * Of calls that travel in one request, the first passes on its context.
+ * <p>Spans contain keys, but never values or tokens. Background calls, such as lease renewals, are traced only if they
+ * have a parent span. A batch request carries the context of its first call.
  */
 public final class ClientTracing implements ClientObserver {
     private static final AttributeKey<String> SYSTEM = AttributeKey.stringKey("db.system.name");
@@ -43,6 +43,11 @@ public final class ClientTracing implements ClientObserver {
     private final Tracer tracer;
     private final TextMapPropagator propagator;
 
+    /**
+     * Creates a tracing observer.
+     *
+     * @param openTelemetry the source of the tracer and the propagator
+     */
     public ClientTracing(OpenTelemetry openTelemetry) {
         Objects.requireNonNull(openTelemetry, "openTelemetry is null");
         this.tracer = openTelemetry.getTracer("io.balsa.client");

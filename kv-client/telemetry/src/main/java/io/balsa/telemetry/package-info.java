@@ -1,8 +1,8 @@
 /**
- * What the Java client of Balsa does, for Micrometer and OpenTelemetry. Either is needed only by who uses it.
+ * Micrometer metrics and OpenTelemetry tracing for the Balsa client. Each library is required only if its observer is
+ * used.
  *
- * <p>Both classes are {@link io.balsa.client.ClientObserver}s and know nothing else of the client. Whoever wants other names or another library
- * writes one of his own.
+ * <p>For different metric names or another library, implement {@link io.balsa.client.ClientObserver}.
  */
 @NullMarked
 package io.balsa.telemetry;

@@ -7,14 +7,15 @@ import java.lang.annotation.Target;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /**
- * Starts a cluster before the first test of a class, and ends it behind the last one. Tests and constructors get it as a parameter of type
- * {@link TestCluster}. After each test all servers run again and reach each other; keys stay.
+ * Runs an in-process cluster for a JUnit test class. Test methods and constructors receive it as a {@link TestCluster}
+ * parameter. The cluster starts on first use and stops after the last test. After each test, all servers are running
+ * and connected again; stored keys are kept.
  *
  * <pre>{@code
  * @BalsaCluster(nodes = 3)
  * class SchedulerTest {
  *     @Test
- *     void anotherOneLeads(TestCluster cluster) {
+ *     void survivesLeaderFailure(TestCluster cluster) {
  *         cluster.pause(cluster.leader());
  *         …
  *     }
@@ -25,6 +26,6 @@ import org.junit.jupiter.api.extension.ExtendWith;
 @Retention(RetentionPolicy.RUNTIME)
 @ExtendWith(BalsaExtension.class)
 public @interface BalsaCluster {
-    /** How many servers, 1 to 9. */
+    /** {@return the number of servers, from 1 to 9} */
     int nodes() default 3;
 }

@@ -25,8 +25,8 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Servers n1, n2 and so on within this process, with real sockets on 127.0.0.1 and real files, which go with it. Each link between two of them
- * can be cut. Thread-safe.
+ * An in-process cluster with fault injection. The servers are named {@code n1}, {@code n2} and so on. They listen on
+ * 127.0.0.1 and store their data in a temporary directory. This class is thread-safe.
  */
 public final class TestCluster implements AutoCloseable {
     private static final Duration LEADER_MAX = Duration.ofSeconds(30);
@@ -60,7 +60,14 @@ public final class TestCluster implements AutoCloseable {
         }
     }
 
-    /** For tests without the annotation; to be closed. */
+    /**
+     * Starts a cluster, for tests that do not use {@link BalsaCluster}.
+     *
+     * @param nodes the number of servers
+     * @return the cluster, which the caller must close
+     * @throws IllegalArgumentException if the number of servers is not between 1 and 9
+     * @throws UncheckedIOException if the directory or the sockets cannot be created
+     */
     public static TestCluster start(int nodes) {
         if (nodes < 1 || nodes > 9) {
             throw new IllegalArgumentException("a cluster has 1 to 9 servers here; got " + nodes);
@@ -74,22 +81,28 @@ public final class TestCluster implements AutoCloseable {
         }
     }
 
-    /** Of all servers. */
+    /** {@return the IDs of all servers} */
     public List<String> nodes() {
         return List.copyOf(httpPorts.keySet());
     }
 
-    /** Where a server answers clients. */
+    /**
+     * Returns the client URL of a server.
+     *
+     * @param node the server ID, such as {@code n1}
+     * @return the URL
+     * @throws IllegalArgumentException if the server ID is unknown
+     */
     public String url(String node) {
         return "http://127.0.0.1:" + httpPorts.get(checked(node));
     }
 
-    /** Of all servers, for a client of your own. */
+    /** {@return the client URLs of all servers} */
     public List<String> urls() {
         return nodes().stream().map(this::url).toList();
     }
 
-    /** A client that knows all servers; it is closed with the cluster. */
+    /** {@return a shared client for all servers, which is closed with the cluster} */
     public synchronized BalsaClient client() {
         if (client == null) {
             client = BalsaClient.builder().endpoints(urls()).build();
@@ -97,7 +110,12 @@ public final class TestCluster implements AutoCloseable {
         return client;
     }
 
-    /** Who leads, once somebody does. */
+    /**
+     * Waits until a server reports that it is the leader.
+     *
+     * @return the leader's ID
+     * @throws IllegalStateException if there is no leader within 30 seconds
+     */
     public String leader() {
         long end = System.nanoTime() + LEADER_MAX.toNanos();
         while (true) {
@@ -123,7 +141,12 @@ public final class TestCluster implements AutoCloseable {
         }
     }
 
-    /** Ends a server at once, like kill -9; what it had acknowledged is on its disk. */
+    /**
+     * Stops a server abruptly, like {@code kill -9}. Acknowledged writes remain on its disk.
+     *
+     * @param node the server ID, such as {@code n1}
+     * @throws IllegalArgumentException if the server ID is unknown
+     */
     public synchronized void kill(String node) {
         Object server = running.remove(checked(node));
         if (server != null) {
@@ -131,7 +154,12 @@ public final class TestCluster implements AutoCloseable {
         }
     }
 
-    /** Starts a server that was killed; one that runs is ended in good order before. */
+    /**
+     * Restarts a server. If it is running, it is first shut down gracefully.
+     *
+     * @param node the server ID, such as {@code n1}
+     * @throws IllegalArgumentException if the server ID is unknown
+     */
     public synchronized void restart(String node) {
         Object server = running.remove(checked(node));
         if (server != null) {
@@ -165,7 +193,12 @@ public final class TestCluster implements AutoCloseable {
         return link == null ? Objects.requireNonNull(raftPorts.get(to)) : link.port();
     }
 
-    /** The server stands still, like a process after SIGSTOP, until {@link #resume}. */
+    /**
+     * Freezes a server, like {@code SIGSTOP}, until {@link #resume} is called.
+     *
+     * @param node the server ID, such as {@code n1}
+     * @throws IllegalArgumentException if the server ID is unknown
+     */
     public synchronized void pause(String node) {
         Object server = running.get(checked(node));
         if (server != null) {
@@ -173,6 +206,12 @@ public final class TestCluster implements AutoCloseable {
         }
     }
 
+    /**
+     * Resumes a paused server.
+     *
+     * @param node the server ID, such as {@code n1}
+     * @throws IllegalArgumentException if the server ID is unknown
+     */
     public synchronized void resume(String node) {
         Object server = running.get(checked(node));
         if (server != null) {
@@ -180,7 +219,13 @@ public final class TestCluster implements AutoCloseable {
         }
     }
 
-    /** Cuts these servers off from all others: nothing gets through, and no connection is closed. Clients reach all of them. */
+    /**
+     * Partitions the given servers from the others. Traffic between the two sides is blocked, but connections stay
+     * open. Clients can still reach all servers.
+     *
+     * @param side the IDs of the servers to isolate
+     * @throws IllegalArgumentException if the server ID is unknown
+     */
     public void partition(String... side) {
         Set<String> cut = new HashSet<>(List.of(side));
         cut.forEach(this::checked);
@@ -192,7 +237,11 @@ public final class TestCluster implements AutoCloseable {
         });
     }
 
-    /** All servers run and reach each other, and one of them leads. */
+    /**
+     * Removes all partitions, resumes or restarts all stopped servers, and waits for a leader.
+     *
+     * @throws IllegalStateException if there is no leader within 30 seconds
+     */
     public synchronized void heal() {
         links.values().forEach(TcpProxy::heal);
         nodes().forEach(this::resume);
@@ -224,6 +273,7 @@ public final class TestCluster implements AutoCloseable {
         }
     }
 
+    /** Stops all servers and deletes their data. */
     @Override
     public synchronized void close() {
         if (client != null) {

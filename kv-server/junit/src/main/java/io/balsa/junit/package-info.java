@@ -1,6 +1,6 @@
 /**
- * A cluster of Balsa for the tests of programs that use it: {@link io.balsa.junit.BalsaCluster} on a test class starts one, and {@link
- * io.balsa.junit.TestCluster} breaks it.
+ * An in-process Balsa cluster for application tests. Annotate a test class with {@link io.balsa.junit.BalsaCluster} to
+ * start a cluster, and use {@link io.balsa.junit.TestCluster} to inject faults.
  */
 @NullMarked
 package io.balsa.junit;
