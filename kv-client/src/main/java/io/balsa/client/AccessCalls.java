@@ -173,11 +173,11 @@ final class AccessCalls {
     private static String check(String what, String name) {
         Objects.requireNonNull(name, what + " is null");
         if (name.startsWith(TOKEN_PREFIX) && name.length() >= TOKEN_CHARS) {
-            throw new IllegalArgumentException("this is a token itself, not the name or id of a " + what);
+            throw new IllegalArgumentException("got a token secret instead of the name or ID of a " + what);
         }
         if (!NAME.matcher(name).matches()) {
-            throw new IllegalArgumentException("'" + OneLine.of(name) + "' is no name or id of a " + what
-                    + ": those are 1 to 64 letters, digits and . _ - @");
+            throw new IllegalArgumentException("'" + OneLine.of(name) + "' is not a valid name or ID for a " + what
+                    + ": use 1 to 64 letters, digits or the characters . _ - @");
         }
         return name;
     }

@@ -23,7 +23,7 @@ public final class Barrier {
 
     Barrier(Calls calls, String name, int parties) {
         if (parties < 1 || parties > PARTIES_MAX) {
-            throw new IllegalArgumentException("a barrier has 1 to " + PARTIES_MAX + " parties; got " + parties);
+            throw new IllegalArgumentException("a barrier must have 1 to " + PARTIES_MAX + " parties; got " + parties);
         }
         this.calls = calls;
         this.name = Objects.requireNonNull(name, "name is null");

@@ -66,7 +66,7 @@ final class BarrierParty {
                 if (!waiter.awaitChange(prefix, lease)) {
                     throw new NotAppliedException(
                             "barrier_closed",
-                            parties.recipe() + ": not all " + parties.count() + " parties came within "
+                            parties.recipe() + ": not all " + parties.count() + " parties arrived within "
                                     + waiter.limit());
                 }
             }

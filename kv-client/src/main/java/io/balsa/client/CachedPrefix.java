@@ -74,7 +74,8 @@ public final class CachedPrefix implements AutoCloseable {
         }
         Runnable disarm = watches.guard(
                 deadline,
-                () -> cached.fail("deadline", "not there within " + deadline.toMillis() + " ms" + cached.trouble));
+                () -> cached.fail(
+                        "deadline", "the cache was not loaded within " + deadline.toMillis() + " ms" + cached.trouble));
         var unused = cached.ready.whenComplete((value, failure) -> {
             disarm.run();
             if (failure != null) {

@@ -40,7 +40,7 @@ record CallFailure(Operation<?> operation, List<Attempt> attempts, String tried,
             return new FenceLostException(message(NOT_APPLIED, why), attempts, null);
         }
         if (code.equals(Problem.UNAUTHENTICATED)) {
-            why = "this client has shown " + shown + ": " + why;
+            why = "not authenticated (the client sent " + shown + "): " + why;
         }
         if (maybeApplied) {
             return failure(code, why, null);

@@ -69,7 +69,8 @@ public final class CallOption {
      */
     public static CallOption idempotencyKey(String key) {
         if (Objects.requireNonNull(key, "key is null").isEmpty() || !key.chars().allMatch(c -> c > ' ' && c < 0x7f)) {
-            throw new IllegalArgumentException("an idempotency key is visible ASCII, at least one character");
+            throw new IllegalArgumentException(
+                    "an idempotency key must consist of one or more visible ASCII characters");
         }
         return new CallOption(Kind.IDEMPOTENCY_KEY, key);
     }

@@ -41,7 +41,7 @@ record CallOptions(
         Lifetime chosenLifetime = lifetime;
         Fence chosenFence = fence;
         for (CallOption option : Objects.requireNonNull(options, "options is null")) {
-            switch (Objects.requireNonNull(option, "options has a null in it").kind) {
+            switch (Objects.requireNonNull(option, "options contains null").kind) {
                 case DEADLINE -> chosenDeadline = (Duration) option.value;
                 case CONSISTENCY -> chosenConsistency = (Consistency) option.value;
                 case IDEMPOTENCY_KEY -> chosenKey = new IdempotencyKey((String) option.value, newestRevision);
@@ -77,7 +77,7 @@ record CallOptions(
     static Duration checked(String name, Duration time) {
         Objects.requireNonNull(time, name + " is null");
         if (time.isNegative() || time.isZero() || time.compareTo(DEADLINE_MAX) > 0) {
-            throw new IllegalArgumentException(name + " lies between 1 ns and 1 h; got " + time);
+            throw new IllegalArgumentException(name + " must be between 1 ns and 1 h; got " + time);
         }
         return time;
     }

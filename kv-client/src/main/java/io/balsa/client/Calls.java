@@ -226,9 +226,9 @@ final class Calls implements AutoCloseable {
         if (!free.tryAcquire()) {
             return CompletableFuture.failedFuture(new NotAppliedException(
                     "client_busy",
-                    call.operation().name() + ": not applied: " + inFlightMax
+                    call.operation().name() + ": not applied: the client has reached its limit of " + inFlightMax
                             + (inFlightMax == 1 ? " call" : " calls")
-                            + " of this client have not ended, and its inFlightMax allows no more",
+                            + " in flight (inFlightMax)",
                     List.of(),
                     null));
         }
@@ -261,7 +261,7 @@ final class Calls implements AutoCloseable {
             throw inCallersThread(failed.getCause());
         } catch (TimeoutException timerIsBlocked) {
             invocation.end(
-                    "deadline", "no success within " + call.options().deadline().toMillis() + " ms");
+                    "deadline", "timed out after " + call.options().deadline().toMillis() + " ms");
         } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();
             invocation.end("interrupted", "the calling thread was interrupted");
@@ -305,15 +305,15 @@ final class Calls implements AutoCloseable {
     void refuseToWait(String name) {
         if (transport.answersOn(Thread.currentThread())) {
             throw new IllegalStateException(name
-                    + ": not applied: a call that waits, on the thread that brings the answers. Use its form that answers with a"
-                    + " future there, or a callbackExecutor with threads of its own.");
+                    + ": not applied: blocking calls are not allowed on the client's I/O thread. Use the asynchronous"
+                    + " method, or a callbackExecutor with dedicated threads.");
         }
     }
 
     private static RuntimeException inCallersThread(@Nullable Throwable failure) {
         return failure instanceof BalsaException known
                 ? known.inCallersThread()
-                : new IllegalStateException("a call ended in an unforeseen way", failure);
+                : new IllegalStateException("the call failed unexpectedly", failure);
     }
 
     @Override

@@ -55,7 +55,7 @@ public final class ClientBuilder {
      */
     public ClientBuilder endpoints(List<String> urls) {
         for (String url : Objects.requireNonNull(urls, "endpoints is null")) {
-            Objects.requireNonNull(url, "endpoints has a null in it");
+            Objects.requireNonNull(url, "endpoints contains null");
         }
         endpoints = List.copyOf(urls);
         return this;
@@ -256,7 +256,7 @@ public final class ClientBuilder {
      */
     public BalsaClient build() {
         if (endpoints.isEmpty()) {
-            throw new IllegalArgumentException("a client needs at least one endpoint: http://host:port");
+            throw new IllegalArgumentException("at least one endpoint is required, such as http://host:port");
         }
         List<Endpoint> parsed = endpoints.stream().map(Endpoint::parse).toList();
         TokenSource credentials = credentials();
@@ -300,7 +300,7 @@ public final class ClientBuilder {
 
     private static int atLeastOne(String name, int number) {
         if (number < 1) {
-            throw new IllegalArgumentException(name + " is at least 1; got " + number);
+            throw new IllegalArgumentException(name + " must be at least 1; got " + number);
         }
         return number;
     }

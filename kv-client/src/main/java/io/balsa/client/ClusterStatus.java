@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * @param failureTolerance the number of voters that can fail without stopping writes, including any that are already
  *     down
  * @param members the members, sorted by ID
- * @param health {@code healthy}, {@code degraded}, {@code unavailable}, or {@code unknown} if it was not checked or
+ * @param health {@code "healthy"}, {@code "degraded"}, {@code "unavailable"}, or {@code "unknown"} if it was not checked or
  *     reported
  * @param healthSummary a human-readable summary, or an empty string if not reported
  * @param currentFailureTolerance the number of additional voters that can fail right now, or -1 if not reported
@@ -41,7 +41,7 @@ public record ClusterStatus(
      * @param failureTolerance the number of voters that can fail without stopping writes, including any that are
      *     already down
      * @param members the members, sorted by ID
-     * @param health {@code healthy}, {@code degraded}, {@code unavailable}, or {@code unknown} if it was not checked or
+     * @param health {@code "healthy"}, {@code "degraded"}, {@code "unavailable"}, or {@code "unknown"} if it was not checked or
      *     reported
      * @param healthSummary a human-readable summary, or an empty string if not reported
      * @param currentFailureTolerance the number of additional voters that can fail right now, or -1 if not reported
@@ -91,7 +91,7 @@ public record ClusterStatus(
      * @param raftAddress the address for peer connections, or null if unknown
      * @param httpUrl the client URL, or null if unknown
      * @param lag the replication lag in log entries, or -1 if the responding server is not the leader
-     * @param health {@code up}, {@code behind}, {@code cut-off}, {@code down} or {@code unknown}
+     * @param health {@code "up"}, {@code "behind"}, {@code "cut-off"}, {@code "down"} or {@code "unknown"}
      */
     public record Member(
             String id,

@@ -78,13 +78,13 @@ public final class Counter {
         String text = found.get().valueText();
         try {
             if (!text.matches("-?[0-9]+")) {
-                throw new NumberFormatException("not as the servers write it");
+                throw new NumberFormatException("not a decimal integer");
             }
             return Long.parseLong(text);
         } catch (NumberFormatException another) {
             throw new NotAppliedException(
                     "not_a_number",
-                    "get " + key + ": failed: the value is no number: " + OneLine.of(text),
+                    "get " + key + ": failed: the value is not a 64-bit integer: " + OneLine.of(text),
                     List.of(),
                     another);
         }

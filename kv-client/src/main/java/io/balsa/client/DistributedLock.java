@@ -102,7 +102,7 @@ public final class DistributedLock {
      */
     public CompletableFuture<Held> acquireAsync(Duration wait) {
         if (Objects.requireNonNull(wait, "wait is null").isNegative()) {
-            throw new IllegalArgumentException("nobody waits " + wait);
+            throw new IllegalArgumentException("wait must not be negative; got " + wait);
         }
         return new LockAcquisition(this, calls.leases(), wait, LeaseLoss.Kind.LOCK, () -> {}).start();
     }

@@ -50,7 +50,7 @@ final class Download {
      * @throws IOException when {@code out} fails
      */
     long to(OutputStream out, Duration deadline) throws IOException, InterruptedException {
-        String why = "there is no server to ask";
+        String why = "no server is available";
         for (Endpoint next = choose(deadline); next != null; next = choose(deadline)) {
             tried.add(next);
             HttpTransport.Stream stream =

@@ -127,7 +127,7 @@ final class ElectionCalls {
 
         <T> T need(String name, @Nullable T value) throws IOException {
             if (value == null) {
-                throw new IOException("the answer lacks \"" + name + "\"");
+                throw new IOException("the response is missing the field \"" + name + "\"");
             }
             return value;
         }

@@ -114,7 +114,7 @@ final class Invocation<T> {
 
     /** Ends the call if it has not ended: {@code closed}, {@code interrupted} or so, in {@code code}. */
     void end(String code, String why) {
-        giveUpAttempt(underWay(), "no answer yet");
+        giveUpAttempt(underWay(), "no response yet");
         synchronized (this) {
             if (searches) {
                 leaderSearch.report(attempts);
@@ -142,7 +142,7 @@ final class Invocation<T> {
     }
 
     private static String left(Endpoint leader) {
-        return "no answer, and " + leader + " leads now";
+        return "no response, and " + leader + " is now the leader";
     }
 
     /**
@@ -174,7 +174,7 @@ final class Invocation<T> {
     }
 
     private void deadlinePassed() {
-        end("deadline", "no success within " + deadline.toMillis() + " ms");
+        end("deadline", "timed out after " + deadline.toMillis() + " ms");
     }
 
     private void release() {
@@ -270,7 +270,7 @@ final class Invocation<T> {
     }
 
     private void attemptTooLong(HttpTransport.Exchange late, long nanos) {
-        if (giveUpAttempt(late, "no answer within " + TimeUnit.NANOSECONDS.toMillis(nanos) + " ms")) {
+        if (giveUpAttempt(late, "no response within " + TimeUnit.NANOSECONDS.toMillis(nanos) + " ms")) {
             attemptNext();
         }
     }
@@ -427,7 +427,7 @@ final class Invocation<T> {
         if (repeatable || !failure.maybeSent()) {
             attemptNext();
         } else {
-            fail("no_answer", "the connection failed before the answer", failure);
+            fail("no_answer", "the connection failed before a response arrived", failure);
         }
     }
 

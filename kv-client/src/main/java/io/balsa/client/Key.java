@@ -18,7 +18,7 @@ public final class Key implements Comparable<Key> {
 
     private Key(byte[] bytes) {
         if (bytes.length == 0) {
-            throw new IllegalArgumentException("a key has at least one byte");
+            throw new IllegalArgumentException("a key must have at least one byte");
         }
         this.bytes = bytes;
     }

@@ -119,7 +119,7 @@ public final class LeaderElection implements AutoCloseable {
             // By interrupt, or by somebody else: leadership ends in any case.
         } catch (Exception | Error failure) {
             failed = true;
-            LOG.log(Level.WARNING, lock + ": the work of the leader has failed, so another one may lead", failure);
+            LOG.log(Level.WARNING, lock + ": the leader's task failed; resigning leadership", failure);
         }
         synchronized (this) {
             leads = false;

@@ -37,7 +37,7 @@ public record ListQuery(
      */
     public ListQuery {
         if (pageSize < 1) {
-            throw new IllegalArgumentException("a page has at least one item; asked for " + pageSize);
+            throw new IllegalArgumentException("the page size must be at least 1; got " + pageSize);
         }
     }
 

@@ -195,7 +195,7 @@ final class LockAcquisition {
     }
 
     private void giveUp(String code, String last) {
-        String message = "lock " + OneLine.of(lock.name()) + ": not held within " + limit
+        String message = "lock " + OneLine.of(lock.name()) + ": not acquired within " + limit
                 + (last.isEmpty() ? "" : ": " + OneLine.of(last));
         fail(new NotAppliedException(code, message));
     }

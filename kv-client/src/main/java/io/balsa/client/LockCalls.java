@@ -129,7 +129,7 @@ final class LockCalls {
             }
         });
         if (texts[0] == null) {
-            throw new IOException("the answer lacks \"name\"");
+            throw new IOException("the response is missing the field \"name\"");
         }
         return new Holder(
                 texts[0],

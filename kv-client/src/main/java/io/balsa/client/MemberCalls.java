@@ -78,14 +78,14 @@ final class MemberCalls {
 
     private static String path(String id) {
         if (!Objects.requireNonNull(id, "id is null").matches("n[1-9][0-9]{0,8}")) {
-            throw new IllegalArgumentException("'" + id + "' is not a server's id; it looks like n1, n2, n3");
+            throw new IllegalArgumentException("'" + id + "' is not a valid server ID; expected n1, n2, n3 and so on");
         }
         return "/v1/cluster/members/" + id;
     }
 
     private static String quoted(String name, String text) {
         if (!Objects.requireNonNull(text, name + " is null").matches("[\\x21\\x23-\\x5b\\x5d-\\x7e]{1,300}")) {
-            throw new IllegalArgumentException("'" + OneLine.of(text) + "' is neither an id nor an address");
+            throw new IllegalArgumentException("'" + OneLine.of(text) + "' is not a valid server ID or address");
         }
         return '"' + text + '"';
     }

@@ -73,7 +73,7 @@ record Participants(String recipe, String prefix, int count, String unit) {
         if (oldest.isPresent() && !agrees(oldest.get())) {
             throw new NotAppliedException(
                     "count_mismatch",
-                    recipe + ": the number of " + unit + " is " + count + " in this call, but it is in use with "
+                    recipe + ": the number of " + unit + " is " + count + " in this call, but other participants use "
                             + OneLine.of(oldest.get().valueText()));
         }
     }

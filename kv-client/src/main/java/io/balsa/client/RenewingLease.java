@@ -142,14 +142,14 @@ final class RenewingLease implements Lease {
             return;
         }
         if (failure instanceof BalsaException refused && Problem.isDenial(refused.code())) {
-            lose(why); // None of the servers will renew it for this client.
+            lose("the lease renewal was denied: " + why);
             return;
         }
         synchronized (this) {
             if (lastFailure.isEmpty()
                     || !(failure instanceof BalsaException ended)
                     || !ended.attempts().isEmpty()) {
-                lastFailure = "; " + why; // A last call may have no time left to try anybody.
+                lastFailure = "; last error: " + why; // The final call may time out before any attempt.
             }
             // Not beyond the moment when it is lost, which is to be told in time.
             renewIn(Math.min(backoff.nextNanos(Duration.ZERO), leftNanos()));
@@ -199,7 +199,8 @@ final class RenewingLease implements Lease {
                 return Duration.ofNanos(left);
             }
             if (over == null) {
-                lose("not renewed within " + Duration.ofNanos(aliveNanos).toMillis() + " ms" + lastFailure);
+                lose("the lease was not renewed within "
+                        + Duration.ofNanos(aliveNanos).toMillis() + " ms" + lastFailure);
             }
         }
         return Duration.ZERO;
@@ -235,6 +236,6 @@ final class RenewingLease implements Lease {
         synchronized (this) {
             why = over;
         }
-        return "lease " + id + (why == null ? "" : ", which is over: " + why);
+        return "lease " + id + (why == null ? "" : " is no longer valid: " + why);
     }
 }

@@ -85,7 +85,7 @@ public record Role(String name, List<Grant> grants, ClusterRight cluster) {
         public Grant {
             Objects.requireNonNull(prefix, "prefix is null");
             if (rights.isEmpty()) {
-                throw new IllegalArgumentException("a grant has at least one right");
+                throw new IllegalArgumentException("a grant must have at least one permission");
             }
             rights = Collections.unmodifiableSet(EnumSet.copyOf(rights));
         }

@@ -31,7 +31,7 @@ public final class Semaphore {
 
     private Semaphore(Calls calls, String name, int permits, Duration ttl) {
         if (permits < 1) {
-            throw new IllegalArgumentException("a semaphore has at least one permit; got " + permits);
+            throw new IllegalArgumentException("a semaphore must have at least one permit; got " + permits);
         }
         this.calls = calls;
         this.name = Objects.requireNonNull(name, "name is null");

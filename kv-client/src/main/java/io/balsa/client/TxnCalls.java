@@ -27,7 +27,7 @@ final class TxnCalls {
         Objects.requireNonNull(txn, "txn is null");
         if (given.lifetime() != null) {
             throw new IllegalArgumentException(
-                    "in a transaction each put has its own lease: Txn.put(key, value, lease)");
+                    "the ttl and lease options do not apply to transactions; use Txn.put(key, value, lease)");
         }
         String target =
                 RequestTarget.path("/v1/txn").withTimeout(given.deadline()).toString();

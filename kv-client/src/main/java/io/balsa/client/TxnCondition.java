@@ -26,7 +26,7 @@ public final class TxnCondition {
     static TxnCondition number(Key key, String member, long number) {
         if (number < 0) {
             throw new IllegalArgumentException(
-                    "a " + member + " is 0, for a key that does not exist, or more; got " + number);
+                    "a " + member + " must not be negative (use 0 for a missing key); got " + number);
         }
         return new TxnCondition(key, member, String.valueOf(number), new byte[0]);
     }

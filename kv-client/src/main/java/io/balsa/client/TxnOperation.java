@@ -56,7 +56,7 @@ public final class TxnOperation {
     /** The same key; throws IllegalArgumentException when it is not UTF-8, which JSON cannot say. */
     static Key checked(Key key) {
         if (!Utf8.isValid(Objects.requireNonNull(key, "key is null").bytes())) {
-            throw new IllegalArgumentException("a key in a transaction is UTF-8; " + key + " is not");
+            throw new IllegalArgumentException("a key in a transaction must be valid UTF-8; got " + key);
         }
         return key;
     }

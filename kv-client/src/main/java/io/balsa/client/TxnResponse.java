@@ -23,13 +23,13 @@ final class TxnResponse implements Responses.FieldReader {
         TxnResponse head = new TxnResponse();
         Responses.object(reply, head);
         if (head.succeeded == null) {
-            throw new IOException("the answer lacks \"succeeded\"");
+            throw new IOException("the response is missing the field \"succeeded\"");
         }
         List<TxnOperation> operations = head.succeeded ? txn.then : txn.otherwise;
         List<Object> results = results(reply, operations);
         if (results.size() != operations.size()) {
             throw new IOException(
-                    "the answer has " + results.size() + " results for " + operations.size() + " operations");
+                    "the response has " + results.size() + " results for " + operations.size() + " operations");
         }
         return new TxnResult(head.succeeded, head.numbers.need("revision"), operations, results);
     }
@@ -58,7 +58,7 @@ final class TxnResponse implements Responses.FieldReader {
 
     private static Object result(JsonParser json, Iterator<TxnOperation> next) throws IOException {
         if (!next.hasNext()) {
-            throw new IOException("the answer has more results than there were operations");
+            throw new IOException("the response has more results than there were operations");
         }
         TxnOperation operation = next.next();
         if (operation.kind == TxnOperation.Kind.GET) {

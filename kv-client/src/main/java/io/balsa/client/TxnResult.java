@@ -35,7 +35,7 @@ public final class TxnResult {
     public static TxnResult of(boolean succeeded, long revision, Object... results) {
         for (Object result : results) {
             if (Arrays.stream(TxnOperation.Kind.values()).noneMatch(kind -> kind.result.isInstance(result))) {
-                throw new IllegalArgumentException("no operation has a result like " + result);
+                throw new IllegalArgumentException("unsupported operation result: " + result);
             }
         }
         return new TxnResult(succeeded, revision, List.of(), List.of(results));
@@ -102,13 +102,13 @@ public final class TxnResult {
 
     private Object result(int index, TxnOperation.Kind asked) {
         if (index < 0 || index >= results.size()) {
-            throw new IllegalArgumentException("there is no result " + index + ": " + (succeeded ? "then" : "otherwise")
-                    + " has " + results.size());
+            throw new IllegalArgumentException("result index " + index + " is out of range: the '"
+                    + (succeeded ? "then" : "otherwise") + "' branch has size " + results.size());
         }
         Object result = results.get(index);
         if (!asked.result.isInstance(result)) {
-            throw new IllegalArgumentException(
-                    "result " + index + " is that of: " + (operations.isEmpty() ? result : operations.get(index)));
+            throw new IllegalArgumentException("result " + index + " belongs to a different type of operation: "
+                    + (operations.isEmpty() ? result : operations.get(index)));
         }
         return result;
     }

@@ -287,7 +287,7 @@ public final class TypedKeys<T> {
     private byte[] encoded(T value) {
         Objects.requireNonNull(value, "value is null");
         try {
-            return Objects.requireNonNull(codec.encode(value), "the codec has answered null");
+            return Objects.requireNonNull(codec.encode(value), "the codec returned null");
         } catch (Exception unfit) {
             throw new IllegalArgumentException("the value cannot be encoded: " + unfit.getMessage(), unfit);
         }

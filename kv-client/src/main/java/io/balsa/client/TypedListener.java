@@ -28,7 +28,7 @@ public interface TypedListener<T> {
      */
     default void undecodable(UndecodableException value) {
         Logger.getLogger(BalsaClient.class.getName())
-                .log(Level.WARNING, "passed over by a watch: {0}", value.getMessage());
+                .log(Level.WARNING, "a watch skipped a change: {0}", value.getMessage());
     }
 
     /**

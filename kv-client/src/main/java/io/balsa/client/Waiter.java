@@ -69,7 +69,7 @@ final class Waiter implements AutoCloseable {
                     throw failure;
                 }
                 if (limit.isOver()) {
-                    String message = name + ": no success within " + limit + ": " + failure.getMessage();
+                    String message = name + ": timed out after " + limit + ": " + failure.getMessage();
                     throw new NotAppliedException("deadline", message, failure.attempts(), failure);
                 }
             }
@@ -138,7 +138,7 @@ final class Waiter implements AutoCloseable {
     void checkMayRejoin() {
         lifecycle.check(name);
         if (limit.isOver()) {
-            throw new NotAppliedException("deadline", name + ": no success within " + limit + ": its lease was lost");
+            throw new NotAppliedException("deadline", name + ": timed out after " + limit + ": its lease was lost");
         }
     }
 

@@ -67,7 +67,7 @@ final class WatchCursor {
                 oldest = -1;
                 held.clear();
             }
-            case NO_LEADER -> throw new IOException("that server sees no leader");
+            case NO_LEADER -> throw new IOException("the server has no leader");
             case OTHER -> {}
         }
     }
@@ -78,7 +78,7 @@ final class WatchCursor {
             return;
         }
         if (!isListing && !held.isEmpty() && event.revision() != heldRevision) {
-            throw new IOException("revision " + heldRevision + " has no end");
+            throw new IOException("revision " + heldRevision + " is incomplete");
         }
         held.add(change);
         heldRevision = event.revision();
@@ -101,7 +101,7 @@ final class WatchCursor {
             tellPresent();
             isListing = false;
         } else if (!held.isEmpty() && heldRevision <= revision) {
-            throw new IOException("revision " + heldRevision + " has no end");
+            throw new IOException("revision " + heldRevision + " is incomplete");
         } else if (revision + 1 < oldest) {
             return;
         }

@@ -53,6 +53,7 @@ public interface WatchListener {
      * @param reason an {@link UnauthenticatedException} or {@link ForbiddenException}
      */
     default void refused(NotAppliedException reason) {
-        Logger.getLogger(BalsaClient.class.getName()).log(Level.WARNING, "a watch has ended: {0}", reason.getMessage());
+        Logger.getLogger(BalsaClient.class.getName())
+                .log(Level.WARNING, "a watch stopped because access was denied: {0}", reason.getMessage());
     }
 }

@@ -125,7 +125,7 @@ final class WatchSession implements Watch {
                 refused(part);
             }
             if (part.isLast()) {
-                throw new IOException("the server has ended the watch");
+                throw new IOException("the server closed the watch");
             }
         } catch (NotAppliedException denied) {
             from.close();

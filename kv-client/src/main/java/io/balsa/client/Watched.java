@@ -108,7 +108,7 @@ public final class Watched {
      */
     public Watched from(long revision) {
         if (revision < 1) {
-            throw new IllegalArgumentException("a revision is at least 1; got " + revision);
+            throw new IllegalArgumentException("a revision must be at least 1; got " + revision);
         }
         return new Watched(selectors, initial, revision);
     }

@@ -113,6 +113,6 @@ final class AccessTest {
     @Test
     void rightThatThisClientDoesNotKnowIsNotLeftOut() {
         answer("{\"items\":[" + ROLE.replace("\"read\"", "\"dream\"") + "]}");
-        assertThatThrownBy(access::roles).hasMessageContaining("too old for the right 'dream'");
+        assertThatThrownBy(access::roles).hasMessageContaining("does not support the permission 'dream'");
     }
 }

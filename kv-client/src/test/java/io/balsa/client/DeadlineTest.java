@@ -50,7 +50,9 @@ final class DeadlineTest {
             assertThat(Duration.ofNanos(System.nanoTime() - begin)).isBetween(SHORT, SHORT.plus(LATE_MAX));
             assertThat(failure.code()).isEqualTo("deadline");
             assertThat(failure.attempts()).hasSize(1);
-            assertThat(failure).hasMessageContaining(FakeServer.url(hole)).hasMessageContaining("within 300 ms");
+            assertThat(failure)
+                    .hasMessageContaining(FakeServer.url(hole))
+                    .hasMessageContaining("timed out after 300 ms");
         }
     }
 
@@ -122,7 +124,7 @@ final class DeadlineTest {
             assertThatThrownBy(result::join)
                     .hasCauseInstanceOf(UnknownOutcomeException.class)
                     .hasMessageContaining("the second")
-                    .hasMessageContaining("tried http://h:1 (no answer yet)");
+                    .hasMessageContaining("tried http://h:1 (no response yet)");
         } finally {
             timer.shutdownNow();
         }

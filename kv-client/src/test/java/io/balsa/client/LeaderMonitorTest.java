@@ -60,7 +60,7 @@ final class LeaderMonitorTest {
         var failure = failure(sent);
         assertThat(failure).isInstanceOf(UnknownOutcomeException.class);
         assertThat(failure.code()).isEqualTo("leader_changed");
-        assertThat(failure).hasMessageContaining(first.url()).hasMessageContaining(second.url() + " leads now");
+        assertThat(failure).hasMessageContaining(first.url()).hasMessageContaining(second.url() + " is now the leader");
     }
 
     @Test

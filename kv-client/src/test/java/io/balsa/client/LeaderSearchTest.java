@@ -89,8 +89,8 @@ final class LeaderSearchTest {
         BalsaClient client = client(FakeServer.url(one), FakeServer.url(two));
         assertThatThrownBy(() -> client.put("k", "v", CallOption.deadline(Duration.ofSeconds(2))))
                 .isInstanceOf(NotAppliedException.class)
-                .hasMessageContaining(FakeServer.url(one) + " (no answer yet)")
-                .hasMessageContaining(FakeServer.url(two) + " (no answer yet)");
+                .hasMessageContaining(FakeServer.url(one) + " (no response yet)")
+                .hasMessageContaining(FakeServer.url(two) + " (no response yet)");
     }
 
     private static boolean isQuestion(Seen request) {

@@ -142,7 +142,7 @@ final class LeaseTest {
         String why = lease.lost().get(30, TimeUnit.SECONDS);
         assertThat(System.nanoTime() - begin).isGreaterThan(TimeUnit.MILLISECONDS.toNanos(1_000));
         assertThat(why)
-                .startsWith("not renewed within 2000 ms; keepAlive 1233: ")
+                .startsWith("the lease was not renewed within 2000 ms; last error: keepAlive 1233: ")
                 .contains("503 no_leader");
         assertThat(lease.isAlive()).isFalse();
         server.script(LeaseTest::good);
@@ -156,7 +156,9 @@ final class LeaseTest {
         var refused =
                 catchThrowableOfType(NotAppliedException.class, () -> client.put("k", "v", CallOption.lease(lease)));
         assertThat(refused.code()).isEqualTo("lease_lost");
-        assertThat(refused).hasMessageStartingWith("put k: not applied: lease 1233, which is over: not renewed within");
+        assertThat(refused)
+                .hasMessageStartingWith(
+                        "put k: not applied: lease 1233 is no longer valid: the lease was not renewed within");
         assertThatThrownBy(() -> client.append("q/", "v", CallOption.lease(lease)))
                 .hasMessageContaining("lease 1233");
         assertThatThrownBy(() -> client.commit(when().then(put("k", "v", lease))))
@@ -181,7 +183,7 @@ final class LeaseTest {
         mayAnswer.countDown();
         Await.aWhile();
         assertThat(lease.isAlive()).isFalse();
-        assertThat(lease.lost().get(30, TimeUnit.SECONDS)).startsWith("not renewed within 2000 ms");
+        assertThat(lease.lost().get(30, TimeUnit.SECONDS)).startsWith("the lease was not renewed within 2000 ms");
     }
 
     @Test

@@ -105,7 +105,7 @@ final class LockTest {
 
         var late = catchThrowableOfType(NotAppliedException.class, () -> lock.acquire(Duration.ofMillis(200)));
         assertThat(late.code()).isEqualTo("lock_held");
-        assertThat(late).hasMessageContaining("lock job: not held within 200 ms");
+        assertThat(late).hasMessageContaining("lock job: not acquired within 200 ms");
         Await.until(() -> locks.queue().size() == 1);
         assertThat(lock.tryAcquire()).isEmpty();
     }

@@ -112,7 +112,7 @@ final class NettyTransportTest {
                     boolean sent = exchange.maybeSent();
                     assertThat(exchange.reply()).isDone();
                     if (exchange.reply().isCompletedExceptionally()) {
-                        assertThatThrownBy(() -> exchange.reply().get()).hasMessageContaining("given up");
+                        assertThatThrownBy(() -> exchange.reply().get()).hasMessageContaining("request aborted");
                     } else {
                         assertThat(sent).as("it was answered before").isTrue();
                     }
@@ -395,7 +395,7 @@ final class NettyTransportTest {
             transport.close();
             assertThatThrownBy(() -> running.reply().get())
                     .hasCauseInstanceOf(TransportException.class)
-                    .hasMessageContaining("given up");
+                    .hasMessageContaining("request aborted");
             Exchange late = transport.open(endpoint, put("/late", "x"));
             late.start();
             assertThatThrownBy(() -> late.reply().get()).hasMessageContaining("closed");

@@ -124,8 +124,10 @@ final class RetryTest {
         BalsaClient client = client(one.url(), two.url());
         assertThatThrownBy(() -> client.get("k", PATIENT))
                 .isInstanceOf(NotAppliedException.class)
-                .hasMessageContaining(one.url() + " (404 from something that is no Balsa server: <html>odd</html>)")
-                .hasMessageContaining(two.url() + " (401 from something that is no Balsa server: <html>odd</html>)");
+                .hasMessageContaining(
+                        one.url() + " (404 from an endpoint that is not a Balsa server: <html>odd</html>)")
+                .hasMessageContaining(
+                        two.url() + " (401 from an endpoint that is not a Balsa server: <html>odd</html>)");
         assertThatThrownBy(() -> client.put("k", "v", PATIENT)).isInstanceOf(NotAppliedException.class);
     }
 

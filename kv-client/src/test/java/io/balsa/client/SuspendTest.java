@@ -46,7 +46,7 @@ final class SuspendTest {
     @Test
     void lossIsReportedWithoutWaitingForTheNextRenewal() throws Exception {
         jump(41);
-        assertThat(lease.lost().get()).startsWith("not renewed within");
+        assertThat(lease.lost().get()).startsWith("the lease was not renewed within");
     }
 
     @Test

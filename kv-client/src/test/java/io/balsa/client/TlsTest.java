@@ -83,9 +83,9 @@ final class TlsTest {
     @CsvSource(
             delimiter = '|',
             value = {
-                "stranger | signed by no authority that",
+                "stranger | not signed by a CA in",
                 "expired | has expired",
-                "elsewhere | is not for 127.0.0.1",
+                "elsewhere | is not valid for 127.0.0.1",
             })
     void badCertificateIsNamedAtOnce(String name, String reason) throws Exception {
         try (FakeServer server = new FakeServer(TlsTest::found, tls(name));
@@ -123,14 +123,14 @@ final class TlsTest {
             try (BalsaClient without = client(url).build()) {
                 assertThatThrownBy(() -> without.put("k", "v"))
                         .isInstanceOf(NotAppliedException.class)
-                        .hasMessageContaining("wants a certificate of the client");
+                        .hasMessageContaining("requires a client certificate");
             }
             try (BalsaClient wrong = client(url)
                     .certificate(certificates.pem("stranger"), certificates.key("stranger"))
                     .build()) {
                 assertThatThrownBy(() -> wrong.put("k", "v"))
                         .isInstanceOf(NotAppliedException.class)
-                        .hasMessageContaining("refuses the client's certificate");
+                        .hasMessageContaining("rejected the client certificate");
             }
             assertThat(server.answered()).isZero();
             try (BalsaClient with = client(url)
@@ -180,8 +180,8 @@ final class TlsTest {
             assertThatThrownBy(() -> client.put("k", "v"))
                     .isInstanceOf(BalsaException.class)
                     .hasMessageContaining(plain.url() + " (")
-                    .hasMessageContaining("this client was given https:// only");
-            assertThatThrownBy(() -> client.status(plain.url())).hasMessageContaining("https:// only");
+                    .hasMessageContaining("all configured endpoints use https://");
+            assertThatThrownBy(() -> client.status(plain.url())).hasMessageContaining("plain HTTP is not allowed");
             assertThat(plain.seen()).isEmpty();
         }
     }
@@ -200,7 +200,8 @@ final class TlsTest {
             for (int i = 0; i < 4; i++) {
                 assertThat(client.put("k", "v").modRevision()).isEqualTo(57);
             }
-            assertThatThrownBy(() -> client.status(another.url())).hasMessageContaining("shows its token only to");
+            assertThatThrownBy(() -> client.status(another.url()))
+                    .hasMessageContaining("sends its token over plain HTTP only to");
             assertThat(another.seen()).isEmpty();
             assertThat(secure.seen())
                     .isNotEmpty()
@@ -215,7 +216,7 @@ final class TlsTest {
                         .connectTimeout(Duration.ofMillis(200))
                         .deadline(Duration.ofSeconds(3))
                         .build()) {
-            assertThatThrownBy(() -> client.get("k")).hasMessageContaining("no TLS handshake in time");
+            assertThatThrownBy(() -> client.get("k")).hasMessageContaining("the TLS handshake timed out");
         }
     }
 
@@ -225,11 +226,11 @@ final class TlsTest {
         Files.copy(certificates.pem("stranger"), trusted);
         try (FakeServer server = new FakeServer(TlsTest::found, tls("server"));
                 BalsaClient client = client(server.url()).trust(trusted).build()) {
-            assertThatThrownBy(() -> client.get("k")).hasMessageContaining(trusted + " trusts");
+            assertThatThrownBy(() -> client.get("k")).hasMessageContaining("a CA in " + trusted);
 
             Files.writeString(trusted, "half of a fi");
             TimeUnit.MILLISECONDS.sleep(1_100); // The files are looked at once a second.
-            assertThatThrownBy(() -> client.get("k")).hasMessageContaining("have changed, but " + trusted);
+            assertThatThrownBy(() -> client.get("k")).hasMessageContaining("could not be reloaded: " + trusted);
 
             Files.copy(authority, trusted, StandardCopyOption.REPLACE_EXISTING);
             TimeUnit.MILLISECONDS.sleep(1_100);
@@ -255,6 +256,6 @@ final class TlsTest {
         assertThatThrownBy(() -> builder.certificate(authority, key).build())
                 .hasMessageContaining("is not the key of the certificate");
         assertThatThrownBy(() -> builder.certificate(client, old).build())
-                .hasMessageContaining("old-key.pem has a damaged private key");
+                .hasMessageContaining("old-key.pem has a corrupt private key");
     }
 }

@@ -123,7 +123,7 @@ final class TokenTest {
         for (String wrong : List.of("two " + OLD, OLD + "\n" + OLD, OLD + "\u00fc")) {
             Path file = file(wrong);
             assertThatThrownBy(() -> builder.tokenFile(file).build())
-                    .hasMessageContaining(file + " holds no token")
+                    .hasMessageContaining(file + " contains an invalid token")
                     .hasMessageNotContaining("oldold");
             assertThatThrownBy(() -> builder.token(wrong).build())
                     .isInstanceOf(IllegalArgumentException.class)
@@ -139,7 +139,8 @@ final class TokenTest {
         var unknown = catchThrowableOfType(UnauthenticatedException.class, () -> client.get("k"));
         assertThat(unknown.code()).isEqualTo("unauthenticated");
         assertThat(unknown)
-                .hasMessageContaining("get k: failed: this client has shown a token: 401 unauthenticated: why")
+                .hasMessageContaining(
+                        "get k: failed: not authenticated (the client sent a token): 401 unauthenticated: why")
                 .hasMessageNotContaining(OLD);
         assertThat(one.seen().size() + other.seen().size()).isEqualTo(1);
 
@@ -151,7 +152,7 @@ final class TokenTest {
         assertThat(one.seen().size() + other.seen().size()).isLessThanOrEqualTo(4); // Two of them asked who leads.
         assertThatThrownBy(() -> open(to(one)).get("k")).isInstanceOf(ForbiddenException.class);
         one.script(request -> UNKNOWN_USER);
-        assertThatThrownBy(() -> open(to(one)).get("k")).hasMessageContaining("has shown no token");
+        assertThatThrownBy(() -> open(to(one)).get("k")).hasMessageContaining("the client sent no token");
     }
 
     @Test
@@ -184,7 +185,8 @@ final class TokenTest {
         assertThat(shown(server.seen().get(server.seen().size() - 1))).endsWith(NEW);
         server.script(request -> UNKNOWN_USER);
         assertThatThrownBy(() -> client.get("k"))
-                .hasMessageContaining("the token of " + file + "; that has changed, but " + file + " is empty");
+                .hasMessageContaining(
+                        "the token from " + file + ", which could not be reloaded: " + file + " is empty");
     }
 
     @Test

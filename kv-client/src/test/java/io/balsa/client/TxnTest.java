@@ -98,7 +98,7 @@ final class TxnTest {
                 .hasMessageContaining("put a");
         assertThatThrownBy(() -> result.get(6))
                 .isInstanceOf(IllegalArgumentException.class)
-                .hasMessageContaining("has 6");
+                .hasMessageContaining("has size 6");
     }
 
     @Test

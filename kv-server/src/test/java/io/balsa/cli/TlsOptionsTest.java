@@ -124,7 +124,7 @@ final class TlsOptionsTest {
 
             assertThat(terminal.line().execute("get", "greeting", "--endpoints", url, "--timeout", "2m"))
                     .isEqualTo(4);
-            assertThat(terminal.err()).hasLineCount(1).contains("signed by no authority that the JVM trusts");
+            assertThat(terminal.err()).hasLineCount(1).contains("not signed by a CA in the JVM's trust store");
         } finally {
             server.stop(0);
         }

@@ -58,7 +58,7 @@ final class ClientRecipesTest {
                         .hasMessageContaining("permits were in use");
             }
             assertThatThrownBy(() -> client.barrier("start", PARTIES).await(Duration.ofMillis(200)))
-                    .hasMessageContaining("parties came within");
+                    .hasMessageContaining("parties arrived within");
             assertThat(client.count(ListQuery.prefix("barriers/")).keys()).isZero();
             for (int i = 0; i < BARRIERS; i++) {
                 barrier(client, "start-" + i);

@@ -244,7 +244,7 @@ final class RecipeContractTest {
             impatient.forEach(caller -> caller.start(client, Duration.ofMillis(100), SHORT_TTL));
             impatient.forEach(caller -> caller.expect("deadline"));
             party.expect("unknown: interrupted");
-            assertThat(expiring.lost().get()).startsWith("not renewed");
+            assertThat(expiring.lost().get()).startsWith("the lease was not renewed");
         } finally {
             server.start();
         }

@@ -126,7 +126,7 @@ final class RecipeGuaranteesTest {
                 RecipeServer.inThread(() -> client.semaphore("sized", 1).acquire(LONG));
         RecipeServer.eventually(() -> client.lock("semaphores/sized").holder().isPresent());
         assertThatThrownBy(() -> client.semaphore("sized", 3).acquire(LONG))
-                .hasMessage("semaphore sized: the number of permits is 3 in this call, but it is in use with 1");
+                .hasMessage("semaphore sized: the number of permits is 3 in this call, but other participants use 1");
         first.close();
         second.join().close();
         client.semaphore("sized", 3).acquire(Duration.ZERO);

@@ -127,22 +127,22 @@ final class TlsCredentialsTest {
         assertRefused(certificate + " is a directory");
         Files.delete(certificate);
         Files.writeString(certificate, "hello");
-        assertRefused(certificate + " is no PEM file");
+        assertRefused(certificate + " is not a PEM file");
         Files.writeString(certificate, "-----BEGIN X-----END X-----");
-        assertRefused(certificate + " is cut off");
+        assertRefused(certificate + " is truncated");
         Files.writeString(certificate, "\n\n" + issued.pem().substring(0, 200));
-        assertRefused(certificate + " is cut off", "line 3");
+        assertRefused(certificate + " is truncated", "line 3");
         Files.writeString(certificate, TestAuthority.pem("CERTIFICATE", new byte[9]));
-        assertRefused(certificate + " has a damaged certificate, number 1");
+        assertRefused(certificate + " has a corrupt certificate at position 1");
         Files.writeString(certificate, issued.keyPem());
         assertRefused(certificate + " has no certificate, only PRIVATE KEY");
         issued.write(directory, "n1");
         TestAuthority.writeSecret(key, issued.pem());
         assertRefused(key + " has no private key, only CERTIFICATE");
         TestAuthority.writeSecret(key, TestAuthority.pem("PRIVATE KEY", new byte[9]));
-        assertRefused(key + " has a private key that is damaged or of an unknown kind");
+        assertRefused(key + " has a private key that is corrupt or of an unsupported type");
         TestAuthority.writeSecret(key, TestAuthority.pem("EC PRIVATE KEY", new byte[] {0x30, 3, 2, 1, 1}));
-        assertRefused(key + " has a damaged private key");
+        assertRefused(key + " has a corrupt private key");
     }
 
     @Test

@@ -60,7 +60,7 @@ public class BalsaAutoConfiguration {
             builder.certificate(certificate, tls.key() == null ? certificate : tls.key());
         } else if (tls.key() != null) {
             throw new IllegalArgumentException(
-                    "balsa.tls.key is the key of a certificate: set balsa.tls.certificate, too");
+                    "balsa.tls.key requires balsa.tls.certificate");
         }
     }
 

@@ -15,7 +15,7 @@ final class BalsaHealth extends AbstractHealthIndicator {
     private final BalsaClient client;
 
     BalsaHealth(BalsaClient client) {
-        super("Balsa does not answer");
+        super("Balsa health check failed");
         this.client = client;
     }
 

@@ -171,7 +171,7 @@ class BalsaStarterIT {
             String text = new String(Objects.requireNonNull(metadata).readAllBytes(), StandardCharsets.UTF_8);
             assertThat(text)
                     .contains("\"balsa.endpoints\"", "\"balsa.token-file\"", "\"balsa.tls.trust\"")
-                    .contains("Time after which a call ends, whatever happens");
+                    .contains("Timeout of each call, including all retries.");
         }
     }
 }

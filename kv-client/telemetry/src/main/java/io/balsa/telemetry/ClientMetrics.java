@@ -151,10 +151,10 @@ public final class ClientMetrics implements ClientObserver, MeterBinder {
         Meters(MeterRegistry registry) {
             this.registry = registry;
             this.calls = Timer.builder("balsa.client.calls")
-                    .description("Calls that have ended, with all their attempts")
+                    .description("Duration of completed calls, including retries")
                     .withRegistry(registry);
             this.attempts = Counter.builder("balsa.client.attempts")
-                    .description("Requests for calls, by whether the server did what was asked")
+                    .description("Request attempts, by operation, server and result")
                     .withRegistry(registry);
             for (LeaseLoss.Kind kind : LeaseLoss.Kind.values()) {
                 Counter unused = lost(kind); // From 0 on: else the first loss is no increase.
@@ -163,14 +163,14 @@ public final class ClientMetrics implements ClientObserver, MeterBinder {
 
         Counter lost(LeaseLoss.Kind kind) {
             return Counter.builder("balsa.client.lost")
-                    .description("Leases, locks and leaderships that were lost while the client kept them alive")
+                    .description("Leases, locks and leaderships that were lost before the application released them")
                     .tag("what", kind.name().toLowerCase(Locale.ROOT))
                     .register(registry);
         }
 
         void watch(String server, AtomicInteger open) {
             Gauge.builder("balsa.client.connections", open, AtomicInteger::get)
-                    .description("Open connections")
+                    .description("Open connections to each server")
                     .tag("server", server)
                     .strongReference(true)
                     .register(registry);

@@ -74,7 +74,7 @@ final class ServerLoader {
         try {
             return start.invoke(null, (Object) arguments);
         } catch (InvocationTargetException failed) {
-            throw new IllegalStateException("a server does not start", failed.getCause());
+            throw new IllegalStateException("a test server failed to start", failed.getCause());
         } catch (IllegalAccessException impossible) {
             throw new IllegalStateException(impossible);
         } finally {

@@ -70,7 +70,7 @@ public final class TestCluster implements AutoCloseable {
      */
     public static TestCluster start(int nodes) {
         if (nodes < 1 || nodes > 9) {
-            throw new IllegalArgumentException("a cluster has 1 to 9 servers here; got " + nodes);
+            throw new IllegalArgumentException("a test cluster must have 1 to 9 servers; got " + nodes);
         }
         try {
             TestCluster cluster = new TestCluster(nodes);
@@ -126,7 +126,7 @@ public final class TestCluster implements AutoCloseable {
                 }
             }
             if (System.nanoTime() > end) {
-                throw new IllegalStateException("nobody leads after " + LEADER_MAX.toSeconds() + " s");
+                throw new IllegalStateException("no leader was elected within " + LEADER_MAX.toSeconds() + " s");
             }
         }
     }
@@ -260,7 +260,7 @@ public final class TestCluster implements AutoCloseable {
 
     private String checked(String node) {
         if (!httpPorts.containsKey(node)) {
-            throw new IllegalArgumentException("there is no server " + node + "; there are " + nodes());
+            throw new IllegalArgumentException("unknown server " + node + "; the servers are " + nodes());
         }
         return node;
     }

@@ -187,7 +187,7 @@ final class AccessCommandsTest {
         assertThat(terminal.err())
                 .hasLineCount(1)
                 .contains("401 unauthenticated")
-                .contains("has shown no token");
+                .contains("the client sent no token");
         terminal.clear();
         terminal.problem(403, "forbidden", "not_applied");
         assertThat(terminal.run("put", "k", "v")).isEqualTo(4);

@@ -126,7 +126,8 @@ final class TxnCommandTest {
     void mistakesAreNamedWithTheirLine() {
         assertMistake("line 3: 'put' needs 'value'", "{", "'then': [", "{'put': {'key': 'a'", "}}", "]}");
         assertMistake("line 2: 'modRevison'", "{'if': [", "{'key': 'a', 'modRevison': 57}]}");
-        assertMistake("line 3: a modRevision is 0, for", "{'if': [{", "'key': 'a',", "'modRevision': -1", "}]}");
+        assertMistake(
+                "line 3: a modRevision must not be negative", "{'if': [{", "'key': 'a',", "'modRevision': -1", "}]}");
         assertMistake("line 1: a condition compares one thing", "{'if': [{'key': 'a', 'version': 5, 'exists': true}]}");
         assertMistake("line 2: 'by' is a whole number", "{'then': [", "{'incr': {'key': 'a', 'by': 'x'}}]}");
         assertMistake("line 2: 'by' is a whole number", "{'then': [", "{'incr': {'key': 'a', 'by': 1.5}}]}");

@@ -69,7 +69,7 @@ final class LeaseCommandTest {
         assertThat(terminal.run("lease", "keepalive", "1233")).isEqualTo(1);
         assertThat(terminal.out()).isEqualTo("lease 1233 will be renewed until you press Ctrl-C\n");
         assertThat(terminal.err())
-                .startsWith("balsa: lease 1233 is lost: not renewed within 1000 ms")
+                .startsWith("balsa: lease 1233 is lost: the lease was not renewed within 1000 ms")
                 .hasLineCount(1);
         assertThat(terminal.seen()).hasSizeGreaterThan(3);
     }

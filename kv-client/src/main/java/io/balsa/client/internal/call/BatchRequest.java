@@ -70,7 +70,7 @@ final class BatchRequest {
             }
         }
         if (written.isEmpty()) {
-            throw new CancellationException("given up before it was sent");
+            throw new CancellationException("cancelled before it was sent");
         }
         return json.raw("]}").toBytes();
     }

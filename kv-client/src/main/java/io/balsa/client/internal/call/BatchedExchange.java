@@ -117,7 +117,7 @@ final class BatchedExchange implements HttpTransport.Exchange {
         if (request != null) {
             request.abort();
         }
-        boolean first = reply.completeExceptionally(new TransportException("given up", maybeSent(), null));
+        boolean first = reply.completeExceptionally(new TransportException("request aborted", maybeSent(), null));
         if (first && others != null) {
             others.abandoned();
         }

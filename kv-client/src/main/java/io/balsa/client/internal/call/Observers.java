@@ -49,7 +49,10 @@ public final class Observers implements ConnectionListener {
         }
         CallInfo call = new CallInfo(operation.verb(), operation.key(), byClient);
         List<CallObserver> ofCall = new ArrayList<>(all.size());
-        tell(all, observer -> ofCall.add(Objects.requireNonNull(observer.called(call), "called has answered null")));
+        tell(
+                all,
+                observer -> ofCall.add(
+                        Objects.requireNonNull(observer.called(call), "ClientObserver.called returned null")));
         return new ObservedCall(this, ofCall);
     }
 
@@ -72,7 +75,7 @@ public final class Observers implements ConnectionListener {
             try {
                 event.accept(observer);
             } catch (RuntimeException broken) {
-                complain(observer + " has failed, and this client goes on without what it would have done", broken);
+                complain("observer " + observer + " failed; further observer errors are not logged", broken);
             }
         }
     }
@@ -85,7 +88,7 @@ public final class Observers implements ConnectionListener {
                     && !OWN.matcher(name).matches()) {
                 to.put(name, value);
             } else {
-                complain("an observer's header is left out: " + OneLine.of(name), null);
+                complain("ignoring an invalid or reserved header from an observer: " + OneLine.of(name), null);
             }
         });
     }

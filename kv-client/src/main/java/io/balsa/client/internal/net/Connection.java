@@ -130,7 +130,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
                 close();
             } else if (((HttpObject) message).decoderResult().isFailure()) {
                 Throwable cause = ((HttpObject) message).decoderResult().cause();
-                fail("an answer that is not HTTP: " + cause.getMessage(), cause);
+                fail("the response is not HTTP: " + cause.getMessage(), cause);
             } else {
                 read(message);
             }
@@ -158,7 +158,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
     private void append(ByteBuf part) {
         int more = part.readableBytes();
         if (length + (long) more > ANSWER_BYTES_MAX) {
-            fail("the answer is longer than " + ANSWER_BYTES_MAX + " bytes", null);
+            fail("the response is longer than " + ANSWER_BYTES_MAX + " bytes", null);
             return;
         }
         if (body.length - length < more) {

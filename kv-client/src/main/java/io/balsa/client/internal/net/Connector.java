@@ -211,7 +211,7 @@ final class Connector {
     private static String reason(@Nullable Throwable failure) {
         Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
         if (cause instanceof ConnectTimeoutException) {
-            return "no connection in time";
+            return "connection timed out";
         }
         if (cause instanceof ConnectException) {
             return "connection refused";

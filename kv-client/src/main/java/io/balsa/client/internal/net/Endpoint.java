@@ -55,7 +55,7 @@ public record Endpoint(String url) {
 
     private static Endpoint of(String text, boolean anyPath) {
         if (!anyPath && text.indexOf(',') >= 0) {
-            throw new IllegalArgumentException("these are several; give each as a string of its own");
+            throw new IllegalArgumentException("it contains a comma; pass each endpoint as a separate string");
         }
         Matcher url = URL.matcher(text);
         if (!url.matches()) {
@@ -66,10 +66,10 @@ public record Endpoint(String url) {
             throw new IllegalArgumentException(NO_SCHEME);
         }
         if (!anyPath && !url.group(3).isEmpty() && !url.group(3).equals("/")) {
-            throw new IllegalArgumentException("'" + url.group(3) + "' behind the port has no meaning");
+            throw new IllegalArgumentException("unexpected '" + url.group(3) + "' after the host and port");
         }
         if (url.group(2).indexOf('@') >= 0) {
-            throw new IllegalArgumentException("the client sends no user's name");
+            throw new IllegalArgumentException("credentials in the URL are not supported");
         }
         Matcher authority = AUTHORITY.matcher(url.group(2));
         if (!authority.matches()) {
@@ -105,7 +105,7 @@ public record Endpoint(String url) {
         String host = text.chars().allMatch(c -> c < 0x80) ? text : IDN.toASCII(text);
         host = host.toLowerCase(Locale.ROOT);
         if (!HOST.matcher(host).matches()) {
-            throw new IllegalArgumentException("'" + text + "' is not the name of a host");
+            throw new IllegalArgumentException("'" + text + "' is not a valid host name");
         }
         return host;
     }
@@ -120,9 +120,10 @@ public record Endpoint(String url) {
             }
         } catch (UnknownHostException malformed) {
             throw new IllegalArgumentException(
-                    "'" + bracketed + "' is no address of IPv6 here: " + malformed.getMessage(), malformed);
+                    "'" + bracketed + "' is not a valid IPv6 address on this machine: " + malformed.getMessage(),
+                    malformed);
         }
-        throw new IllegalArgumentException("'" + bracketed + "' is no address of IPv6");
+        throw new IllegalArgumentException("'" + bracketed + "' is not a valid IPv6 address");
     }
 
     public boolean isTls() {

@@ -67,7 +67,7 @@ final class NettyExchange implements HttpTransport.Exchange {
                 failure = broken;
             }
         }
-        fails("no body: " + failure.getMessage(), failure);
+        fails("cannot build the request body: " + failure.getMessage(), failure);
         return null;
     }
 
@@ -105,12 +105,12 @@ final class NettyExchange implements HttpTransport.Exchange {
     public void abort() {
         boolean sent;
         synchronized (this) {
-            givenUp = "given up";
+            givenUp = "request aborted";
             sent = maybeSent;
         }
         transport.ends(this);
         // Not under the lock: this runs the code of those who wait.
-        if (reply.completeExceptionally(new TransportException("given up", sent, null)) && sent) {
+        if (reply.completeExceptionally(new TransportException("request aborted", sent, null)) && sent) {
             connections.abandon(this);
         }
     }

@@ -71,7 +71,7 @@ final class NettyStream extends ChannelInboundHandlerAdapter implements HttpTran
             fail(failure);
             return;
         }
-        String why = "nothing came for " + silenceMax.toSeconds() + " s";
+        String why = "no data received for " + silenceMax.toSeconds() + " s";
         silence = loop.schedule(
                 () -> fail(new TransportException(why, true, null)), silenceMax.toNanos(), TimeUnit.NANOSECONDS);
         readOn();
@@ -139,7 +139,7 @@ final class NettyStream extends ChannelInboundHandlerAdapter implements HttpTran
     public void channelRead(ChannelHandlerContext context, Object message) throws IOException {
         try {
             if (((HttpObject) message).decoderResult().isFailure()) {
-                throw new IOException("an answer that is not HTTP");
+                throw new IOException("the response is not HTTP");
             }
             if (message instanceof HttpResponse begun) {
                 onHead.accept(begun);

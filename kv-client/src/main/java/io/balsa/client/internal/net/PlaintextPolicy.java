@@ -16,10 +16,10 @@ public record PlaintextPolicy(List<Endpoint> given, boolean hasToken) {
             return "";
         }
         if (given.stream().allMatch(Endpoint::isTls)) {
-            return "refused: it is plain HTTP, and this client was given https:// only";
+            return "plain HTTP is not allowed because all configured endpoints use https://";
         }
         return hasToken && !given.contains(plain)
-                ? "refused: it is plain HTTP, and this client shows its token only to those http:// addresses that it was given"
+                ? "the client sends its token over plain HTTP only to configured endpoints"
                 : "";
     }
 }

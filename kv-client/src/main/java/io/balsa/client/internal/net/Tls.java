@@ -112,8 +112,9 @@ public final class Tls {
     /** {@code failure} with its cause in words, if it is one of TLS; else as it is. */
     Throwable explained(Throwable failure, Endpoint endpoint) {
         Known last = known;
-        String trusted =
-                files.authorities() == null ? "the JVM" : files.authorities().toString();
+        String trusted = files.authorities() == null
+                ? "the JVM's trust store"
+                : files.authorities().toString();
         return TlsException.of(
                 failure,
                 endpoint.certifiedHost(),

@@ -55,10 +55,11 @@ final class TlsException extends IOException {
         }
         if (why != null) {
             return new TlsException(
-                    why + (problem.isEmpty() ? "" : "; the client's files have changed, but " + problem), failure);
+                    why + (problem.isEmpty() ? "" : "; the client's TLS files could not be reloaded: " + problem),
+                    failure);
         }
         if (failure instanceof SslHandshakeTimeoutException) {
-            return new IOException("no TLS handshake in time", failure);
+            return new IOException("the TLS handshake timed out", failure);
         }
         if (failure instanceof ClosedChannelException) {
             return new IOException("the connection was closed during the TLS handshake", failure);
@@ -69,7 +70,7 @@ final class TlsException extends IOException {
     private static @Nullable String words(Throwable cause, String host, String trusted, boolean hasCertificate) {
         String message = String.valueOf(cause.getMessage());
         if (cause instanceof NotSslRecordException) {
-            return "the other end speaks plain HTTP, not TLS; its address begins with http://";
+            return "the server uses plain HTTP, not TLS; use an http:// URL";
         }
         if (cause instanceof CertificateExpiredException) {
             return "the server's certificate has expired (" + message + ")";
@@ -78,11 +79,11 @@ final class TlsException extends IOException {
             return "the server's certificate is not valid yet (" + message + ")";
         }
         if (cause instanceof CertPathBuilderException) {
-            return "the server's certificate is signed by no authority that " + trusted + " trusts";
+            return "the server's certificate is not signed by a CA in " + trusted;
         }
         // The JDK has no class of its own for another name.
         if (cause.getClass() == CertificateException.class) {
-            return "the server's certificate is not for " + host + " (" + message + ")";
+            return "the server's certificate is not valid for " + host + " (" + message + ")";
         }
         int alert = message.indexOf(ALERT); // Newer JDKs have more in front of it.
         if (cause instanceof SSLHandshakeException && alert >= 0) {
@@ -93,10 +94,10 @@ final class TlsException extends IOException {
 
     private static String alert(String alert, boolean hasCertificate) {
         if (!hasCertificate && WANTS_CERTIFICATE.contains(alert)) {
-            return "the server wants a certificate of the client, which has none (" + alert + ")";
+            return "the server requires a client certificate, but none is configured (" + alert + ")";
         }
         return hasCertificate && ABOUT_CERTIFICATES.matcher(ALERT + alert).matches()
-                ? "the server refuses the client's certificate (" + alert + ")"
-                : "the server refuses the handshake (" + alert + ")";
+                ? "the server rejected the client certificate (" + alert + ")"
+                : "the server rejected the TLS handshake (" + alert + ")";
     }
 }

@@ -37,10 +37,10 @@ final class TokenFile {
         String text = new String(bytes, charset(bytes));
         text = (text.startsWith(BYTE_ORDER_MARK) ? text.substring(1) : text).strip();
         if (text.isEmpty()) {
-            throw new IOException(file + " is empty; it should hold a token");
+            throw new IOException(file + " is empty; it should contain a token");
         }
         if (!isToken(text)) {
-            throw new IOException(file + " holds no token: that is one word of ASCII");
+            throw new IOException(file + " contains an invalid token: expected ASCII characters without whitespace");
         }
         return text;
     }

@@ -49,7 +49,9 @@ public final class TokenSource {
     public static TokenSource of(String token) {
         if (!TokenFile.isToken(token)) {
             throw new IllegalArgumentException(
-                    token.isEmpty() ? "the token is empty" : "the token is none: that is one word of ASCII");
+                    token.isEmpty()
+                            ? "the token is empty"
+                            : "invalid token: expected ASCII characters without whitespace");
         }
         return new TokenSource(token, null);
     }
@@ -107,7 +109,7 @@ public final class TokenSource {
     /** For messages: what the client has shown. Never the token. */
     @Override
     public String toString() {
-        String kind = token.isEmpty() ? "no token" : file == null ? "a token" : "the token of " + file;
-        return kind + (problem.isEmpty() ? "" : "; that has changed, but " + problem);
+        String kind = token.isEmpty() ? "no token" : file == null ? "a token" : "the token from " + file;
+        return kind + (problem.isEmpty() ? "" : ", which could not be reloaded: " + problem);
     }
 }

@@ -33,7 +33,7 @@ public final class ClientContext {
             context.init(own, trusted, null);
             return context;
         } catch (GeneralSecurityException unfit) {
-            throw new IOException("this JVM has no TLS: " + unfit.getMessage(), unfit);
+            throw new IOException("this JVM does not support TLS: " + unfit.getMessage(), unfit);
         }
     }
 

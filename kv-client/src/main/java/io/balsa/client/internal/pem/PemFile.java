@@ -48,7 +48,7 @@ public record PemFile(Path path, String text, @Nullable String trouble) {
             }
             if (Files.size(path) > BYTES_MAX) {
                 return new PemFile(
-                        path, "", path + " is larger than " + (BYTES_MAX >> 20) + " MiB, so it is no PEM file");
+                        path, "", path + " is larger than " + (BYTES_MAX >> 20) + " MiB, the limit for a PEM file");
             }
             return new PemFile(path, decode(Files.readAllBytes(path)), null);
         } catch (NoSuchFileException missing) {
@@ -78,7 +78,7 @@ public record PemFile(Path path, String text, @Nullable String trouble) {
                         .generateCertificate(new ByteArrayInputStream(block.bytes())));
             } catch (CertificateException | IllegalArgumentException damaged) {
                 throw new IOException(
-                        path + " has a damaged certificate, number " + (certificates.size() + 1), damaged);
+                        path + " has a corrupt certificate at position " + (certificates.size() + 1), damaged);
             }
         }
         if (certificates.isEmpty()) {
@@ -109,14 +109,14 @@ public record PemFile(Path path, String text, @Nullable String trouble) {
             String endLine = "-----END " + label + DASHES;
             int end = labelEnd < 0 ? -1 : text.indexOf(endLine, labelEnd + DASHES.length());
             if (end < 0) {
-                throw new IOException(path + " is cut off: a block begins in line "
-                        + (1 + text.substring(0, begin).lines().count()) + " and does not end");
+                throw new IOException(path + " is truncated: the block that begins in line "
+                        + (1 + text.substring(0, begin).lines().count()) + " has no END line");
             }
             blocks.add(new Block(label, text.substring(labelEnd + DASHES.length(), end)));
             begin = text.indexOf(BEGIN, end + endLine.length());
         }
         if (blocks.isEmpty()) {
-            throw new IOException(path + " is no PEM file: it has no line like -----BEGIN CERTIFICATE-----");
+            throw new IOException(path + " is not a PEM file: it has no line like -----BEGIN CERTIFICATE-----");
         }
         return blocks;
     }

@@ -41,13 +41,13 @@ final class PrivateKeys {
                 continue;
             }
             if (block.label().startsWith("ENCRYPTED") || block.content().contains("ENCRYPTED")) {
-                throw new IOException(file.path() + " is encrypted, and nobody is there to type its password: write it"
-                        + " without one (openssl pkey -in " + file.path() + " -out NEW)");
+                throw new IOException(file.path() + " is encrypted, which is not supported: save the key"
+                        + " without a password (openssl pkey -in " + file.path() + " -out NEW)");
             }
             try {
                 return decode(file, pkcs8(block));
             } catch (IllegalArgumentException | BufferUnderflowException damaged) {
-                throw new IOException(file.path() + " has a damaged private key", damaged);
+                throw new IOException(file.path() + " has a corrupt private key", damaged);
             }
         }
         throw new IOException(file.path() + " has no private key, only "
@@ -62,8 +62,9 @@ final class PrivateKeys {
                 // Of another algorithm.
             }
         }
-        throw new IOException(file.path() + " has a private key that is damaged or of an unknown kind; known are "
-                + String.join(", ", ALGORITHMS));
+        throw new IOException(
+                file.path() + " has a private key that is corrupt or of an unsupported type; the supported types are "
+                        + String.join(", ", ALGORITHMS));
     }
 
     private static byte[] pkcs8(PemFile.Block block) {

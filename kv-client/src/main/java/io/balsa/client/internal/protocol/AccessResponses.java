@@ -70,7 +70,7 @@ public final class AccessResponses {
     private static Role.Grant grant(JsonParser json) throws IOException {
         Fields grant = Fields.read(json);
         if (grant.rights.isEmpty()) {
-            throw new IOException("a grant without rights");
+            throw new IOException("a grant has no permissions");
         }
         return new Role.Grant(need("prefix", grant.prefix), grant.rights);
     }
@@ -96,7 +96,7 @@ public final class AccessResponses {
 
     private static <T> T need(String name, @Nullable T value) throws IOException {
         if (value == null) {
-            throw new IOException("the answer lacks \"" + name + "\"");
+            throw new IOException("the response is missing the field \"" + name + "\"");
         }
         return value;
     }
@@ -108,7 +108,7 @@ public final class AccessResponses {
                 return each;
             }
         }
-        throw new IOException("this client is too old for the right '" + OneLine.of(word) + "'");
+        throw new IOException("this client version does not support the permission '" + OneLine.of(word) + "'");
     }
 
     private static String text(JsonParser json) throws IOException {

@@ -78,7 +78,7 @@ public final class BatchResponse {
         }
         if (from < 0) {
             throw new IOException(
-                    "an answer that is not UTF-8"); // The parser takes others, and counts their characters.
+                    "the response is not valid UTF-8"); // The parser takes others, and counts their characters.
         }
         int to = (int) json.currentTokenLocation().getByteOffset() + 1;
         return new HttpTransport.Reply(

@@ -36,7 +36,7 @@ public record Lifetime(
 
     public static long checked(long lease) {
         if (lease < 1) {
-            throw new IllegalArgumentException("the number of a lease is at least 1; got " + lease);
+            throw new IllegalArgumentException("a lease ID or fencing token must be at least 1; got " + lease);
         }
         return lease;
     }
@@ -44,7 +44,7 @@ public record Lifetime(
     /** As the servers read it: {@code 30s}, {@code 1500ms}; never less than asked for. */
     public static String text(Duration ttl) {
         if (Objects.requireNonNull(ttl, "ttl is null").compareTo(TTL_MIN) < 0 || ttl.compareTo(TTL_MAX) > 0) {
-            throw new IllegalArgumentException("ttl lies between 1 s and 365 days; got " + ttl);
+            throw new IllegalArgumentException("ttl must be between 1 s and 365 days; got " + ttl);
         }
         long millis = ttl.plusNanos(999_999).toMillis();
         return millis % 1_000 == 0 || millis > NUMBER_MAX ? (millis + 999) / 1_000 + "s" : millis + "ms";

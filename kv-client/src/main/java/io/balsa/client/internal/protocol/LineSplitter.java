@@ -33,7 +33,7 @@ public final class LineSplitter {
         }
         begun.write(part, from, part.length - from);
         if (begun.size() > LINE_BYTES_MAX) {
-            throw new IOException("a line of more than " + LINE_BYTES_MAX + " bytes");
+            throw new IOException("a line is longer than " + LINE_BYTES_MAX + " bytes");
         }
     }
 }

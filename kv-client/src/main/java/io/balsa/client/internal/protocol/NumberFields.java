@@ -22,7 +22,7 @@ public final class NumberFields implements Responses.FieldReader {
     public long need(String name) throws IOException {
         Long number = byName.get(name);
         if (number == null) {
-            throw new IOException("the answer lacks \"" + name + "\"");
+            throw new IOException("the response is missing the field \"" + name + "\"");
         }
         return number;
     }

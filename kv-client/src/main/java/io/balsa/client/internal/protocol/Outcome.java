@@ -98,7 +98,7 @@ public sealed interface Outcome {
                 ? new String(body, 0, Math.min(body.length, 4 * CHARS_QUOTED_MAX), StandardCharsets.UTF_8).strip()
                 : "Location: " + reply.location();
         String quoted = OneLine.of(said.length() > CHARS_QUOTED_MAX ? said.substring(0, CHARS_QUOTED_MAX) + "…" : said);
-        return reply.status() + " from something that is no Balsa server" + (said.isEmpty() ? "" : ": " + quoted);
+        return reply.status() + " from an endpoint that is not a Balsa server" + (said.isEmpty() ? "" : ": " + quoted);
     }
 
     private static Duration retryAfter(HttpTransport.Reply reply) {

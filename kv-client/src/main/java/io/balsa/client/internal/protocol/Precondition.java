@@ -20,8 +20,8 @@ public record Precondition(@Nullable String header, String value, String json) {
 
     public static Precondition at(long modRevision) {
         if (modRevision < 1) {
-            throw new IllegalArgumentException("a modRevision is at least 1; got " + modRevision
-                    + ". For a key that must not exist there is create.");
+            throw new IllegalArgumentException("a modRevision must be at least 1; got " + modRevision
+                    + ". Use create() for a key that must not exist.");
         }
         return new Precondition("If-Match", "\"" + modRevision + "\"", ",\"ifMatch\":" + modRevision);
     }
@@ -30,7 +30,7 @@ public record Precondition(@Nullable String header, String value, String json) {
     public static Precondition changedSince(long modRevision) {
         if (modRevision < 1) {
             throw new IllegalArgumentException(
-                    "a key that was read has a modRevision of at least 1; got " + modRevision);
+                    "the entry to refresh must have a modRevision of at least 1; got " + modRevision);
         }
         return new Precondition("If-None-Match", "\"" + modRevision + "\"", ",\"ifNoneMatch\":" + modRevision);
     }

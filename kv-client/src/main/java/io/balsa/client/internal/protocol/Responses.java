@@ -104,7 +104,7 @@ public final class Responses {
         PageReader page = new PageReader();
         object(reply, page);
         if (page.more && page.cursor == null) {
-            throw new IOException("the page says that more follows, but not from where");
+            throw new IOException("the response indicates more pages but has no cursor");
         }
         return new Page(page.items, page.more ? page.cursor : null);
     }
@@ -154,7 +154,7 @@ public final class Responses {
     static Key key(@Nullable String text, String encoding) throws IOException {
         byte[] bytes = text == null ? new byte[0] : bytes(text, encoding);
         if (bytes.length == 0) {
-            throw new IOException("an item without a key");
+            throw new IOException("an item has no key");
         }
         return Key.of(bytes);
     }

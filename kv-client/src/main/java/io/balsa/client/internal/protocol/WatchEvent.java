@@ -38,7 +38,7 @@ public record WatchEvent(Type type, long revision, @Nullable Change change, bool
             case "progress" -> new WatchEvent(Type.PROGRESS, members.numbers.need("revision"), null, false);
             case "compacted" -> new WatchEvent(Type.COMPACTED, 0, null, false);
             case "no-leader" -> new WatchEvent(Type.NO_LEADER, 0, null, false);
-            case "" -> throw new IOException("an event without a type");
+            case "" -> throw new IOException("a watch event has no type");
             default -> new WatchEvent(Type.OTHER, 0, null, false);
         };
     }

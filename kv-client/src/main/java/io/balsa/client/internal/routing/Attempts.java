@@ -9,7 +9,7 @@ import java.util.stream.Collectors;
 
 /** Records the attempts of one call, with one entry per endpoint. Not thread-safe. */
 public final class Attempts {
-    private static final String GIVEN_UP = ", before that: ";
+    private static final String GIVEN_UP = ", previously: ";
 
     private final Map<Endpoint, Attempt> byEndpoint = new LinkedHashMap<>();
 

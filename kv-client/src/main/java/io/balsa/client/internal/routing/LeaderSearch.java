@@ -37,7 +37,7 @@ public final class LeaderSearch {
     /** For a connection to an advertised address, which may be on another network. */
     private static final Duration UNVERIFIED_CONNECT_MAX = Duration.ofMillis(250);
 
-    private static final String NO_CONNECTION = "no connection in time";
+    private static final String NO_CONNECTION = "connection timed out";
     private static final RequestTarget STATUS = RequestTarget.path("/v1/status");
 
     private final Endpoints endpoints;
@@ -107,7 +107,7 @@ public final class LeaderSearch {
     }
 
     private final class Round {
-        private static final String NO_ANSWER = "no answer yet";
+        private static final String NO_ANSWER = "no response yet";
 
         private final CompletableFuture<Found> found = new CompletableFuture<>();
         private final long begunAtNanos = System.nanoTime();
@@ -175,7 +175,7 @@ public final class LeaderSearch {
                 alive = status == null && !isDenied ? alive : server;
                 heard.put(
                         server,
-                        status != null ? "does not lead" : reply != null ? Outcome.text(reply) : reason(failure));
+                        status != null ? "not the leader" : reply != null ? Outcome.text(reply) : reason(failure));
                 isNew = asksNamed && heard.putIfAbsent(named, NO_ANSWER) == null && silent.add(named);
                 result = leads
                         ? new Found(server, true, term)

@@ -29,7 +29,7 @@ final class EndpointTest {
     @CsvSource(
             delimiter = '|',
             value = {
-                "http://a:1,http://b:1 | several",
+                "http://a:1,http://b:1 | contains a comma",
                 "127.0.0.1:8081 | does not begin with http://",
                 "a | does not begin with http://",
                 "ftp://a | does not begin with http://",
@@ -38,12 +38,12 @@ final class EndpointTest {
                 "http://:81 | no host",
                 "http://a:0 | port 0",
                 "http://a:99999999999 | port 99999999999",
-                "http://a:81/v1/kv | '/v1/kv' behind the port",
-                "http://me:secret@a:81 | no user's name",
-                "http://a b:81 | 'a b' is not the name of a host",
+                "http://a:81/v1/kv | '/v1/kv' after the host and port",
+                "http://me:secret@a:81 | credentials in the URL",
+                "http://a b:81 | 'a b' is not a valid host name",
                 "http://[::1:81 | '[::1:81' is not host:port",
-                "http://[1::2::3]:81 | no address of IPv6",
-                "http://[127.0.0.1]:81 | no address of IPv6",
+                "http://[1::2::3]:81 | not a valid IPv6 address",
+                "http://[127.0.0.1]:81 | not a valid IPv6 address",
                 "http://[::1%25nosuch0]:81 | nosuch0",
             })
     void whatIsWrongIsSaidAtOnce(String written, String reason) {

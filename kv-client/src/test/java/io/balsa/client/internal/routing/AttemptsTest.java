@@ -22,15 +22,15 @@ final class AttemptsTest {
     void reasonStaysWhenLaterAttemptsAreGivenUp() {
         attempts.add(endpoint, "connection refused");
         attempts.addGivenUp(endpoint, "no connection yet");
-        attempts.addGivenUp(endpoint, "no answer yet");
+        attempts.addGivenUp(endpoint, "no response yet");
         assertThat(attempts)
-                .hasToString("; tried http://a:1 (3 tries, last: no answer yet, before that: connection refused)");
+                .hasToString("; tried http://a:1 (3 tries, last: no response yet, previously: connection refused)");
     }
 
     @Test
     void givingUpTwiceForTheSameReasonIsSaidOnce() {
-        attempts.addGivenUp(endpoint, "no answer yet");
-        attempts.addGivenUp(endpoint, "no answer yet");
-        assertThat(attempts).hasToString("; tried http://a:1 (2 tries, last: no answer yet)");
+        attempts.addGivenUp(endpoint, "no response yet");
+        attempts.addGivenUp(endpoint, "no response yet");
+        assertThat(attempts).hasToString("; tried http://a:1 (2 tries, last: no response yet)");
     }
 }
