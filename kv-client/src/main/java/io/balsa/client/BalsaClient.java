@@ -43,7 +43,6 @@ import org.jspecify.annotations.Nullable;
  * <p>String keys and values are encoded as UTF-8.
  */
 public final class BalsaClient implements AutoCloseable {
-    // Justification: the facade has one short method per overload, and no logic.
     final Calls calls;
 
     BalsaClient(Calls calls) {

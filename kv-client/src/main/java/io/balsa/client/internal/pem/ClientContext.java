@@ -41,7 +41,7 @@ public final class ClientContext {
         List<X509Certificate> certificates = PemFile.read(certificate).certificates();
         CertifiedKey own = CertifiedKey.match(PemFile.read(key).privateKey(), certificates)
                 .orElseThrow(() -> new IOException(key + " is not the key of the certificate in " + certificate));
-        return new KeyManager[] {new SingleKeyManager(own.chain(), own.key())};
+        return new KeyManager[] {new FixedClientCertificate(own.chain(), own.key())};
     }
 
     private static TrustManager[] trusting(Path authorities) throws IOException {

@@ -48,7 +48,7 @@ public final class Utf8 {
                         || i + 1 == text.length()
                         || !Character.isLowSurrogate(text.charAt(i + 1))) {
                     throw new IllegalArgumentException(
-                            "the " + what + " is not valid Unicode: half a surrogate pair at index " + i);
+                            "the " + what + " is not valid Unicode: unpaired surrogate at index " + i);
                 }
                 i++;
             }

@@ -13,14 +13,14 @@ import org.jspecify.annotations.Nullable;
  * Shows servers the one certificate that the client has. The JDK's own key managers show none when the server names other authorities, and
  * then the server cannot say what is wrong with it. Immutable.
  */
-final class SingleKeyManager extends X509ExtendedKeyManager {
+final class FixedClientCertificate extends X509ExtendedKeyManager {
     private static final String ALIAS = "own";
 
     private final List<X509Certificate> chain;
     private final PrivateKey key;
 
     /** @param chain the client's own certificate first */
-    SingleKeyManager(List<X509Certificate> chain, PrivateKey key) {
+    FixedClientCertificate(List<X509Certificate> chain, PrivateKey key) {
         this.chain = List.copyOf(chain);
         this.key = key;
     }
