@@ -200,7 +200,7 @@ public final class CachedPrefix implements AutoCloseable {
         }
     }
 
-    /** All keys as they were at one moment, in their order. It does not change any more, and cannot be changed. */
+    /** {@return an immutable, consistent snapshot of all cached entries, sorted by key} */
     public NavigableMap<Key, KeyValue> snapshot() {
         lock.writeLock().lock();
         try {

@@ -11,8 +11,10 @@ public interface CallObserver {
     CallObserver NONE = new CallObserver() {};
 
     /**
-     * Goes with each request of the call, to pass on a trace for instance. Asked for once, when the call begins. Of calls that go together in
-     * one request, the first that has any decides.
+     * Supplies HTTP headers for each request of the call, for example to propagate a trace. This method is invoked once,
+     * when the call starts. A batch request uses the headers of the first call that has any.
+     *
+     * @return the additional headers
      */
     default Map<String, String> headers() {
         return Map.of();

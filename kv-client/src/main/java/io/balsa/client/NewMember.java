@@ -15,15 +15,15 @@ public record NewMember(
         String id,
         String raftAddress,
         boolean promote,
-        /**
-         * Creates an instance from its components.
-         *
-         * @param id the server ID, such as {@code n4}
-         * @param raftAddress the address for peer connections, such as {@code 10.0.0.4:9081}
-         * @param promote whether the server becomes a voter once it has caught up
-         * @param revision the expected {@link ClusterStatus#membershipRevision}, or null to skip the check
-         */
         @Nullable Long revision) {
+    /**
+     * Creates an instance from its components.
+     *
+     * @param id the server ID, such as {@code n4}
+     * @param raftAddress the address for peer connections, such as {@code 10.0.0.4:9081}
+     * @param promote whether the server becomes a voter once it has caught up
+     * @param revision the expected {@link ClusterStatus#membershipRevision}, or null to skip the check
+     */
     public NewMember {
         Objects.requireNonNull(id, "id is null");
         Objects.requireNonNull(raftAddress, "raftAddress is null");

@@ -134,7 +134,7 @@ public final class TypedKeys<T> {
     }
 
     /**
-     * Asynchronous version of {@link #put(String, T, CallOption...)}.
+     * Asynchronous version of {@link #put(String, Object, CallOption...)}.
      *
      * @param key the key
      * @param value the value
@@ -146,7 +146,7 @@ public final class TypedKeys<T> {
     }
 
     /**
-     * Asynchronous version of {@link #put(Key, T, CallOption...)}.
+     * Asynchronous version of {@link #put(Key, Object, CallOption...)}.
      *
      * @param key the key
      * @param value the value
@@ -188,7 +188,7 @@ public final class TypedKeys<T> {
     }
 
     /**
-     * Asynchronous version of {@link #create(String, T, CallOption...)}.
+     * Asynchronous version of {@link #create(String, Object, CallOption...)}.
      *
      * @param key the key
      * @param value the value
@@ -200,7 +200,7 @@ public final class TypedKeys<T> {
     }
 
     /**
-     * Asynchronous version of {@link #create(Key, T, CallOption...)}.
+     * Asynchronous version of {@link #create(Key, Object, CallOption...)}.
      *
      * @param key the key
      * @param value the value
@@ -228,7 +228,7 @@ public final class TypedKeys<T> {
     }
 
     /**
-     * Asynchronous version of {@link #compareAndSet(TypedValue, T, CallOption...)}.
+     * Asynchronous version of {@link #compareAndSet(TypedValue, Object, CallOption...)}.
      *
      * @param known the result of an earlier read
      * @param value the value
