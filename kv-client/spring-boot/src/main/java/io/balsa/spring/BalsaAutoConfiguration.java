@@ -59,8 +59,7 @@ public class BalsaAutoConfiguration {
         if (certificate != null) {
             builder.certificate(certificate, tls.key() == null ? certificate : tls.key());
         } else if (tls.key() != null) {
-            throw new IllegalArgumentException(
-                    "balsa.tls.key requires balsa.tls.certificate");
+            throw new IllegalArgumentException("balsa.tls.key requires balsa.tls.certificate");
         }
     }
 
