@@ -110,7 +110,7 @@ final class AccessCommandsTest {
         String name = file("app.token");
         terminal.answer(201, MADE);
         assertThat(terminal.run("token", "new", "app", "--write", name)).isZero();
-        assertThat(terminal.out()).isEqualTo("the token 3f2a90c1b2d4e5f6 of app is in " + name + "\n");
+        assertThat(terminal.out()).isEqualTo("the token 3f2a90c1b2d4e5f6 of app was written to " + name + "\n");
         assertThat(Path.of(name)).hasContent(TOKEN + "\n");
         assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(Path.of(name))))
                 .isEqualTo("rw-------");

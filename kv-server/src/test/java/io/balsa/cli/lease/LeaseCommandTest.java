@@ -107,7 +107,7 @@ final class LeaseCommandTest {
     void listFollowsTheCursorPastAnEmptyPage() {
         terminal.answerOnce("{\"items\":[],\"more\":true,\"cursor\":\"7\"}");
         String item =
-                "{\"lease\":9,\"ttlMillis\":30000,\"remainingMillis\":2000,\"keys\":1,\"owner\":null,\"lock\":\"job\"}";
+                "{\"lease\":9,\"ttlMillis\":30000,\"remainingMillis\":2000,\"keys\":1,\"owner\":null,\"lock\":\"job\",\"waiting\":false}";
         terminal.answer(200, "{\"items\":[" + item + "],\"more\":false}");
         assertThat(terminal.run("lease", "list", "--output", "json")).isZero();
         assertThat(terminal.out()).isEqualTo(item + "\n");
