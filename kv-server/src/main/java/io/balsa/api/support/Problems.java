@@ -122,13 +122,6 @@ public final class Problems {
                 .with("limit", limit);
     }
 
-    public static Problem tooManyEntries(String list, int limit) {
-        return Problem.of(
-                        Problem.TOO_LARGE,
-                        "the '" + list + "' list of a transaction can contain at most " + limit + " entries")
-                .with("limit", limit);
-    }
-
     public static Problem batchFull(int limit) {
         return Problem.of(
                         BATCH_FULL,

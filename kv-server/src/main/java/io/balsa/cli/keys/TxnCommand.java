@@ -15,6 +15,7 @@ import io.balsa.client.TxnResult;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.util.List;
+import java.util.Locale;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.Callable;
@@ -76,7 +77,7 @@ public final class TxnCommand implements Callable<Integer> {
         try (BalsaClient client = options.open()) {
             result = client.commit(txn.toTxn(), fence.options().toArray(CallOption[]::new));
         }
-        List<TxnFile.Step> steps = result.succeeded() ? txn.thenSteps : txn.elseSteps;
+        List<TxnFile.Step> steps = txn.steps(result.succeeded());
         PrintWriter out = Objects.requireNonNull(spec).commandLine().getOut();
         if (options.json()) {
             Json.line(out, json -> write(json, result, steps));
@@ -85,7 +86,7 @@ public final class TxnCommand implements Callable<Integer> {
             Table table = new Table();
             for (int i = 0; i < steps.size(); i++) {
                 TxnFile.Step step = steps.get(i);
-                table.row(step.kind().text, step.key(), text(result, i, step));
+                table.row(step.kind().name().toLowerCase(Locale.ROOT), step.key(), text(result, i, step));
             }
             table.print(out);
         }

@@ -2,190 +2,99 @@ package io.balsa.cli.keys;
 
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.core.StreamReadConstraints;
-import com.fasterxml.jackson.core.StreamReadFeature;
 import io.balsa.cli.support.TextFile;
 import io.balsa.client.Key;
 import io.balsa.client.Txn;
-import io.balsa.client.TxnCondition;
-import io.balsa.client.TxnOperation;
-import io.balsa.json.SyntaxErrors;
+import io.balsa.json.txn.InvalidTxnException;
+import io.balsa.json.txn.TxnParser;
+import io.balsa.kv.Command;
+import io.balsa.kv.TxnCondition;
+import io.balsa.kv.TxnOperation;
 import java.io.IOException;
-import java.util.ArrayList;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
-import java.util.Objects;
-import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
-/**
- * Reads a transaction as {@code POST /v1/txn} takes it. What is wrong with it is an IllegalArgumentException that names the line. Used
- * once, by one thread.
- */
-final class TxnFile {
-    private static final String SHAPE = "a transaction is like"
-            + " {\"if\":[{\"key\":\"a\",\"modRevision\":57}],\"then\":[{\"put\":{\"key\":\"a\",\"value\":\"x\"}}],\"else\":[]}";
-    private static final JsonFactory JSON = JsonFactory.builder()
-            .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
-            .streamReadConstraints(StreamReadConstraints.builder()
-                    .maxStringLength(Integer.MAX_VALUE)
-                    .build())
-            .build();
-
-    private static final List<String> COMPARED = List.of("exists", "modRevision", "createRevision", "version", "value");
-    private static final List<String> CONDITION =
-            List.of("key", "exists", "modRevision", "createRevision", "version", "value", "encoding");
-
-    /** What an operation does, which decides how its result is shown. */
+/** A transaction file for {@code balsa txn}, converted to calls of the Java client. */
+record TxnFile(Command.Txn parsed) {
+    /** The type of an operation, which determines how its result is printed. */
     enum Kind {
-        PUT("put", "key value encoding lease"),
-        DELETE("delete", "key"),
-        GET("get", "key"),
-        INCR("incr", "key by");
-
-        final String text;
-        private final String members;
-
-        Kind(String text, String members) {
-            this.text = text;
-            this.members = members;
-        }
-
-        List<String> members() {
-            return List.of(members.split(" ", -1));
-        }
-
-        static Kind named(String text) {
-            for (Kind kind : values()) {
-                if (kind.text.equals(text)) {
-                    return kind;
-                }
-            }
-            throw new IllegalArgumentException(TxnMembers.unknown(
-                    text, Stream.of(values()).map(kind -> kind.text).toList()));
-        }
+        PUT,
+        DELETE,
+        GET,
+        INCR
     }
 
-    /** One operation, as far as its result needs it. */
-    record Step(Kind kind, String key) {}
+    /** One operation of a branch. */
+    record Step(Kind kind, String key, io.balsa.client.TxnOperation call) {}
 
-    private final List<TxnCondition> conditions = new ArrayList<>();
-    private final List<TxnOperation> thenOperations = new ArrayList<>();
-    private final List<TxnOperation> elseOperations = new ArrayList<>();
-    final List<Step> thenSteps = new ArrayList<>();
-    final List<Step> elseSteps = new ArrayList<>();
-
-    /** Read already, and not yet understood: a mistake is in there. */
-    private @Nullable TxnMembers members;
-
-    private TxnFile() {}
-
-    /** @param name of the file, for messages */
+    /** Parses the contents of the file {@code name}. The size limits for values are left to the server. */
     static TxnFile read(byte[] bytes, String name) throws IOException {
         String text = TextFile.decode(bytes, name);
         if (text.isBlank()) {
-            throw new IllegalArgumentException(name + " is empty; " + SHAPE);
+            throw new IllegalArgumentException(name + " is empty; expected a transaction such as " + TxnParser.EXAMPLE);
         }
-        TxnFile file = new TxnFile();
-        try (JsonParser json = JSON.createParser(text)) {
-            try {
-                file.document(json);
-            } catch (JsonProcessingException notJson) {
-                // An exceeded limit has no location.
-                int line = Objects.requireNonNullElse(notJson.getLocation(), json.currentLocation())
-                        .getLineNr();
-                throw new IllegalArgumentException(
-                        name + ": line " + line + ": " + SyntaxErrors.describe(notJson), notJson);
-            } catch (IllegalArgumentException wrong) {
-                int line = file.members == null ? json.currentTokenLocation().getLineNr() : file.members.line();
-                throw new IllegalArgumentException(name + ": line " + line + ": " + wrong.getMessage(), wrong);
-            }
+        var unlimited = StreamReadConstraints.builder().maxStringLength(Integer.MAX_VALUE);
+        try (JsonParser json =
+                new JsonFactory().setStreamReadConstraints(unlimited.build()).createParser(text)) {
+            return new TxnFile(TxnParser.parse(json, Integer.MAX_VALUE, Integer.MAX_VALUE));
+        } catch (InvalidTxnException invalid) {
+            String message = name + ": line " + invalid.line + ": " + invalid.getMessage();
+            // An exceeded limit has the same exit code as when the server reports it.
+            throw invalid.limit < 0 ? new IllegalArgumentException(message) : new IllegalStateException(message);
         }
-        return file;
     }
 
     Txn toTxn() {
-        return Txn.when(conditions.toArray(TxnCondition[]::new))
-                .then(thenOperations.toArray(TxnOperation[]::new))
-                .otherwise(elseOperations.toArray(TxnOperation[]::new));
+        return Txn.when(parsed.conditions().stream()
+                        .map(TxnFile::condition)
+                        .toArray(io.balsa.client.TxnCondition[]::new))
+                .then(calls(true))
+                .otherwise(calls(false));
     }
 
-    private void document(JsonParser json) throws IOException {
-        if (json.nextToken() != JsonToken.START_OBJECT) {
-            throw new IllegalArgumentException(SHAPE);
-        }
-        boolean isComplete = false;
-        while (json.nextToken() == JsonToken.FIELD_NAME) {
-            String member = json.currentName();
-            isComplete |= !member.equals("if");
-            switch (member) {
-                case "if", "then", "else" -> list(member, json);
-                default ->
-                    throw new IllegalArgumentException(TxnMembers.unknown(member, List.of("if", "then", "else")));
-            }
-        }
-        if (!isComplete) {
-            throw new IllegalArgumentException("neither 'then' nor 'else' is there; " + SHAPE);
-        }
-        if (json.nextToken() != null) {
-            throw new IllegalArgumentException("something follows behind the transaction");
-        }
+    /** Returns the operations of {@code then} if the conditions held, otherwise those of {@code else}. */
+    List<Step> steps(boolean succeeded) {
+        return (succeeded ? parsed.then() : parsed.otherwise())
+                .stream().map(TxnFile::step).toList();
     }
 
-    private void list(String member, JsonParser json) throws IOException {
-        if (json.nextToken() != JsonToken.START_ARRAY) {
-            throw new IllegalArgumentException("'" + member + "' is a list: [ ]");
-        }
-        while (json.nextToken() != JsonToken.END_ARRAY) {
-            switch (member) {
-                case "if" -> conditions.add(condition(json));
-                case "then" -> operation(json, thenOperations, thenSteps);
-                default -> operation(json, elseOperations, elseSteps);
-            }
-        }
+    private io.balsa.client.TxnOperation[] calls(boolean succeeded) {
+        return steps(succeeded).stream().map(Step::call).toArray(io.balsa.client.TxnOperation[]::new);
     }
 
-    private TxnCondition condition(JsonParser json) throws IOException {
-        TxnMembers read = TxnMembers.read(json, "a condition", CONDITION);
-        members = read;
-        Key key = Key.of(read.text("key"));
-        TxnCondition condition = switch (read.only(COMPARED)) {
-            case "exists" -> read.flag("exists") ? Txn.present(key) : Txn.absent(key);
-            case "modRevision" -> Txn.modRevision(key, read.number("modRevision"));
-            case "createRevision" -> Txn.createRevision(key, read.number("createRevision"));
-            case "version" -> Txn.version(key, read.number("version"));
-            default -> Txn.value(key, read.value());
-        };
-        read.end();
-        members = null;
-        return condition;
+    private static io.balsa.client.TxnCondition condition(TxnCondition condition) {
+        Key key = Key.of(condition.key().toBytes());
+        if (condition instanceof TxnCondition.FieldIs is) {
+            return switch (is.field()) {
+                case MOD_REVISION -> Txn.modRevision(key, is.expected());
+                case CREATE_REVISION -> Txn.createRevision(key, is.expected());
+                case VERSION -> Txn.version(key, is.expected());
+            };
+        }
+        if (condition instanceof TxnCondition.ValueIs is) {
+            return Txn.value(key, bytes(is.expected()));
+        }
+        return ((TxnCondition.Exists) condition).expected() ? Txn.present(key) : Txn.absent(key);
     }
 
-    private void operation(JsonParser json, List<TxnOperation> operations, List<Step> steps) throws IOException {
-        if (json.currentToken() != JsonToken.START_OBJECT || json.nextToken() != JsonToken.FIELD_NAME) {
-            throw new IllegalArgumentException("an operation is like {\"put\":{\"key\":\"a\",\"value\":\"x\"}}");
+    private static Step step(TxnOperation operation) {
+        String key = new String(operation.key().toBytes(), StandardCharsets.UTF_8);
+        if (operation instanceof TxnOperation.Put put) {
+            byte[] value = bytes(put.value());
+            return new Step(
+                    Kind.PUT, key, put.lease() == 0 ? Txn.put(key, value) : Txn.put(Key.of(key), value, put.lease()));
         }
-        Kind kind = Kind.named(json.currentName());
-        json.nextToken();
-        TxnMembers read = TxnMembers.read(json, "'" + kind.text + "'", kind.members());
-        members = read;
-        String text = read.text("key");
-        Key key = Key.of(text);
-        operations.add(
-                switch (kind) {
-                    case PUT ->
-                        read.has("lease")
-                                ? Txn.put(key, read.value(), read.number("lease"))
-                                : Txn.put(key, read.value());
-                    case DELETE -> Txn.delete(key);
-                    case GET -> Txn.get(key);
-                    case INCR -> Txn.increment(key, read.has("by") ? read.number("by") : 1);
-                });
-        steps.add(new Step(kind, text));
-        members = null;
-        if (json.nextToken() != JsonToken.END_OBJECT) {
-            throw new IllegalArgumentException("an operation does one thing; write the next one in braces of its own");
+        if (operation instanceof TxnOperation.Increment increment) {
+            return new Step(Kind.INCR, key, Txn.increment(key, increment.by()));
         }
+        return operation.writes() ? new Step(Kind.DELETE, key, Txn.delete(key)) : new Step(Kind.GET, key, Txn.get(key));
+    }
+
+    private static byte[] bytes(ByteBuffer buffer) {
+        byte[] bytes = new byte[buffer.remaining()];
+        buffer.duplicate().get(bytes);
+        return bytes;
     }
 }

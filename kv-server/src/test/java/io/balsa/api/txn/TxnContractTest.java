@@ -87,33 +87,35 @@ class TxnContractTest {
             delimiter = '|',
             quoteCharacter = '`',
             value = {
-                "[] | the body is like",
-                "{ | the body is not JSON",
+                "[] | expected a JSON object",
+                "{ | invalid JSON",
                 "{'if':[]} | 'then' or 'else'",
-                "{'then':[],'than':[]} | 'than' is not known",
-                "{'then':[],'then':[]} | 'then' is there twice",
-                "{'then':[]}{} | something follows",
-                "{'then':{}} | 'then' is an array",
-                "{'then':[7]} | then[0]: an operation is like",
-                "{'then':[{}]} | then[0]: an operation is like",
-                "{'then':[{'get':{'key':'a'}},{'push':{'key':'a'}}]} | then[1]: 'push' is not known",
-                "{'then':[{'get':{'key':'a'},'put':{'key':'b','value':''}}]} | then[0]: an entry is one operation",
-                "{'then':[{'get':'a'}]} | then[0]: an object is expected",
-                "{'then':[{'get':{}}]} | then[0]: 'key' is missing",
+                "{'then':[],'than':[]} | unknown field 'than'",
+                "{'then':[],'then':[]} | duplicate field 'then'",
+                "{'then':[]}{} | unexpected content after",
+                "{'then':{}} | 'then' must be an array",
+                "{'then':[7]} | then[0]: expected an operation",
+                "{'then':[{}]} | then[0]: expected an operation",
+                "{'then':[{'get':{'key':'a'}},{'push':{'key':'a'}}]} | then[1]: unknown operation 'push'",
+                "{'then':[{'get':{'key':'a'},'put':{'key':'b','value':''}}]} | then[0]: each operation must be",
+                "{'then':[{'get':'a'}]} | then[0]: expected an object",
+                "{'then':[{'get':{}}]} | then[0]: missing field 'key'",
                 "{'then':[{'get':{'key':''}}]} | then[0]: the key is empty",
-                "{'then':[{'get':{'key':7}}]} | then[0]: 'key' is a string",
-                "{'then':[{'get':{'key':null}}]} | then[0]: 'key' is a string",
-                "{'then':[{'get':{'key':'a','by':1}}]} | then[0]: the member 'by' does not belong here",
-                "{'then':[{'put':{'key':'a'}}]} | then[0]: 'value' is missing",
-                "{'then':[{'put':{'key':'a','value':'?','encoding':'base64'}}]} | then[0]: the value is not base64",
-                "{'then':[{'put':{'key':'a','value':'?','encoding':'hex'}}]} | then[0]: 'encoding' is",
-                "{'then':[{'incr':{'key':'a','by':1.5}}]} | then[0]: 'by' is",
-                "{'then':[{'incr':{'key':'a','by':9223372036854775808}}]} | then[0]: 'by' does not fit into 64 bits",
+                "{'then':[{'get':{'key':7}}]} | then[0]: 'key' must be a string",
+                "{'then':[{'get':{'key':null}}]} | then[0]: 'key' must be a string",
+                "{'then':[{'get':{'key':'a','by':1}}]} | then[0]: unknown field 'by'",
+                "{'then':[{'put':{'key':'a'}}]} | then[0]: missing field 'value'",
+                "{'then':[{'put':{'key':'a','value':'?','encoding':'base64'}}]} | then[0]: 'value' is not valid base64",
+                "{'then':[{'put':{'key':'a','value':'?','encoding':'hex'}}]} | then[0]: 'encoding' must be",
+                "{'then':[{'incr':{'key':'a','by':1.5}}]} | then[0]: 'by' must be an integer",
+                "{'then':[{'incr':{'key':'a','by':9223372036854775808}}]} | then[0]: 'by' is out of range",
                 "{'else':[{'incr':{'key':'a'}},{'delete':{'key':'a'}}]} | else[1]: the key 'a' is written twice",
-                "{'if':[{'key':'a'}],'then':[]} | if[0]: one of these is missing",
-                "{'if':[{'key':'a','version':1,'exists':true}],'then':[]} | if[0]: 'version' and 'exists' are two",
-                "{'if':[{'key':'a','version':-1}],'then':[]} | if[0]: 'version' is 0",
-                "{'if':[{'key':'a','exists':1}],'then':[]} | if[0]: 'exists' is true or false",
+                "{'if':[{'key':'a'}],'then':[]} | if[0]: a condition requires one of",
+                "{'if':[{'key':'a','version':1,'exists':true}],'then':[]} | if[0]: 'version' and 'exists' must be",
+                "{'if':[{'key':'a','version':-1}],'then':[]} | if[0]: 'version' must not be negative",
+                "{'if':[{'key':'a','exists':1}],'then':[]} | if[0]: 'exists' must be true or false",
+                "{'if':[{'key':'a','exists':true,'encoding':'utf8'}],'then':[]} | if[0]: 'encoding' is allowed only",
+                "{'then':[{'put':{'key':'a','value':'','lease':0}}]} | then[0]: 'lease' must be a lease ID",
             })
     void whatIsWrongIsSaidWithItsPlace(String body, String detail) {
         long before = server.node.writes();
@@ -121,6 +123,15 @@ class TxnContractTest {
         assertThat(answer.status()).isEqualTo(400);
         assertThat(answer.json().path("detail").asText()).contains(detail).doesNotContain("Exception");
         assertThat(server.node.writes()).isEqualTo(before);
+    }
+
+    @Test
+    void anErrorNamesItsLine() {
+        assertThat(txn("{'then':[\r\n{'incr':{\r\n'by':'x',\r\n'key':'a'}}]}")
+                        .json()
+                        .path("detail")
+                        .asText())
+                .isEqualTo("then[0]: 'by' must be an integer (line 3)");
     }
 
     @Test
@@ -142,7 +153,8 @@ class TxnContractTest {
                         .asInt())
                 .isEqualTo(limits.path("txnBytes").asInt());
         Answer longKey = txn("{'then':[{'get':{'key':'" + "k".repeat(481) + "'}}]}");
-        assertThat(longKey.json().path("detail").asText()).startsWith("then[0]: a key exceeds the limit of 480 bytes");
+        assertThat(longKey.json().path("detail").asText())
+                .startsWith("then[0]: the key is 481 bytes long; the limit is 480");
         server.send("PUT", "/v1/kv/t/limit", new byte[1 << 20]);
         Answer large = txn("{'then':[{'put':{'key':'t/new','value':'x'}}," + get + "," + get + "]}");
         assertThat(large.status()).isEqualTo(413);

@@ -124,29 +124,53 @@ final class TxnCommandTest {
 
     @Test
     void mistakesAreNamedWithTheirLine() {
-        assertMistake("line 3: 'put' needs 'value'", "{", "'then': [", "{'put': {'key': 'a'", "}}", "]}");
-        assertMistake("line 2: 'modRevison'", "{'if': [", "{'key': 'a', 'modRevison': 57}]}");
+        assertMistake("line 3: then[0]: missing field 'value'", "{", "'then': [", "{'put': {'key': 'a'", "}}", "]}");
+        assertMistake("line 2: if[0]: unknown field 'modRevison'", "{'if': [", "{'key': 'a', 'modRevison': 57}]}");
         assertMistake(
-                "line 3: a modRevision must not be negative", "{'if': [{", "'key': 'a',", "'modRevision': -1", "}]}");
-        assertMistake("line 1: a condition compares one thing", "{'if': [{'key': 'a', 'version': 5, 'exists': true}]}");
-        assertMistake("line 2: 'by' is a whole number", "{'then': [", "{'incr': {'key': 'a', 'by': 'x'}}]}");
-        assertMistake("line 2: 'by' is a whole number", "{'then': [", "{'incr': {'key': 'a', 'by': 1.5}}]}");
-        assertMistake("line 2: 'value' is a text", "{'then': [", "{'put': {'value': [null, {}], 'key': 'a'}}]}");
-        assertMistake("line 1: 'set' is not known; known are: put", "{'then': [{'set': {'key': 'a'}}]}");
-        assertMistake("line 1: neither 'then' nor 'else'", "{'if': []}");
-        assertMistake("line 2: 'when' is not known", "{", "'when': []}");
-        assertMistake("line 2: 'then' is a list", "{", "'then': {}}");
+                "line 3: if[0]: 'modRevision' must not be negative",
+                "{'if': [{",
+                "'key': 'a',",
+                "'modRevision': -1",
+                "}]}");
         assertMistake(
-                "line 1: an operation does one thing", "{'then': [{'get': {'key': 'a'}, 'delete': {'key': 'b'}}]}");
-        assertMistake("line 3: Unexpected character ('}'", "{'then': [", "{'get': {'key': 'a'}},", "}");
-        assertMistake("line 2: Duplicate field 'key'", "{'then': [", "{'get': {'key': 'a', 'key': 'b'}}]}");
-        assertMistake("line 3: something follows", "{'then': [", "]}", "{}");
-        assertMistake("line 2: Unexpected end-of-input", "{'then': [", "{'get': {'key': 'a'}");
-        assertMistake("line 1: a transaction is like {\"if\":", "[]");
+                "line 1: if[0]: 'version' and 'exists' must be separate",
+                "{'if': [{'key': 'a', 'version': 5, 'exists': true}]}");
+        assertMistake("line 2: then[0]: 'by' must be an integer", "{'then': [", "{'incr': {'key': 'a', 'by': 'x'}}]}");
+        assertMistake("line 2: then[0]: 'by' must be an integer", "{'then': [", "{'incr': {'key': 'a', 'by': 1.5}}]}");
         assertMistake(
-                "line 1: 'value' is no base64",
+                "line 2: then[0]: 'value' must be a string",
+                "{'then': [",
+                "{'put': {'value': [null, {}], 'key': 'a'}}]}");
+        assertMistake(
+                "line 1: then[0]: unknown operation 'set'; expected one of: put", "{'then': [{'set': {'key': 'a'}}]}");
+        assertMistake("line 1: a transaction requires 'then' or 'else'", "{'if': []}");
+        assertMistake("line 2: unknown field 'when'", "{", "'when': []}");
+        assertMistake("line 2: 'then' must be an array", "{", "'then': {}}");
+        assertMistake(
+                "line 1: then[0]: each operation must be", "{'then': [{'get': {'key': 'a'}, 'delete': {'key': 'b'}}]}");
+        assertMistake("line 3: invalid JSON: Unexpected character ('}'", "{'then': [", "{'get': {'key': 'a'}},", "}");
+        assertMistake("line 2: then[0]: duplicate field 'key'", "{'then': [", "{'get': {'key': 'a', 'key': 'b'}}]}");
+        assertMistake("line 3: unexpected content", "{'then': [", "]}", "{}");
+        assertMistake("line 2: invalid JSON: Unexpected end-of-input", "{'then': [", "{'get': {'key': 'a'}");
+        assertMistake("line 1: expected a JSON object such as {\"if\":", "[]");
+        assertMistake(
+                "line 1: then[0]: 'value' is not valid base64",
                 "{'then': [{'put': {'key': 'a', 'value': 'x', 'encoding': 'base64'}}]}");
-        assertMistake("standard input is empty; a transaction is like", "", " ");
+        assertMistake(
+                "line 2: else[1]: the key 'a' is written twice",
+                "{'else': [{'incr': {'key': 'a'}},",
+                "{'delete': {'key': 'a'}}",
+                "]}");
+        assertMistake("standard input is empty; expected a transaction", "", " ");
+        assertThat(seen).isEmpty();
+    }
+
+    @Test
+    void anExceededLimitNamesItsLineAndExitsWithFour() {
+        String get = "{\"get\":{\"key\":\"a\"}}";
+        String file = "{\"then\":[" + (get + ",\n").repeat(128) + get + "]}";
+        assertThat(run(file.getBytes(StandardCharsets.UTF_8))).isEqualTo(4);
+        assertThat(text(err)).isEqualTo("balsa: standard input: line 129: 'then' can have at most 128 entries\n");
         assertThat(seen).isEmpty();
     }
 

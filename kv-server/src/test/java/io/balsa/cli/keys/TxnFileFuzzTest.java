@@ -53,7 +53,7 @@ final class TxnFileFuzzTest implements FuzzTest {
     private static String read(byte[] bytes) throws IOException {
         try {
             return TxnFile.read(bytes, "a file").toTxn().toString();
-        } catch (IllegalArgumentException mistake) {
+        } catch (IllegalArgumentException | IllegalStateException mistake) {
             return String.valueOf(mistake.getMessage());
         }
     }

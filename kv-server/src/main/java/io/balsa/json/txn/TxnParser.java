@@ -1,0 +1,220 @@
+package io.balsa.json.txn;
+
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.core.JsonToken;
+import io.balsa.json.SyntaxErrors;
+import io.balsa.kv.Command;
+import io.balsa.kv.Key;
+import io.balsa.kv.TxnCondition;
+import io.balsa.kv.TxnOperation;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+
+/** Parses and validates a transaction document. */
+public final class TxnParser {
+    /** A valid document, for error messages. */
+    public static final String EXAMPLE =
+            "{\"if\":[{\"key\":\"a\",\"exists\":true}],\"then\":[{\"delete\":{\"key\":\"a\"}}]}";
+
+    private static final List<String> COMPARISONS =
+            List.of("modRevision", "createRevision", "version", "value", "exists");
+    private static final List<String> CONDITION_FIELDS =
+            List.of("key", "modRevision", "createRevision", "version", "value", "exists", "encoding");
+    private static final List<String> OPERATIONS = List.of("put", "delete", "get", "incr");
+
+    private final JsonParser json;
+    private final int valueBytesMax;
+    private final int totalBytesMax;
+    private final Set<Key> writtenInBranch = new HashSet<>();
+    private long totalBytes;
+
+    private TxnParser(JsonParser json, int valueBytesMax, int totalBytesMax) {
+        this.json = json;
+        this.valueBytesMax = valueBytesMax;
+        this.totalBytesMax = totalBytesMax;
+    }
+
+    /**
+     * Reads the whole input of {@code json}.
+     *
+     * @param totalBytesMax limit for all values together, which can be longer than a UTF-16 document that contains them
+     */
+    public static Command.Txn parse(JsonParser json, int valueBytesMax, int totalBytesMax)
+            throws IOException, InvalidTxnException {
+        try {
+            return new TxnParser(json, valueBytesMax, totalBytesMax).document();
+        } catch (JsonProcessingException error) {
+            // Jackson gives no location when one of its own limits is exceeded.
+            var location = Objects.requireNonNullElse(error.getLocation(), json.currentLocation());
+            throw new InvalidTxnException(location.getLineNr(), "invalid JSON: " + SyntaxErrors.describe(error));
+        }
+    }
+
+    private Command.Txn document() throws IOException, InvalidTxnException {
+        if (json.nextToken() != JsonToken.START_OBJECT) {
+            throw invalid("expected a JSON object such as " + EXAMPLE);
+        }
+        List<TxnCondition> conditions = List.of();
+        List<TxnOperation> then = List.of();
+        List<TxnOperation> otherwise = List.of();
+        Set<String> seen = new HashSet<>();
+        while (json.nextToken() == JsonToken.FIELD_NAME) {
+            String name = json.currentName();
+            if (!seen.add(name)) {
+                throw invalid("duplicate field '" + name + "'");
+            }
+            writtenInBranch.clear();
+            switch (name) {
+                case "if" -> conditions = entries(name, this::condition);
+                case "then" -> then = entries(name, this::operation);
+                case "else" -> otherwise = entries(name, this::operation);
+                default -> throw invalid(JsonFields.unknown("field", name, List.of("if", "then", "else")));
+            }
+        }
+        if (!seen.contains("then") && !seen.contains("else")) {
+            throw invalid("a transaction requires 'then' or 'else', for example " + EXAMPLE);
+        }
+        if (json.nextToken() != null) {
+            throw invalid("unexpected content after the transaction");
+        }
+        return new Command.Txn(conditions, then, otherwise);
+    }
+
+    /** Reads the array element that starts at the current token. */
+    private interface EntryReader<T> {
+        T read(String position) throws IOException, InvalidTxnException;
+    }
+
+    private <T> List<T> entries(String name, EntryReader<T> reader) throws IOException, InvalidTxnException {
+        if (json.nextToken() != JsonToken.START_ARRAY) {
+            throw invalid("'" + name + "' must be an array");
+        }
+        List<T> entries = new ArrayList<>();
+        while (json.nextToken() != JsonToken.END_ARRAY) {
+            if (entries.size() == Command.Txn.ENTRIES_MAX) {
+                String message = "'" + name + "' can have at most " + Command.Txn.ENTRIES_MAX + " entries";
+                throw new InvalidTxnException(line(), message, Command.Txn.ENTRIES_MAX, -1);
+            }
+            entries.add(reader.read(name + "[" + entries.size() + "]"));
+        }
+        return entries;
+    }
+
+    private TxnCondition condition(String position) throws IOException, InvalidTxnException {
+        JsonFields fields = new JsonFields(json, position, CONDITION_FIELDS);
+        List<String> given = new ArrayList<>(COMPARISONS);
+        given.removeIf(name -> !fields.has(name));
+        if (given.isEmpty()) {
+            throw fields.invalid("a condition requires one of: " + String.join(", ", COMPARISONS));
+        }
+        if (given.size() > 1) {
+            throw fields.invalid("'" + given.get(0) + "' and '" + given.get(1) + "' must be separate conditions");
+        }
+        if (fields.has("encoding") && !fields.has("value")) {
+            throw fields.invalid("'encoding' is allowed only with 'value'");
+        }
+        String name = given.get(0);
+        return switch (name) {
+            case "modRevision" -> fieldIs(fields, name, TxnCondition.Field.MOD_REVISION);
+            case "createRevision" -> fieldIs(fields, name, TxnCondition.Field.CREATE_REVISION);
+            case "version" -> fieldIs(fields, name, TxnCondition.Field.VERSION);
+            case "value" -> new TxnCondition.ValueIs(key(fields), value(fields));
+            default -> new TxnCondition.Exists(key(fields), fields.flag(name));
+        };
+    }
+
+    private static TxnCondition fieldIs(JsonFields fields, String name, TxnCondition.Field field)
+            throws InvalidTxnException {
+        long expected = fields.number(name);
+        if (expected < 0) {
+            throw fields.invalid("'" + name + "' must not be negative; use 0 for a key that does not exist");
+        }
+        return new TxnCondition.FieldIs(key(fields), field, expected);
+    }
+
+    private TxnOperation operation(String position) throws IOException, InvalidTxnException {
+        if (json.currentToken() != JsonToken.START_OBJECT || json.nextToken() != JsonToken.FIELD_NAME) {
+            throw invalid(position + ": expected an operation such as {\"get\":{\"key\":\"a\"}}");
+        }
+        String name = json.currentName();
+        List<String> allowed = switch (name) {
+            case "put" -> List.of("key", "value", "encoding", "lease");
+            case "delete", "get" -> List.of("key");
+            case "incr" -> List.of("key", "by");
+            default -> throw invalid(position + ": " + JsonFields.unknown("operation", name, OPERATIONS));
+        };
+        json.nextToken();
+        JsonFields fields = new JsonFields(json, position, allowed);
+        Key key = key(fields);
+        if (!name.equals("get") && !writtenInBranch.add(key)) {
+            throw fields.invalid("the key '" + key + "' is written twice; a branch can write each key only once");
+        }
+        TxnOperation operation = switch (name) {
+            case "put" -> new TxnOperation.Put(key, value(fields), lease(fields));
+            case "delete" -> new TxnOperation.Delete(key);
+            case "get" -> new TxnOperation.Get(key);
+            default -> new TxnOperation.Increment(key, fields.has("by") ? fields.number("by") : 1);
+        };
+        if (json.nextToken() != JsonToken.END_OBJECT) {
+            throw invalid(position + ": each operation must be a separate array element");
+        }
+        return operation;
+    }
+
+    private static Key key(JsonFields fields) throws InvalidTxnException {
+        byte[] key = fields.text("key");
+        if (key.length == 0) {
+            throw fields.invalid("the key is empty");
+        }
+        fields.checkSize("the key", key.length, Key.BYTES_MAX);
+        return Key.of(key);
+    }
+
+    private ByteBuffer value(JsonFields fields) throws InvalidTxnException {
+        String encoding = fields.has("encoding") ? new String(fields.text("encoding"), StandardCharsets.UTF_8) : "utf8";
+        byte[] value = switch (encoding) {
+            case "utf8" -> fields.text("value");
+            case "base64" -> base64(fields);
+            default -> throw fields.invalid("'encoding' must be \"utf8\" or \"base64\"");
+        };
+        totalBytes += value.length;
+        fields.checkSize("the value", value.length, valueBytesMax);
+        fields.checkSize("the transaction", totalBytes, totalBytesMax);
+        return ByteBuffer.wrap(value);
+    }
+
+    private static byte[] base64(JsonFields fields) throws InvalidTxnException {
+        try {
+            return Base64.getDecoder().decode(fields.text("value"));
+        } catch (IllegalArgumentException malformed) {
+            throw fields.invalid("'value' is not valid base64: " + malformed.getMessage());
+        }
+    }
+
+    private static long lease(JsonFields fields) throws InvalidTxnException {
+        if (!fields.has("lease")) {
+            return 0;
+        }
+        long lease = fields.number("lease");
+        if (lease <= 0) {
+            throw fields.invalid("'lease' must be a lease ID, which is a positive integer");
+        }
+        return lease;
+    }
+
+    private InvalidTxnException invalid(String message) {
+        return new InvalidTxnException(line(), message);
+    }
+
+    private int line() {
+        return json.currentTokenLocation().getLineNr();
+    }
+}
