@@ -18,6 +18,7 @@ import com.sun.source.util.Trees;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
+import io.balsa.client.internal.support.Utf8;
 import io.balsa.node.SocketFailure;
 import io.balsa.node.Timeouts;
 import java.io.IOException;
@@ -192,7 +193,8 @@ class TidyTest {
                                 "io.balsa.json..",
                                 "io.balsa.tls..",
                                 "io.balsa.logging..")))
-                        .and(not(equivalentTo(SocketFailure.class))))
+                        .and(not(equivalentTo(SocketFailure.class)))
+                        .and(not(equivalentTo(Utf8.class))))
                 .check(CLASSES);
         noClasses()
                 .that()

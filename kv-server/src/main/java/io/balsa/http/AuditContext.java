@@ -2,6 +2,7 @@ package io.balsa.http;
 
 import io.balsa.audit.AuditEntry;
 import io.balsa.audit.AuditLog;
+import io.balsa.client.internal.support.Utf8;
 import io.balsa.tls.PeerCertificate;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;

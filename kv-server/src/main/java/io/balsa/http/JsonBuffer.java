@@ -1,5 +1,6 @@
 package io.balsa.http;
 
+import io.balsa.client.internal.support.Utf8;
 import io.vertx.core.buffer.Buffer;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;

@@ -2,6 +2,7 @@ package io.balsa.http;
 
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonParser;
+import io.balsa.client.internal.support.Utf8;
 import java.io.CharConversionException;
 import java.io.IOException;
 import java.nio.ByteBuffer;

@@ -1,5 +1,6 @@
 package io.balsa.http;
 
+import io.balsa.client.internal.support.Utf8;
 import java.util.Arrays;
 
 /** Percent-decoding of what came in a path, a query or a header: {@code %2F} is a slash, {@code +} is a plus. */

@@ -2,6 +2,7 @@ package io.balsa.api.lease;
 
 import io.balsa.api.support.LeaseParameters;
 import io.balsa.api.support.NodeGateway;
+import io.balsa.client.internal.support.Utf8;
 import io.balsa.http.Exchange;
 import io.balsa.http.JsonBody;
 import io.balsa.http.JsonBuffer;
@@ -9,7 +10,6 @@ import io.balsa.http.Parameter;
 import io.balsa.http.Parameters;
 import io.balsa.http.Problem;
 import io.balsa.http.Refused;
-import io.balsa.http.Utf8;
 import io.balsa.kv.Key;
 import io.balsa.kv.LeaseCommand;
 import io.balsa.kv.Outcome;

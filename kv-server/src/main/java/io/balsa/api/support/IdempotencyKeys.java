@@ -1,8 +1,8 @@
 package io.balsa.api.support;
 
+import io.balsa.client.internal.support.Utf8;
 import io.balsa.http.Problem;
 import io.balsa.http.Refused;
-import io.balsa.http.Utf8;
 import io.balsa.kv.IdempotencyKey;
 import java.nio.charset.StandardCharsets;
 

@@ -2,7 +2,7 @@ package io.balsa.json.txn;
 
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
-import io.balsa.http.Utf8;
+import io.balsa.client.internal.support.Utf8;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.List;
