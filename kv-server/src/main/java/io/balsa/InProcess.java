@@ -7,8 +7,8 @@ import java.util.concurrent.CountDownLatch;
 import picocli.CommandLine;
 
 /**
- * A server within the process of a test. What loads it is a class loader of its own, so all that is seen of it are types of the JDK; its
- * callers reach it by reflection.
+ * Runs a server inside a test's process. What loads it is a class loader of its own, so all that is seen of it are
+ * types of the JDK; its callers reach it by reflection.
  */
 public final class InProcess implements AutoCloseable {
     private final Server server;

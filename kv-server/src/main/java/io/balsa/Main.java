@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.Map;
 import picocli.CommandLine;
 
-/** The command line: {@code balsa server} runs a server, {@code balsa recover} mends a data directory, all else talks to servers. */
+/** The entry point of the {@code balsa} command: it runs a server, works on a data directory, or acts as a client. */
 public final class Main {
     /** What works on this machine's data, in the order of the help. */
     private static final Map<String, Class<?>> HERE = here();

@@ -1,6 +1,6 @@
 /**
- * The program: {@link io.balsa.Main} is the command line, {@link io.balsa.server.Server} one server with its whole object graph
- * on one screen. Everything else is wired here and nowhere else.
+ * The entry points: {@link io.balsa.Main} for the command line, and {@link io.balsa.InProcess} for tests.
+ * {@link io.balsa.server.Server} assembles a server.
  */
 @NullMarked
 package io.balsa;

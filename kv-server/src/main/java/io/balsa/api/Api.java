@@ -43,7 +43,8 @@ import java.util.List;
 import java.util.function.LongSupplier;
 
 /**
- * All that a server serves over HTTP. What it needs of the rest of the server is thread-safe and never blocks.
+ * The HTTP API: registers the routes of all services. What it needs of the rest of the server is thread-safe and never
+ * blocks.
  *
  * @param lastTurnAgeMillis how long ago the Raft thread finished its last turn
  * @param watches of this server

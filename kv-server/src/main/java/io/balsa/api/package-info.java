@@ -1,18 +1,18 @@
 /**
- * What Balsa serves over HTTP, one service a feature: {@link io.balsa.api.Api} names them all.
+ * The HTTP API. Each feature has a service in a subpackage, and {@link io.balsa.api.Api} registers them all.
  *
- * <p>A service registers its routes, each with its parameters, and answers their requests. It is made anew for each event loop, so
- * it needs no locks. To add a route, add it to its service's {@code register}, to {@code openapi.yaml}, and to a contract test;
- * counting, timing, limits of the connection and errors come from {@link io.balsa.http}.
- *
- * <p>Rules that hold for all of them:
+ * <p>A service declares its routes with their permissions and parameters. Its handler parses the request, builds a
+ * command or query, and passes it to {@link io.balsa.api.support.NodeGateway} together with a responder. Each event
+ * loop has its own service instances, so they need no locks. A new route also belongs in {@code openapi.yaml}, a
+ * contract test and the limits suite.
  *
  * <ul>
- *   <li>Nothing is proposed before the whole request has arrived and was found good.
- *   <li>What is not understood is refused, never ignored: it might be a safeguard that the caller relies on.
- *   <li>Every error says whether the write took place: not applied, or unknown. Their codes are in {@link io.balsa.api.support.Problems}.
- *   <li>A service does not block. The node replies on Raft's thread; {@link io.balsa.http.Exchange#resume} continues on the event
- *       loop.
+ *   <li>Nothing is proposed until the complete request has been received and validated.
+ *   <li>Unknown input is rejected, never ignored, because the caller may rely on it as a safeguard.
+ *   <li>Every error states whether the write was not applied or has an unknown outcome; see
+ *       {@link io.balsa.api.support.Problems}.
+ *   <li>Services never block. The node replies on the Raft thread, and {@link io.balsa.http.Exchange#resume} continues
+ *       on the event loop.
  * </ul>
  */
 @NullMarked

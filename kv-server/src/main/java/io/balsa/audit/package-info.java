@@ -1,6 +1,6 @@
 /**
- * Who changed the cluster, and who was refused: a file of its own, since the server's log is read for other reasons and kept for
- * another time. It has no values of keys and nothing that lets anybody in.
+ * The audit log of administrative changes and denied requests. It is a separate file because its purpose and retention
+ * differ from those of the server log. It contains no values or credentials.
  */
 @NullMarked
 package io.balsa.audit;

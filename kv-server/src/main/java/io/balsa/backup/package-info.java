@@ -1,5 +1,5 @@
 /**
- * A backup: the state as one file, which any server gives out and {@code balsa restore} makes a new cluster of.
+ * The backup file format. Any server can produce a backup, and {@code balsa restore} creates a new cluster from it.
  *
  * <pre>
  *   {"balsa":"backup","format":1,"cluster":"kon-tiki","index":57,"time":"2027-01-02T03:04:05Z"}\n
@@ -7,8 +7,8 @@
  *   0:4
  * </pre>
  *
- * <p>The first line is for people, too: {@code head -1}. Each chunk has a checksum that covers all those before it, the last one counts the
- * records, and the zero says that nothing is missing. So a file that was cut or damaged anywhere is found out.
+ * <p>The first line is readable with {@code head -1}. Each chunk's checksum also covers all earlier chunks, the last
+ * chunk counts the records, and the final zero marks the end, so truncation and corruption are detected.
  */
 @NullMarked
 package io.balsa.backup;

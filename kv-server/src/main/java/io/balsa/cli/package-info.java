@@ -1,24 +1,21 @@
 /**
- * The command line for people and scripts: {@code get}, {@code put}, {@code txn}, {@code watch} and so on, each a thin layer
- * over the Java client.
+ * The client commands, such as {@code get}, {@code put} and {@code watch}. Each is a thin layer over the Java client;
+ * {@link io.balsa.cli.Balsa} is the top-level command.
  *
- * <p>Results go to standard output, as text or as JSON ({@code --output json}: one document, or one a line for a
- * listing); an error is one line on standard error. The exit code says what may be concluded, as everywhere in Balsa:
+ * <p>Results go to standard output as text or, with {@code --output json}, as JSON (one document per line for a
+ * listing). An error is one line on standard error. The exit codes are:
  *
- * <pre>
- * 0  it worked
- * 1  what was named was not found, or the lease is over
- * 2  the command line is wrong
- * 3  a condition did not hold; nothing changed
- * 4  not applied: refused, not allowed (401, 403), or no server could be asked
- * 5  unknown: the write may have been applied, or may yet be
- * </pre>
+ * <ul>
+ *   <li>0: success
+ *   <li>1: not found, or the lease has expired; for {@code doctor} and {@code verify}, a problem was found
+ *   <li>2: invalid usage
+ *   <li>3: a precondition failed, and nothing changed
+ *   <li>4: not applied: the request was rejected or denied, or no server was available
+ *   <li>5: unknown outcome: the write may have been applied, or may still be
+ * </ul>
  *
- * <p>{@code lock} and {@code elect} run other commands and end with their exit codes; their own are 123 to 127. For {@code doctor} and {@code
- * verify}, 1 means that something is wrong.
- *
- * <p>{@link io.balsa.cli.Balsa} is the top command. {@code ClientOptions} is what every command shares and opens the client;
- * {@code ExitCodes} maps failures; {@code TokenIssuingCommand} hands over new tokens, which are shown once.
+ * <p>{@code lock} and {@code elect} return the exit code of the command that they run, and use 123 to 127 for their own
+ * errors.
  */
 @NullMarked
 package io.balsa.cli;

@@ -8,7 +8,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
-/** What an exchange leaves behind for the audit log. */
+/** Builds the audit log entry of a request. */
 final class AuditContext {
     /** Whoever is asked next will tell what came of it. */
     private static final int REDIRECTED = 307;

@@ -5,8 +5,8 @@ import io.vertx.core.http.HttpHeaders;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What an answer tells the caches on its way (RFC 9111). Without a word from the server they may keep what was read, and that a key
- * is missing, for as long as they see fit: a linearizable read would be as old as they like.
+ * Chooses the {@code Cache-Control} header of a response (RFC 9111). Without a word from the server they may keep what
+ * was read, and that a key is missing, for as long as they see fit: a linearizable read would be as old as they like.
  */
 final class CacheControl {
     private static final CharSequence NO_CACHE = HttpHeaders.createOptimized("no-cache");

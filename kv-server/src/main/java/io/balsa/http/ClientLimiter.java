@@ -1,6 +1,6 @@
 package io.balsa.http;
 
-/** All connections from one address, and what they may still take. Thread-safe. */
+/** Enforces the connection and rate limits of one client address. Thread-safe. */
 final class ClientLimiter {
     /** Whose connection is about to be closed, since it has too many. */
     static final ClientLimiter REFUSED = new ClientLimiter("", new ClientLimits(0, 0, 0));

@@ -5,7 +5,7 @@ import java.net.SocketAddress;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
-/** Who is connected, by address. Thread-safe. */
+/** Tracks the {@link ClientLimiter} of each client address. Thread-safe. */
 final class ClientLimiters {
     private final ClientLimits limits;
     private final Map<String, ClientLimiter> byAddress = new ConcurrentHashMap<>();

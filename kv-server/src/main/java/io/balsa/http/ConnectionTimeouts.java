@@ -2,7 +2,7 @@ package io.balsa.http;
 
 import io.netty.channel.Channel;
 
-/** How long one connection has been at what it does, so that none is held for ever. Owned by its event loop. */
+/** Tracks the timeouts of one connection. Owned by its event loop. */
 final class ConnectionTimeouts {
     private static final long STALL_MILLIS_MAX = 30_000;
 

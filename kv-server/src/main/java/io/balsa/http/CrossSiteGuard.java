@@ -5,9 +5,9 @@ import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps pages of other sites from changing anything through the browser of somebody who can reach this server. Before it sends
- * such a page's PUT, DELETE or JSON, a browser asks the server, which never agrees. A POST of plain text or of a form comes unasked
- * (Fetch Standard, "CORS-safelisted request-header"), and is refused here.
+ * Rejects cross-site request forgery (CSRF). Before it sends such a page's PUT, DELETE or JSON, a browser asks the
+ * server, which never agrees. A POST of plain text or of a form comes unasked (Fetch Standard, "CORS-safelisted
+ * request-header"), and is refused here.
  */
 final class CrossSiteGuard {
     private CrossSiteGuard() {}

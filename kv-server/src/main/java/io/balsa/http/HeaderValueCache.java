@@ -4,7 +4,7 @@ import io.netty.handler.codec.DateFormatter;
 import java.util.Date;
 import org.jspecify.annotations.Nullable;
 
-/** Values of headers that many answers share, each written once. Owned by one event loop. */
+/** Caches encoded header values that many responses share. Owned by one event loop. */
 final class HeaderValueCache {
     /** Of short answers, which are the most. */
     private final @Nullable CharSequence[] lengths = new @Nullable CharSequence[512];

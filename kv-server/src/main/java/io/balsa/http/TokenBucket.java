@@ -3,8 +3,8 @@ package io.balsa.http;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * So much of something a second. What a quiet second has saved may be spent at once, and whatever is begun may be finished: the
- * client then waits until that is paid for. Thread-safe.
+ * A token-bucket rate limiter. What a quiet second has saved may be spent at once, and whatever is begun may be
+ * finished: the client then waits until that is paid for. Thread-safe.
  */
 final class TokenBucket {
     private static final long SAVED_NANOS_MAX = 1_000_000_000;

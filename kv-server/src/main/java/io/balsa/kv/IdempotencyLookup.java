@@ -3,7 +3,7 @@ package io.balsa.kv;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the state knows of a command that has an idempotency key.
+ * The result of looking up an idempotency key.
  *
  * @param outcome of its first attempt; null: none is remembered
  * @param forgotten whether there may have been one all the same

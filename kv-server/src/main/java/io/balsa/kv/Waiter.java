@@ -3,7 +3,7 @@ package io.balsa.kv;
 import java.nio.ByteBuffer;
 
 /**
- * A place in a lock's queue.
+ * An entry in a lock's queue.
  *
  * @param lease that has it; the fence, once it holds the lock
  * @param value what who waits says of itself; read-only, position 0 to limit

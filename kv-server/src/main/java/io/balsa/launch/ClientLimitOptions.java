@@ -3,7 +3,7 @@ package io.balsa.launch;
 import io.balsa.http.ClientLimits;
 import picocli.CommandLine.Option;
 
-/** The options of {@code balsa server} that keep one client from taking all of it. */
+/** The {@code balsa server} options that set per-client connection and rate limits. */
 final class ClientLimitOptions {
     @Option(
             names = "--client-connections",

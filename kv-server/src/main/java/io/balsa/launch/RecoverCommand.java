@@ -24,8 +24,8 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
 /**
- * {@code balsa recover}: makes one surviving data directory the beginning of a new cluster of one, after so many servers were
- * lost for good that the old one can never elect a leader again.
+ * {@code balsa recover}: turns a surviving data directory into a new single-node cluster after a permanent loss of
+ * quorum.
  */
 @Command(
         name = "recover",

@@ -26,7 +26,7 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** {@code balsa restore}: makes a data directory of a backup, for the first server of a new cluster. */
+/** {@code balsa restore}: creates the data directory of a new cluster's first server from a backup. */
 @Command(
         name = "restore",
         mixinStandardHelpOptions = true,

@@ -26,7 +26,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/** {@code balsa server}: runs one server until it is told to end (SIGTERM, SIGINT) or has to halt. */
+/** {@code balsa server}: runs a server until SIGTERM, SIGINT or a fatal error. */
 @Command(
         name = "server",
         description = "Run a server. On SIGTERM or SIGINT, a leader transfers leadership before it shuts down.",

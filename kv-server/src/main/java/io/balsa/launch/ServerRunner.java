@@ -12,8 +12,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One run of {@code balsa server}, from the command to the exit code. Where the store is found to be damaged, at the start or
- * later, it is set aside, and the server begins anew in this process, on an empty store that its peers fill.
+ * Runs a server and returns its exit code. Where the store is found to be damaged, at the start or later, it is set
+ * aside, and the server begins anew in this process, on an empty store that its peers fill.
  */
 final class ServerRunner {
     private static final Logger LOG = LoggerFactory.getLogger(ServerRunner.class);

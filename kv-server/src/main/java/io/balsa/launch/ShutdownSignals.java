@@ -3,8 +3,7 @@ package io.balsa.launch;
 import io.balsa.cli.support.Signals;
 
 /**
- * SIGTERM and SIGINT, on which the JVM ends in good order by itself, but with exit codes that service managers take for
- * failures, 143 and 130.
+ * Handles SIGTERM and SIGINT, because service managers treat the JVM's default exit codes, 143 and 130, as failures.
  */
 final class ShutdownSignals {
     private ShutdownSignals() {}

@@ -26,8 +26,8 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParameterException;
 
 /**
- * The new cluster that {@code balsa recover} and {@code balsa restore} make of old data. Its id is another one, so that what is
- * left of the old cluster can never mix with it.
+ * Creates the new single-node cluster for {@code balsa recover} and {@code balsa restore}. Its id is another one, so
+ * that what is left of the old cluster can never mix with it.
  *
  * @param raft where other servers will reach its first one
  */

@@ -11,7 +11,7 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One term's election, put together from what several servers know of it, and told in one sentence.
+ * Merges several servers' records of one election and summarizes it in a sentence.
  *
  * @param trigger the best explanation that any of them has
  * @param leader null: nobody won, as far as they know

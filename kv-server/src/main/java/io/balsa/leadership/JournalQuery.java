@@ -5,7 +5,7 @@ import java.util.Comparator;
 import java.util.List;
 
 /**
- * What a journal of elections is asked for.
+ * A query for an election journal.
  *
  * @param term of the one election that is wanted; 0: the latest ones
  * @param limit how many at most; 0: all

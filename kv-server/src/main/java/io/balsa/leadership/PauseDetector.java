@@ -6,9 +6,9 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.LongConsumer;
 
 /**
- * Notices when the whole process stood still: stopped by a signal, by the hypervisor, by the collector or for want of a
- * processor. A thread of its own, which does nothing but wake every few milliseconds, tells that from a disk that hangs:
- * then only the Raft thread waits.
+ * Detects process pauses caused by signals, the hypervisor, garbage collection or CPU starvation. A thread of its own,
+ * which does nothing but wake every few milliseconds, tells that from a disk that hangs: then only the Raft thread
+ * waits.
  */
 public final class PauseDetector implements AutoCloseable {
     private static final long PERIOD_NANOS = TimeUnit.MILLISECONDS.toNanos(Timeouts.TICK_MILLIS);

@@ -1,6 +1,6 @@
 package io.balsa.leadership;
 
-/** The last times at which something stood still: when each ended, and how long it lasted. Thread-safe. */
+/** The end times and durations of recent pauses. Thread-safe. */
 public final class PauseHistory {
     private static final int KEPT = 64;
 

@@ -1,7 +1,7 @@
 /**
- * Why leaders changed. {@link io.balsa.leadership.ElectionJournal} is told each transition and vote of the Raft core, and adds
- * the times, the pauses of the process and the slow commits of the disk; {@link io.balsa.leadership.ElectionSummary} merges what
- * the servers know of a term and tells it in a sentence. Nothing depends on what is kept here.
+ * Records why the leader changed, for diagnostics only. {@link io.balsa.leadership.ElectionJournal} combines role
+ * changes and votes with process pauses and slow commits; {@link io.balsa.leadership.ElectionSummary} merges the
+ * servers' records of one term.
  */
 @NullMarked
 package io.balsa.leadership;

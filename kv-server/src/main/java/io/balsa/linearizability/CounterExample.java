@@ -13,7 +13,7 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Of a history that is not linearizable, the few answers that contradict each other: none of them can be left out.
+ * Reduces a non-linearizable history to a minimal set of contradictory responses.
  *
  * <p>To leave an answer out is to forget what the server said. A read then says nothing at all, and a write may have taken effect or not. So
  * whatever is wrong without the answer is as wrong with it.

@@ -20,8 +20,8 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What clients did and saw, in the order in which they did and saw it. Thread-safe: an invocation is recorded before it
- * is sent, a completion after it was received.
+ * Records the invocations and completions of client operations in order. Thread-safe: an invocation is recorded before
+ * it is sent, a completion after it was received.
  *
  * <p>A call that is retried under one idempotency key is one call: invoked once, completed once. Reads must be
  * linearizable ones. The store is empty when the history begins.

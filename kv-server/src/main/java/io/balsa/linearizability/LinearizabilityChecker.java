@@ -11,8 +11,7 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * Decides whether a history can be explained by a store that does one operation after the other, each between its
- * invocation and its completion.
+ * Checks that a history is linearizable: each operation takes effect atomically between its invocation and completion.
  *
  * <p>Two kinds of rule. The store's revision is one counter, so it is looked at across all keys, in one pass: (a) no two
  * changes have one revision; (b) a change that was invoked after anything completed has a greater revision; (c) a read

@@ -8,8 +8,7 @@ import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What is known of one key between two operations, and what each operation may make of it: the specification that a
- * history is held to. Immutable.
+ * The sequential specification of one key: its known state and the transitions that operations may make. Immutable.
  *
  * @param value null: the key does not exist, and version, createRevision and modRevision are 0
  * @param createRevision negative: a write with an unknown outcome created it, at this revision or later

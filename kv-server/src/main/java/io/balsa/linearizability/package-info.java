@@ -1,10 +1,9 @@
 /**
- * What clients of a store did and saw, and whether one store that does one thing after the other could have told them so. The simulation, the
- * Jepsen suite and {@code balsa verify} are all judged here.
+ * The linearizability checker used by the simulation, the Jepsen suite and {@code balsa verify}.
  *
- * <p>{@link io.balsa.linearizability.History} records; {@link io.balsa.linearizability.LinearizabilityChecker} judges it, key by key, by a {@code
- * RegisterSearch} for an order that a {@code Register} allows; {@link io.balsa.linearizability.CounterExample} finds the few answers that contradict
- * each other in a history that is wrong.
+ * <p>{@link io.balsa.linearizability.History} records operations,
+ * {@link io.balsa.linearizability.LinearizabilityChecker} searches for a valid order for each key, and
+ * {@link io.balsa.linearizability.CounterExample} reduces an invalid history to its contradictory responses.
  */
 @NullMarked
 package io.balsa.linearizability;

@@ -20,9 +20,10 @@ import java.time.format.DateTimeFormatter;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The log: lines on standard output, or for {@link #ofACommand a command} on standard error, from {@code BALSA_LOG_LEVEL} (INFO) on. Here and not in a logback.xml, since reading
- * that takes a good part of a server's start; but where there is one, or {@code -Dlogback.configurationFile} names one, it
- * is used instead. Logback finds this class as a service.
+ * Configures logging: to standard output, or to standard error for {@link #ofACommand a command}, at the level
+ * {@code BALSA_LOG_LEVEL} (default INFO). Here and not in a logback.xml, since reading that takes a good part of a
+ * server's start; but where there is one, or {@code -Dlogback.configurationFile} names one, it is used instead. Logback
+ * finds this class as a service.
  */
 public final class Logging extends ContextAwareBase implements Configurator {
     private static final String LEVEL = "BALSA_LOG_LEVEL";

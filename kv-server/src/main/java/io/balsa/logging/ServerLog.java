@@ -3,7 +3,7 @@ package io.balsa.logging;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The one name under which a server tells of itself, whichever of its parts has the news. */
+/** The {@code io.balsa.Server} logger, shared by the server's components. */
 public final class ServerLog {
     public static final Logger LOG = LoggerFactory.getLogger("io.balsa.Server");
 

@@ -1,4 +1,4 @@
-/** How to log what may happen a thousand times a second: {@link io.balsa.logging.QuietLog}. */
+/** Log configuration and formats, and rate limiting for repeated messages ({@link io.balsa.logging.QuietLog}). */
 @NullMarked
 package io.balsa.logging;
 

@@ -1,9 +1,8 @@
 /**
- * What Balsa tells Prometheus: every meter by name, one file an area, all of them reached through {@link
- * io.balsa.metrics.Metrics}.
+ * The Prometheus metrics, with one class per area, all available through {@link io.balsa.metrics.Metrics}.
  *
- * <p>Counters and histograms are fed by plain calls from whoever knows ({@code raft().turn}, {@code store().logCommit}, …), on
- * hot paths without allocation; gauges read the node's status when they are scraped.
+ * <p>Callers update counters and histograms directly, without allocation on hot paths. Gauges read the node's status
+ * when scraped.
  */
 @NullMarked
 package io.balsa.metrics;

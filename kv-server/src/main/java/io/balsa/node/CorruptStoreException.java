@@ -1,8 +1,8 @@
 package io.balsa.node;
 
 /**
- * What is stored is not what was written, though the disk works: nothing in this server's store may be trusted any more. The
- * server sets the store aside, where its peers can fill a new one; else it halts.
+ * Thrown when stored data is corrupt although the disk works, so that nothing in the store can be trusted. The server
+ * sets the store aside, where its peers can fill a new one; else it halts.
  */
 public final class CorruptStoreException extends StorageException {
     private static final long serialVersionUID = 1;

@@ -8,7 +8,7 @@ import java.nio.ByteBuffer;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** Passes on all that a node is asked. Who wants something in between overrides that. */
+/** A node that delegates every call to another one. Subclasses override the calls that they intercept. */
 public class DelegatingNode implements Node {
     protected final Node node;
 

@@ -15,10 +15,10 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes under an idempotency key that are applied once, however late they are repeated. The state remembers a bounded number of
- * keys, so one that it does not know is new or forgotten, and the log cannot tell the two apart. The leader can: it proposes a
- * command only when the state has applied all that may hold an earlier attempt, which is everything from before its own term and
- * whatever it has proposed under the same key. Owned by the Raft thread.
+ * Ensures that a write with an idempotency key is applied at most once, however late it is retried. The state remembers
+ * a bounded number of keys, so one that it does not know is new or forgotten, and the log cannot tell the two apart.
+ * The leader can: it proposes a command only when the state has applied all that may hold an earlier attempt, which is
+ * everything from before its own term and whatever it has proposed under the same key. Owned by the Raft thread.
  */
 final class IdempotentWrites {
     /**

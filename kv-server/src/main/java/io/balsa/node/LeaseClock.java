@@ -7,9 +7,9 @@ import io.balsa.raft.Proposal;
 import io.balsa.raft.Raft;
 
 /**
- * Counts the time that leases live by, while this server leads, and tells it to all in the log. It is a difference on a monotonic
- * clock: what several leaders count adds up, and what nobody counts has not passed. So no lease ends while nobody could have kept it
- * alive. Owned by the Raft thread.
+ * Measures lease time while this server is the leader, and replicates it through the log. It is a difference on a
+ * monotonic clock: what several leaders count adds up, and what nobody counts has not passed. So no lease ends while
+ * nobody could have kept it alive. Owned by the Raft thread.
  */
 final class LeaseClock {
     /** What one turn counts at most: a process that stood still, or hung on its disk, has taken in no keep-alive meanwhile. */

@@ -3,7 +3,7 @@ package io.balsa.node;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Why nothing may grow at the moment.
+ * Describes an exceeded quota or low disk space.
  *
  * @param kind what there is too little of
  * @param limit in bytes: of {@link Kind#QUOTA} the most that the state may take, of {@link Kind#DISK} the least that must be free

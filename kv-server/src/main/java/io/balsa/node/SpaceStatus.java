@@ -2,7 +2,7 @@ package io.balsa.node;
 
 import org.jspecify.annotations.Nullable;
 
-/** Whether the cluster's disks have room for more. Thread-safe; answers at once. */
+/** Reports whether the cluster has enough disk space for writes. Thread-safe; answers at once. */
 @FunctionalInterface
 public interface SpaceStatus {
     /** Without limits. */

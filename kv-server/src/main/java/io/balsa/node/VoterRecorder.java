@@ -3,8 +3,8 @@ package io.balsa.node;
 import io.balsa.raft.Membership;
 
 /**
- * Keeps who votes where it can be read when log and state are damaged: only a server without which the other voters are a
- * majority may begin anew on an empty store. Called on the Raft thread.
+ * Records the voters outside the log and the state, because a corrupt server may restart empty only if the other voters
+ * form a majority. Called on the Raft thread.
  */
 public interface VoterRecorder {
     /** Keeps nothing. */

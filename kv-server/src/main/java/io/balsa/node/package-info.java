@@ -1,4 +1,7 @@
-/** The loop of turns that runs the core against a network, a disk and clients. Owns the ports to them. */
+/**
+ * Runs the Raft core and the state machine in a single-threaded loop, and defines its interfaces to the network,
+ * storage and clients.
+ */
 @NullMarked
 package io.balsa.node;
 

@@ -3,8 +3,8 @@ package io.balsa.raft;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How long a follower hears nothing from its leader before it takes it for dead: as short as what it has seen of leaders
- * allows. A fixed timeout is too long for a quiet network and too short for a busy disk.
+ * Adapts a follower's election timeout to the observed gaps between leader messages. A fixed timeout is too long for a
+ * quiet network and too short for a busy disk.
  *
  * <p>Half as long again as the longest gap of the last ten to twenty seconds, and a heartbeat, between {@link
  * RaftConfig#electionTicksFloor} and {@link RaftConfig#electionTicksMin}. Of a new leader nothing is known: for a second

@@ -2,7 +2,7 @@ package io.balsa.raft;
 
 import org.jspecify.annotations.Nullable;
 
-/** What a server is in the current term: its part of "Rules for Servers", Figure 2. */
+/** A server's role in the current term, with its part of "Rules for Servers" in Figure 2. */
 abstract sealed class RaftRole implements Message.Handler permits Follower, PreCandidate, Candidate, Leader {
     final Raft raft;
 

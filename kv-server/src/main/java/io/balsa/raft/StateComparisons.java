@@ -6,10 +6,10 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The leader's part in comparing states: one question at a time, for the state behind one entry, so that all answers are about
- * the same. It travels with every AppendEntries, the answers with the replies. Beside the question goes the last hash that a
- * majority of the voters agreed on, by which each server judges itself ({@link Digests}). Learners are judged and do not
- * count. Where no majority agrees, as between two servers, nobody is judged.
+ * The leader's side of divergence detection: it requests state hashes for one log index at a time. It travels with
+ * every AppendEntries, the answers with the replies. Beside the question goes the last hash that a majority of the
+ * voters agreed on, by which each server judges itself ({@link Digests}). Learners are judged and do not count. Where
+ * no majority agrees, as between two servers, nobody is judged.
  */
 final class StateComparisons {
     /** In longest election timeouts; then the next question comes, whoever is behind. */

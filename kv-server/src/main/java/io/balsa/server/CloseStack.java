@@ -6,7 +6,10 @@ import io.balsa.raft.NodeId;
 import java.util.ArrayDeque;
 import java.util.Deque;
 
-/** What a server has opened, to be closed in the reverse order. Owned by whoever starts the server, then by whoever ends it. */
+/**
+ * Closes a server's resources in the reverse order of their creation. Owned by whoever starts the server, then by
+ * whoever ends it.
+ */
 final class CloseStack {
     private final NodeId self;
     private final Deque<AutoCloseable> resources = new ArrayDeque<>();

@@ -19,7 +19,7 @@ import java.security.SecureRandom;
 import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
 
-/** Raft and the state machine, as a server's store has them at a start. */
+/** The Raft core and the state machine, restored from the store at startup. */
 final class ConsensusCore {
     private final ServerConfig config;
     private final Store store;

@@ -13,8 +13,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Looks a few times a second, on a thread of its own, whether this server's disk or another voter's is short of room, and says so
- * when that changes. Every write asks it, so it answers with what it saw last.
+ * Checks the free disk space of all voters several times per second on a dedicated thread, and logs changes. Every
+ * write asks it, so it answers with what it saw last.
  */
 final class DiskSpaceMonitor implements SpaceStatus, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(DiskSpaceMonitor.class);

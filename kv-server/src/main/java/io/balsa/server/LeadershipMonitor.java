@@ -13,7 +13,7 @@ import io.balsa.storage.LmdbJournal;
 import io.balsa.storage.Store;
 import java.util.List;
 
-/** Why leaders changed, kept: in the journal, on the disk, in the metrics, and each election in a line of the log. */
+/** Records leader changes and their causes in the election journal, the metrics and the log. */
 final class LeadershipMonitor implements AutoCloseable {
     private final Metrics metrics;
     private final PauseHistory commits = new PauseHistory();

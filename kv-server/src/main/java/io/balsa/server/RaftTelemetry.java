@@ -21,10 +21,7 @@ import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * Carries what the loop and the snapshots see to the metrics, the watches, the journal of elections and, what is rare, in one line
- * each, to the log. Thread-safe.
- */
+/** Reports Raft and snapshot events to the metrics, the watches, the election journal and the log. Thread-safe. */
 final class RaftTelemetry implements Observer, SnapshotObserver {
     private static final Logger LOG = LoggerFactory.getLogger("io.balsa.raft");
 

@@ -58,8 +58,8 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * One server: the whole object graph, wired by hand. It serves from {@link #start} until {@link #close}; when an invariant
- * breaks or the disk fails, it halts the process, since nothing it holds may be trusted then.
+ * Creates, connects and closes all components of one server. It serves from {@link #start} until {@link #close}; when
+ * an invariant breaks or the disk fails, it halts the process, since nothing it holds may be trusted then.
  */
 public final class Server implements AutoCloseable {
     /** A container that starts again has another address under its name, while some resolvers vouch for the old one for a day. */

@@ -10,7 +10,7 @@ import java.util.Objects;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** TLS of a server's two ports, where it has any. */
+/** The optional TLS setup of the client port and the peer port. */
 final class ServerTls implements AutoCloseable {
     private final @Nullable TlsPort http;
     private final @Nullable TlsPort raft;

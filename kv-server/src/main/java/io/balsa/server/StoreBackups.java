@@ -6,7 +6,7 @@ import io.balsa.storage.state.LmdbSnapshots;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
-/** Gives out what a store has. */
+/** Provides backups from the local store. */
 final class StoreBackups implements Backups {
     private final Store store;
 

@@ -11,8 +11,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Carries what the store does to the metrics and, what is rare, to the log. Lets checkpoints wait for room on a full disk: until
- * there is some the log holds everything.
+ * Reports storage events to the metrics and the log. Lets checkpoints wait for room on a full disk: until there is some
+ * the log holds everything.
  */
 final class StoreTelemetry implements StoreObserver {
     private static final Logger CHECKPOINTS = LoggerFactory.getLogger("io.balsa.Checkpoints");

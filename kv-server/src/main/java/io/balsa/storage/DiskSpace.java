@@ -12,10 +12,10 @@ import java.nio.file.Files;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The room that one server has, measured now and then: against a quota for the state, and against what must stay free on the
- * file system. Pages that LMDB has freed count as room, since it never shrinks a file and writes to them again: so a quota is
- * cleared by deletes alone, and so is a disk that the store itself has filled. Both clear a little later than they strike, lest
- * every other write be refused. Measured by one thread; asked by any.
+ * Periodically checks a server's disk usage against the quota and the minimum free space. Pages that LMDB has freed
+ * count as room, since it never shrinks a file and writes to them again: so a quota is cleared by deletes alone, and so
+ * is a disk that the store itself has filled. Both clear a little later than they strike, lest every other write be
+ * refused. Measured by one thread; asked by any.
  */
 public final class DiskSpace implements SpaceStatus {
     /** In tenths: what the state must fall to of its quota, and what must be free of the least, before it clears. */

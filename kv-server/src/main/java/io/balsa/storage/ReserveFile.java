@@ -8,8 +8,8 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 
 /**
- * A file of zeros that is there to be deleted: when something else has filled the disk, its room goes to the deletes that make
- * more, and to the log that must carry them. Owned by one thread.
+ * Reserves disk space that is released when the disk fills up, so that deletes can still be logged and applied. Owned
+ * by one thread.
  */
 final class ReserveFile {
     static final long BYTES = 8 << 20;

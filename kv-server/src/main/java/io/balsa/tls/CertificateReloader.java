@@ -8,8 +8,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The newest certificates of a port that can be used. {@link #look} is called every few seconds, by one thread at a time; all else by any
- * thread.
+ * Reloads a port's certificates and keeps the newest valid ones. {@link #look} is called every few seconds, by one
+ * thread at a time; all else by any thread.
  */
 final class CertificateReloader {
     /** The log warns of an end that is nearer than this. */

@@ -11,8 +11,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a port shows of itself, and by whom the others' certificates must be issued. Checked: the key is that of the first certificate,
- * which is in force.
+ * A port's certificate chain, private key and trusted CAs. Checked: the key is that of the first certificate, which is
+ * in force.
  *
  * @param chain this port's certificate, then that of its issuer, and so on
  * @param authorities empty: certificates of others are not asked for

@@ -7,7 +7,7 @@ import io.netty.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** Waits for the first byte of an accepted connection, which tells TLS from plain text, and gives its place to what follows. */
+/** Distinguishes TLS from plaintext by a connection's first byte, then replaces itself with the matching handlers. */
 final class TlsDetector extends ChannelInboundHandlerAdapter {
     /** The type of a TLS record that begins a handshake (RFC 8446, 5.1). */
     static final int HANDSHAKE = 22;

@@ -1,9 +1,9 @@
 /**
- * The network between the servers: TCP, one connection per direction, binary frames.
+ * The peer transport: binary frames over TCP, with one connection per direction.
  *
- * <p>Each server dials every peer ({@link PeerConnection}) and sends its messages on that connection only; it receives on
- * the ones that it accepted ({@link Acceptor}). So each connection has one owner that decides when to dial again, and no
- * two servers ever argue about which of two connections to keep.
+ * <p>Each server sends on the connections that it opens ({@link PeerConnection}) and receives on those that it accepts
+ * ({@link Acceptor}). Each connection therefore has one owner that reconnects it, and there are no duplicates to
+ * resolve.
  *
  * <pre>
  *   n1                                                         n2
@@ -13,17 +13,14 @@
  *                      ── hello, pongs, answers ─────────────▶
  * </pre>
  *
- * <p>A connection starts with a {@link Hello} from both ends, which proves that they belong to the same cluster, speak the
- * same protocol and are who the other one looked for. Then come {@link Frame}s with the messages of Raft ({@link
- * MessageCodec}). Nothing is acknowledged or sent again here: Raft does that, so a message that cannot leave now is
- * dropped and counted ({@link TransportStats}). What must not happen is that one peer that is down, slow, paused or
- * unresolvable delays the messages to another, or that Raft waits for a peer: {@link TcpTransport#send} writes what the sockets
- * take, and the rest stays in bounded queues ({@link Outbox}). One event loop does all of it, and Raft's turns. All mutable state
- * here belongs to that event loop unless its comment says otherwise.
+ * <p>Both ends first send a {@link Hello}, which checks the cluster id, protocol version and server id. Raft messages
+ * follow in {@link Frame}s ({@link MessageCodec}). Raft handles retransmission, so a message that cannot be sent is
+ * dropped and counted ({@link TransportStats}). A slow or unreachable peer never delays Raft or other peers:
+ * {@link TcpTransport#send} writes what the sockets accept and keeps the rest in bounded queues ({@link Outbox}). One
+ * event loop runs both the transport and Raft, and owns all mutable state unless noted otherwise.
  *
- * <p>A TCP connection whose packets vanish looks healthy for minutes, and after the network has healed TCP itself waits
- * longer and longer before it tries again. So the dialler pings, and a connection on which no pong came back in time is
- * given up and dialled afresh: after a partition heals the servers talk again within two seconds.
+ * <p>TCP takes minutes to detect a partition and backs off exponentially. The connecting side therefore sends pings and
+ * reconnects if they time out, so servers communicate again within two seconds after a partition heals.
  */
 @NullMarked
 package io.balsa.transport;

@@ -16,8 +16,8 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /**
- * Tells the present keys and holders of locks to the watches that begin with them, a page at a time and few pages at once: Raft's thread reads them,
- * and has other work. Owned by the thread of a {@link WatchLoop}.
+ * Delivers the current keys and lock holders to new watches, a few pages at a time to limit the load on the Raft
+ * thread. Owned by the thread of a {@link WatchLoop}.
  */
 final class InitialListings {
     private static final int PAGES_MAX = 2;

@@ -11,9 +11,9 @@ import java.util.List;
 import java.util.concurrent.Executor;
 
 /**
- * Watches that have yet to be told which revision the store has. Each begins like a linearizable read, so that none begins in
- * front of what its client has seen elsewhere; all that come while one question is under way share the next one. Owned by the
- * thread of a {@link WatchLoop}.
+ * The new watches that are waiting for the store's current revision. Each begins like a linearizable read, so that none
+ * begins in front of what its client has seen elsewhere; all that come while one question is under way share the next
+ * one. Owned by the thread of a {@link WatchLoop}.
  */
 final class PendingWatches {
     /** Begins a watch in a store at {@code revision}. */

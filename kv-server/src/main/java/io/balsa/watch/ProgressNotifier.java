@@ -2,7 +2,7 @@ package io.balsa.watch;
 
 import io.balsa.node.Node;
 
-/** Tells watches what silence does not: how far they are, that there is no leader, that their time is up. Owned by the thread of a {@link WatchLoop}. */
+/** Notifies idle watches of progress, a missing leader and timeouts. Owned by the thread of a {@link WatchLoop}. */
 final class ProgressNotifier {
     private final Node node;
     private final long leaderlessMillis;

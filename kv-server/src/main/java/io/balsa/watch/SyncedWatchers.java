@@ -8,8 +8,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads the log of changes once for all watches that are up to date, and tells each change to those that want it. Owned by the thread of
- * a {@link WatchLoop}.
+ * Reads the change log once for all up-to-date watches and dispatches each change to those that match. Owned by the
+ * thread of a {@link WatchLoop}.
  */
 final class SyncedWatchers {
     /** How often something is told before others have their turn on the thread. */

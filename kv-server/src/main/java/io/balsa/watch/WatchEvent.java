@@ -5,7 +5,7 @@ import java.nio.ByteBuffer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** A change on its way to its watchers, which keeps what they make of it: ten thousand of them need one text. */
+/** A change being delivered, which caches its encoded form so that all watchers share it. */
 public final class WatchEvent {
     private final Change change;
     /** In the change log; negative: it is not from there. */

@@ -11,8 +11,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the watches that want a key or a lock: one look-up for whole keys, and one for each length of the prefixes that are watched,
- * however many watches there are. Owned by one thread.
+ * Finds the watches that match a key or lock, with one lookup for exact keys and one per watched prefix length. Owned
+ * by one thread.
  */
 final class WatchIndex {
     /** Some bytes of an array, as the key of a map; one of them is moved from look-up to look-up. */

@@ -1,11 +1,10 @@
 /**
- * Watches: who wants to hear of changes gets them in order, once, complete, and never a torn revision.
+ * Delivers changes to watchers in order, exactly once and in complete revisions.
  *
- * <p>Raft's thread writes each change into the {@link io.balsa.kv.machine.ChangeLog} and wakes the event loops that have watches, once a turn,
- * through {@link io.balsa.watch.Watches}. All else happens there, in a {@link io.balsa.watch.WatchLoop}: it reads the changes once for all
- * watches that are up to date, finds who wants them, and tells them. A watch whose client does not take what it is told
- * stands still and keeps nothing but its place in the log. Once the client takes more it reads on from there, by itself, until it has
- * caught up. Where the log has forgotten that place it says so, and begins anew.
+ * <p>The Raft thread appends each change to the {@link io.balsa.kv.machine.ChangeLog} and, once per turn, wakes the
+ * event loops through {@link io.balsa.watch.Watches}. On each of them, a {@link io.balsa.watch.WatchLoop} reads the
+ * changes once for all up-to-date watches. A watch with a slow client keeps only its position in the log and catches up
+ * separately. If that position has been compacted, the watch reports this and restarts.
  */
 @NullMarked
 package io.balsa.watch;

@@ -28,8 +28,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * {@code /v1/snapshot}: a backup of everything, from any server. All that was acknowledged before the request is in it: a linearizable read
- * tells how far that is, and the answer waits for a checkpoint that has it.
+ * {@code /v1/snapshot}: streams a full backup from any server. All that was acknowledged before the request is in it: a
+ * linearizable read tells how far that is, and the answer waits for a checkpoint that has it.
  */
 public final class BackupService implements Service {
     /** A server makes a checkpoint after 5 s at most, if its disk can. */

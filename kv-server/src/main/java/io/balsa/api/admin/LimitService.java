@@ -24,7 +24,7 @@ import io.balsa.node.SpaceGuard;
 import io.balsa.watch.WatchLoop;
 import io.balsa.watch.Watches;
 
-/** {@code /v1/limits}: what a request may ask for at most. */
+/** {@code /v1/limits}: reports the server's limits. */
 public final class LimitService implements Service {
     private final StoreView store;
 

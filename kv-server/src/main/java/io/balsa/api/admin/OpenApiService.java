@@ -8,7 +8,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
 
-/** {@code /openapi.yaml}: the contract of all services. */
+/** {@code /openapi.yaml}: serves the OpenAPI document. */
 public final class OpenApiService implements Service {
     private static final String PATH = "/openapi.yaml";
     private static final CharSequence YAML = Headers.of("application/yaml");

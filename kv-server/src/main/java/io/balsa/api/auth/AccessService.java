@@ -36,7 +36,10 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 
-/** {@code /v1/access}, roles, users and tokens: who may do what. A token is told once, to who asks for it; only its hash is kept. */
+/**
+ * The endpoints for {@code /v1/access}, roles, users and tokens. A token is told once, to who asks for it; only its
+ * hash is kept.
+ */
 public final class AccessService implements Service {
     private static final String ACCESS = "/v1/access";
     private static final String ROLE = "/v1/roles/{name}";

@@ -21,8 +21,8 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * The bodies of requests about roles and users, whose members are lists. All that is not understood is refused: a right that is
- * misspelt must not be one that is missing.
+ * Reads and writes roles and users as JSON. All that is not understood is refused: a right that is misspelt must not be
+ * one that is missing.
  */
 final class RoleJson {
     private static final String ROLE_LIKE =

@@ -20,9 +20,9 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The operations of one request on their way through the node: each is a proposal or a read of its own. All of them
- * enter the node's inbox in one go, so as a rule they share one turn and one commit. Started by the event loop; the
- * reply that is the last one sends the request back to its event loop, on the Raft thread.
+ * Executes the operations of a batch, each as a separate proposal or read. All of them enter the node's inbox in one
+ * go, so as a rule they share one turn and one commit. Started by the event loop; the reply that is the last one sends
+ * the request back to its event loop, on the Raft thread.
  */
 final class Batch implements Runnable {
     private final Exchange exchange;

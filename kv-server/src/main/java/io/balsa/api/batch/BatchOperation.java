@@ -9,8 +9,8 @@ import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One operation of a {@link Batch} and what became of it. The results are put in by the Raft thread, and read by the
- * event loop once the batch has come back to it.
+ * One operation of a {@link Batch} and its result. The results are put in by the Raft thread, and read by the event
+ * loop once the batch has come back to it.
  */
 final class BatchOperation {
     /** The key has a lease of its own, which is called like the revision that writes it. */

@@ -26,8 +26,8 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One operation of a batch while its members come, in any order; used again for the next one. Text goes from the
- * parser's characters to bytes without a String between. Owned by one event loop.
+ * Builds a batch operation from JSON fields in any order, and is reused for the next one. Text goes from the parser's
+ * characters to bytes without a String between. Owned by one event loop.
  */
 final class BatchOperationBuilder {
     /** What an operation may say. */

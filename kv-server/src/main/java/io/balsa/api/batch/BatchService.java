@@ -39,8 +39,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * {@code /v1/batch}: independent operations in one request, each with the answer that it would have had by itself. A
- * batch is 200 once it was understood, and redirected when it has writes and another server leads.
+ * {@code /v1/batch}: executes independent operations in one request and returns a result for each. A batch is 200 once
+ * it was understood, and redirected when it has writes and another server leads.
  */
 public final class BatchService implements Service {
     public static final int OPERATIONS_MAX = 1_024;

@@ -6,7 +6,7 @@ import io.balsa.raft.NodeId;
 import java.util.List;
 import java.util.function.Consumer;
 
-/** What the servers know of elections. Thread-safe; never blocks. */
+/** Provides the election journals of this server and its peers. Thread-safe; never blocks. */
 public interface ElectionJournals {
     /** What this server knows, oldest first. */
     List<Election> own();

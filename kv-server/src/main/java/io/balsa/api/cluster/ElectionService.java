@@ -26,7 +26,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 
-/** {@code /v1/cluster/elections}: the journal of elections, as this server and those that it can reach know it. */
+/** {@code /v1/cluster/elections}: the election history, merged from all reachable servers. */
 public final class ElectionService implements Service {
     private static final String ELECTIONS = "/v1/cluster/elections";
     /** Only what this server knows. */

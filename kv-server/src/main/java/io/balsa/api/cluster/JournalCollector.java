@@ -8,7 +8,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** One question to all other servers at once. Each answers on a thread of its own; read it when the last one has. */
+/**
+ * Queries the election journals of all peers in parallel. Each answers on a thread of its own; read it when the last
+ * one has.
+ */
 final class JournalCollector {
     private final List<Election> elections;
     private final Map<NodeId, String> unreachable = new TreeMap<>();

@@ -5,7 +5,7 @@ import io.balsa.raft.NodeId;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** The operators' way to move leadership to another server. Thread-safe; never blocks. */
+/** Transfers leadership to another server on an operator's request. Thread-safe; never blocks. */
 @FunctionalInterface
 public interface LeaderTransfer {
     /**

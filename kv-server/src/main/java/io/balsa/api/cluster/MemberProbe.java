@@ -3,7 +3,7 @@ package io.balsa.api.cluster;
 import io.balsa.raft.NodeId;
 import java.util.function.Consumer;
 
-/** How the leader looks at a server before it is taken in. Thread-safe; never blocks. */
+/** Checks a server before it is added to the cluster. Thread-safe; never blocks. */
 @FunctionalInterface
 public interface MemberProbe {
     /** Dials {@code address} (host and port), and calls {@code reply} once, on any thread. */

@@ -37,7 +37,7 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** {@code /v1/cluster} and its {@code members}: who belongs to the cluster, and how operators change that. */
+/** {@code /v1/cluster} and its {@code members}: shows and changes the membership. */
 public final class MemberService implements Service {
     private static final String MEMBERS = "/v1/cluster/members";
 

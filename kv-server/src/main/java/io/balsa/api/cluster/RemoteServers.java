@@ -4,7 +4,7 @@ import io.balsa.node.Node;
 import io.balsa.raft.NodeId;
 import java.util.function.Consumer;
 
-/** The servers beside this one, for what clients ask that only they know or can do. Thread-safe; never blocks. */
+/** Queries other servers and forwards requests to the leader. Thread-safe; never blocks. */
 public interface RemoteServers {
     /** Has {@code server} tell of itself, as {@code Api.report} does; calls {@code reply} once, on any thread. */
     void ask(NodeId server, Consumer<Answer> reply);

@@ -13,7 +13,7 @@ import java.lang.management.ManagementFactory;
 import java.util.List;
 import java.util.Objects;
 
-/** What this server tells of itself, as JSON. Thread-safe. */
+/** Writes this server's status as JSON. Thread-safe. */
 public final class ServerJson {
     private final ClusterView cluster;
     private final LocalSettings local;

@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** {@code /v1/cluster/servers}: what all servers tell of themselves, from any of them. */
+/** {@code /v1/cluster/servers}: collects the status of all servers. */
 public final class ServersService implements Service {
     /** Of one event loop. Each of them asks every other server. */
     private static final int AT_ONCE_MAX = 8;

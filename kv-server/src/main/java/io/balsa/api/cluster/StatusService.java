@@ -10,7 +10,7 @@ import io.balsa.http.Service;
 import io.balsa.node.NodeStatus;
 import java.util.function.Supplier;
 
-/** {@code /v1/status} and {@code /version}: how this server is, and what it runs. */
+/** {@code /v1/status} and {@code /version}: this server's status and software version. */
 public final class StatusService implements Service {
     private final Responses responses;
     private final ServerJson own;

@@ -22,7 +22,7 @@ import java.net.URLEncoder;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 
-/** {@code POST /v1/kv/{key}}: a new key behind all others that were made so, for queues and logs. */
+/** {@code POST /v1/kv/{key}}: creates a sequential key under a prefix, for queues and logs. */
 public final class AppendService implements Service {
     private final NodeGateway gateway;
 

@@ -32,7 +32,7 @@ import io.balsa.kv.QueryResult;
 import java.nio.ByteBuffer;
 import java.util.function.Function;
 
-/** {@code /v1/kv/{key}}: one key. */
+/** {@code /v1/kv/{key}}: gets, puts and deletes a single key. */
 public final class KeyService implements Service {
     public static final int VALUE_BYTES_MAX = 1 << 20;
 

@@ -25,7 +25,7 @@ import io.balsa.kv.Query;
 import io.balsa.kv.QueryResult;
 import java.nio.ByteBuffer;
 
-/** {@code /v1/leases}: keys that end together, unless somebody keeps them alive. */
+/** {@code /v1/leases}: grants, renews, lists and revokes leases. */
 public final class LeaseService implements Service {
     private static final String LEASES = "/v1/leases";
     private static final String LEASE = LEASES + "/{id}";

@@ -33,7 +33,7 @@ import io.balsa.kv.Waiter;
 import io.balsa.node.Consistency;
 import java.util.Objects;
 
-/** {@code /v1/locks}: who holds what, and who leads. */
+/** {@code /v1/locks}: acquires, releases and lists locks, which also implement leader election. */
 public final class LockService implements Service {
     private static final String LOCKS = "/v1/locks";
     private static final String LOCK = LOCKS + "/{name}";

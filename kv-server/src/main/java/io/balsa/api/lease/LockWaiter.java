@@ -20,7 +20,7 @@ import io.balsa.node.Uncertainty;
 import io.balsa.raft.NodeId;
 import java.util.function.Consumer;
 
-/** One request that waits until a place in a lock's queue is the first. Owned by the event loop of its exchange. */
+/** A request that waits until its queue entry holds the lock. Owned by the event loop of its exchange. */
 final class LockWaiter {
     /** What becomes of the place of whoever goes away, or has waited long enough. */
     enum Place {

@@ -10,8 +10,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
- * Has renewals of leases wait for a moment, so that those of many clients reach Raft in one turn, with one write to the disk.
- * Nobody is in a hurry: a client renews long before its ttl is over, and the shortest is a second. Owned by one event loop.
+ * Delays lease renewals briefly, so that many share one turn and one disk write. Nobody is in a hurry: a client renews
+ * long before its ttl is over, and the shortest is a second. Owned by one event loop.
  */
 public final class RenewalBatcher {
     private static final long INTERVAL_MILLIS = 50;

@@ -17,10 +17,10 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The node, as one caller may use it. The state decides what he may do, at the place of his command in the log; nothing is decided here.
- * But for one thing: what comes from nobody that is known does not enter the log, once a majority has said that he is not.
+ * A view of the node that attaches the caller's credential to commands and queries. The state machine authorizes them
+ * in log order. Only commands of unknown callers are rejected here, after a majority has confirmed that they are unknown.
  *
- * <p>Changes of the membership and the leader are no commands: {@link Authenticator#operates} asks before.
+ * <p>Changes of the membership and the leader are no commands: {@link ClusterAuthorizer#operates} asks before.
  */
 final class AuthenticatedNode extends DelegatingNode {
     private final Credential caller;

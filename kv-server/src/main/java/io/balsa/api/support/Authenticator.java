@@ -9,7 +9,7 @@ import io.balsa.tls.PeerCertificate;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
-/** Who the requests of one event loop come from: by their token, or else by the certificate of their connection. */
+/** Identifies the caller of a request by its bearer token, or else by its client certificate. */
 public final class Authenticator {
     private static final String SCHEME = "bearer ";
 

@@ -12,7 +12,7 @@ import io.balsa.node.ReadResult;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 
-/** Lets in who may see or change the cluster itself. What is done with keys is decided where it is done ({@link AuthenticatedNode}). */
+/** Checks cluster permissions. What is done with keys is decided where it is done ({@link AuthenticatedNode}). */
 public final class ClusterAuthorizer implements Routes.Guard {
     private final Responses responses;
 

@@ -7,7 +7,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * This server's node, and the others.
+ * The API's view of the local node and its cluster.
  *
  * @param httpUrl where a server answers HTTP, like {@code http://10.0.0.1:7070}; null when not known
  * @param removedBy who says that this server was removed from the cluster; null: nobody does

@@ -7,7 +7,7 @@ import io.balsa.http.Refused;
 import io.balsa.node.Consistency;
 import java.nio.ByteBuffer;
 
-/** The parameters that several services understand. */
+/** The query parameters that several endpoints share. */
 public final class CommonParameters {
     /** How long the client wants to wait for an answer. */
     public static final Parameter TIMEOUT = new Parameter("timeout");

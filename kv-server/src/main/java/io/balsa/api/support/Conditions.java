@@ -8,9 +8,10 @@ import io.balsa.raft.MembershipChange;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What {@code If-Match} and {@code If-None-Match} ask for (RFC 9110, 13). A read is judged here, once the key was found: a
- * missing key is missing whatever the condition, then comes {@code If-Match}, then {@code If-None-Match}. A write takes its
- * condition along to the state machine, which knows those of {@link Precondition}.
+ * Parses and evaluates the {@code If-Match} and {@code If-None-Match} preconditions (RFC 9110, 13). A read is judged
+ * here, once the key was found: a missing key is missing whatever the condition, then comes {@code If-Match}, then
+ * {@code If-None-Match}. A write takes its condition along to the state machine, which knows those of
+ * {@link Precondition}.
  */
 public final class Conditions {
     private static final String IF_MATCH = "If-Match";

@@ -4,9 +4,9 @@ import io.balsa.http.Problem;
 import io.balsa.http.Refused;
 
 /**
- * The entity tags of a condition, read one after the other (RFC 9110, 8.8.3). A key has a tag for each representation: its
- * modRevision in quotes, {@code "57"}, and {@code "57-raw"} for the bytes of the value where an {@code Accept} header has asked
- * for them at the target of the JSON, so that no cache takes one for the other. A tag that is neither, say one that a proxy has
+ * Parses and formats entity tags (RFC 9110, 8.8.3). A key has a tag for each representation: its modRevision in quotes,
+ * {@code "57"}, and {@code "57-raw"} for the bytes of the value where an {@code Accept} header has asked for them at
+ * the target of the JSON, so that no cache takes one for the other. A tag that is neither, say one that a proxy has
  * made, is a tag all the same, and fits nothing.
  */
 public final class EntityTags {

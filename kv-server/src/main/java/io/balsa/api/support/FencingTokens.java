@@ -8,7 +8,7 @@ import io.balsa.kv.Command;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** {@code If-Fence: NAME=FENCE}: a write that takes place only while its sender holds a lock. */
+/** Parses {@code If-Fence: NAME=TOKEN}, which makes a write conditional on holding a lock. */
 public final class FencingTokens {
     private static final Pattern FENCE = Pattern.compile("(.+)=([1-9][0-9]{0,17})", Pattern.DOTALL);
 

@@ -5,7 +5,7 @@ import io.balsa.kv.Key;
 import io.balsa.kv.KeyValue;
 import io.balsa.kv.Outcome;
 
-/** Keys, and what became of writes, as fields of a JSON object. */
+/** Writes keys and write outcomes as JSON fields. */
 public final class KeyJson {
     private KeyJson() {}
 

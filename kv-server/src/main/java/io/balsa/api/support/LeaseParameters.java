@@ -14,7 +14,10 @@ import java.nio.charset.StandardCharsets;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** How long a key lives: {@code ?ttl=30s}, with a lease of its own, or {@code ?lease=57}, as long as others that have that lease. */
+/**
+ * Parses lock names and a key's lease: {@code ?ttl=30s} creates a dedicated lease, and {@code ?lease=57} uses an
+ * existing one.
+ */
 public final class LeaseParameters {
     public static final Parameter TTL = new Parameter("ttl");
     public static final Parameter LEASE = new Parameter("lease");

@@ -5,7 +5,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How this server is set up.
+ * The settings of this server that the API reports or depends on.
  *
  * @param hasAuthSetting whether it was started with {@code --auth}
  * @param certificateExpiry when the first of its TLS certificates expires; null without TLS

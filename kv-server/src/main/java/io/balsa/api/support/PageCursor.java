@@ -11,7 +11,7 @@ import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where the next page of a listing continues, as text that clients hand back unread (base64url):
+ * Encodes the position of a listing's next page as an opaque base64url string.
  *
  * <pre>
  * 0        1                        5

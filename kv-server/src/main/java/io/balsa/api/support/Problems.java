@@ -13,7 +13,7 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 
-/** The errors of the store and the cluster, beside those that {@link Problem} has for any request. */
+/** The error responses of the store and the cluster; {@link Problem} defines the generic HTTP errors. */
 public final class Problems {
     static final Code NOT_LEADER = new Code(307, "not_leader", "This server is not the leader");
     public static final Code MEMBER_NOT_FOUND = new Code(404, "member_not_found", "The server is not a member");

@@ -12,10 +12,7 @@ import io.balsa.node.SpaceStatus;
 import io.balsa.raft.NodeId;
 import org.jspecify.annotations.Nullable;
 
-/**
- * What the answers of all services have in common: the headers that say who served, and what is said when the node refuses. Owned
- * by one event loop.
- */
+/** Writes the headers and error responses that all endpoints share. Owned by one event loop. */
 public final class Responses {
     private static final CharSequence KV_REVISION = Headers.of("Kv-Revision");
     private static final CharSequence RAFT_TERM = Headers.of("Raft-Term");

@@ -5,7 +5,7 @@ import io.balsa.node.SpaceStatus;
 import java.util.function.Supplier;
 
 /**
- * The data directory, and how much more fits in.
+ * The API's view of the store's size and free space.
  *
  * @param room in the cluster, as far as this server knows
  * @param quotaBytes the most that the state may take; told as a limit

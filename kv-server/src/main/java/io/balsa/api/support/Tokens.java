@@ -8,7 +8,7 @@ import java.security.SecureRandom;
 import java.util.Base64;
 import java.util.HexFormat;
 
-/** Tokens as their users have them. They are told once and kept nowhere; the state knows their hashes. */
+/** Generates and hashes bearer tokens. They are told once and kept nowhere; the state knows their hashes. */
 public final class Tokens {
     /** So that a search for secrets in somebody's files finds them. */
     private static final String PREFIX = "balsa_";

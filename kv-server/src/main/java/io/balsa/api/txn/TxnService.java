@@ -24,7 +24,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 
-/** {@code /v1/txn}: several keys looked at and changed as one. */
+/** {@code /v1/txn}: reads and changes several keys atomically. */
 public final class TxnService implements Service {
     public static final int BYTES_MAX = Limits.REQUEST_BYTES_MAX;
 

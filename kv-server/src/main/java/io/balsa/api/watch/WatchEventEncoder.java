@@ -9,8 +9,8 @@ import io.balsa.watch.WatchEvent;
 import java.nio.ByteBuffer;
 
 /**
- * The events of watches as text: a JSON object each, which is a line of its own, or one event of a stream of Server-Sent Events. What a
- * client has written stays within the JSON, whose texts have no line ends. Owned by one event loop.
+ * Encodes watch events as JSON lines or Server-Sent Events. What a client has written stays within the JSON, whose
+ * texts have no line ends. Owned by one event loop.
  */
 final class WatchEventEncoder {
     private static final String PUT = "put";

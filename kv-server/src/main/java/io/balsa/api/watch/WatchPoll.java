@@ -16,7 +16,7 @@ import java.util.List;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** A watch whose answer is sent once something matched, or the time is over. Owned by its event loop. */
+/** A long-polling watch, which responds on the first matching change or on timeout. Owned by its event loop. */
 final class WatchPoll implements Watcher {
     private static final Problem.Code COMPACTED =
             new Problem.Code(410, "compacted", "The requested revisions have been compacted");

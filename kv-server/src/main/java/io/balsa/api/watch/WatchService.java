@@ -26,7 +26,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** {@code /v1/watch}: what happens to keys and locks, as it happens. */
+/** {@code /v1/watch}: delivers changes to keys and locks. */
 public final class WatchService implements Service {
     /** Keys, prefixes and locks of one watch. */
     public static final int SELECTORS_MAX = 16;

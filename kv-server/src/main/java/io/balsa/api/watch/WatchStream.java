@@ -10,7 +10,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** A watch as an answer that goes on until the client leaves or the server stops. Owned by its event loop. */
+/** A streaming watch, which continues until the client disconnects or the server stops. Owned by its event loop. */
 final class WatchStream implements ResponseStream.Source, Watcher {
     /** Read only after the server has ended a stream: a browser comes back sooner than after its own 3 s or more. */
     private static final byte[] RETRY = "retry: 1000\n\n".getBytes(StandardCharsets.US_ASCII);

@@ -23,7 +23,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code balsa backup}: everything in one file, which has its name only once it is whole. */
+/** {@code balsa backup}: writes a full backup to a file, which gets its final name only when it is complete. */
 @Command(
         name = "backup",
         mixinStandardHelpOptions = true,

@@ -15,7 +15,7 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** A directory with one cluster's backups, each named by its time in UTC: in the order of their names, they are in time's. */
+/** A directory of one cluster's backups, named by UTC time so that they sort chronologically. */
 public final class BackupDirectory {
     private static final DateTimeFormatter NAME = DateTimeFormatter.ofPattern(
                     "'balsa-'uuuuMMdd'T'HHmmss'Z.backup'", Locale.ROOT)

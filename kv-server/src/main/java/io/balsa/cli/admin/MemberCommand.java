@@ -18,7 +18,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** {@code balsa member}: who belongs to the cluster, and changing that. */
+/** {@code balsa member}: lists and changes the cluster's members. */
 @Command(
         name = "member",
         mixinStandardHelpOptions = true,

@@ -12,7 +12,7 @@ import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 
-/** {@code balsa access}: whether everybody may do everything. */
+/** {@code balsa access}: shows, enables or disables authentication. */
 @Command(
         name = "access",
         mixinStandardHelpOptions = true,

@@ -20,7 +20,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.TypeConversionException;
 
-/** {@code balsa role}: what users may do. */
+/** {@code balsa role}: manages roles and their permissions. */
 @Command(
         name = "role",
         mixinStandardHelpOptions = true,

@@ -21,7 +21,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code balsa token}: by which the servers know a user. */
+/** {@code balsa token}: manages authentication tokens. */
 @Command(
         name = "token",
         mixinStandardHelpOptions = true,

@@ -13,7 +13,10 @@ import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** A command that has a token made, which the servers show once, and hands it over. What cannot be handed over is taken back. */
+/**
+ * The base class of commands that create a token and print or save it, since the servers return it only once. What
+ * cannot be handed over is taken back.
+ */
 abstract class TokenIssuingCommand extends ClientCommand {
     @Option(
             names = "--write",

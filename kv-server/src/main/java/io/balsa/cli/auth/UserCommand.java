@@ -12,7 +12,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code balsa user}: whom the servers know. */
+/** {@code balsa user}: manages users. */
 @Command(
         name = "user",
         mixinStandardHelpOptions = true,

@@ -6,7 +6,7 @@ import java.nio.file.Path;
 import javax.net.ssl.SSLSocketFactory;
 import org.jspecify.annotations.Nullable;
 
-/** PEM files, as the JDK's own HTTP wants them. */
+/** Loads PEM files for the JDK's HTTP client. */
 final class ClientTls {
     private ClientTls() {}
 

@@ -16,7 +16,7 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
-/** The disk below a data directory: what kind it is, who may use it, what is free, and how long it takes to flush. */
+/** Checks the type, permissions, free space and flush latency of a data directory's disk. */
 final class DiskCheck {
     private static final Set<String> IN_MEMORY = Set.of("tmpfs", "ramfs");
     /** Their locks, mappings or flushes are not those of a disk, on which LMDB relies. */

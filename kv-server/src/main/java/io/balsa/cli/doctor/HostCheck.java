@@ -11,7 +11,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/** What a server gets of this machine: memory, processors, open files, and the JDK. */
+/** Checks the memory, processors, open file limit and JDK available to a server. */
 final class HostCheck {
     private static final long MEMORY_MIN = 512L << 20;
 

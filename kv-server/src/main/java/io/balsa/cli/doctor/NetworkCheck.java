@@ -7,7 +7,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
-/** Whether the servers can find each other. It sends nothing to them. */
+/** Checks that the configured addresses let the servers reach each other. It sends nothing to them. */
 final class NetworkCheck {
     private final ServerPlan plan;
     private final Resolver resolver;

@@ -18,7 +18,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code balsa lease}: keys that end together, unless somebody keeps them alive. */
+/** {@code balsa lease}: manages leases. */
 @Command(
         name = "lease",
         mixinStandardHelpOptions = true,

@@ -30,7 +30,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** What {@code balsa lock} and {@code balsa elect} have in common: a command that runs only while a lock is held. */
+/** Runs a command while a lock is held, for {@code balsa lock} and {@code balsa elect}. */
 abstract class LockedCommand implements Callable<Integer> {
     /** As good as for ever. */
     static final Duration FOR_EVER = Duration.ofDays(36_500);

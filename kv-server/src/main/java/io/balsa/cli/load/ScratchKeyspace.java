@@ -11,8 +11,9 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The keys of one run of a tool, below a prefix of the tool's own, in a cluster that holds nothing else. They are gone when it is closed; what a
- * killed run has left, the next one removes. A lock of the tool's name sees to it that there is one run at a time.
+ * The temporary keys of one load run, under a dedicated prefix in an otherwise empty cluster. They are gone when it is
+ * closed; what a killed run has left, the next one removes. A lock of the tool's name sees to it that there is one run
+ * at a time.
  */
 public final class ScratchKeyspace {
     /** As many as the servers delete in one step. */

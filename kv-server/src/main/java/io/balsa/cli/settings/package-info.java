@@ -1,6 +1,5 @@
 /**
- * The settings of a server from a file and from its environment. A flag on the command line counts more than a variable, a variable more
- * than the file.
+ * Reads server settings from a file and the environment. Flags override environment variables, which override the file.
  */
 @NullMarked
 package io.balsa.cli.settings;

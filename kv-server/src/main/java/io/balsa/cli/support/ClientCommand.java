@@ -12,7 +12,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Spec;
 
-/** What commands have in common that open a client, ask something, and print a line or a document. */
+/** The base class of commands that open a client, send a request and print the result. */
 public abstract class ClientCommand implements Callable<Integer> {
     @Spec
     private @Nullable CommandSpec spec;

@@ -17,7 +17,7 @@ import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.TypeConversionException;
 
-/** What every command that talks to a cluster takes. Filled by picocli. */
+/** The options shared by all commands that connect to a cluster. Filled by picocli. */
 public final class ClientOptions {
     static final String DEFAULT_ENDPOINTS = "http://127.0.0.1:8081,http://127.0.0.1:8082,http://127.0.0.1:8083";
 

@@ -6,7 +6,7 @@ import io.balsa.client.PreconditionFailedException;
 import io.balsa.client.UnknownOutcomeException;
 import org.jspecify.annotations.Nullable;
 
-/** What the process says when it ends; see the package's description. */
+/** The exit codes of commands, and their mapping from exceptions. */
 public final class ExitCodes {
     public static final int OK = 0;
     public static final int NOT_FOUND = 1;

@@ -6,8 +6,8 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
 /**
- * SIGINT, SIGTERM and SIGHUP, for a command that has something to put in order before it ends: the first one only tells it so. A second one
- * ends the process at once. Thread-safe.
+ * Lets a command clean up after the first SIGINT, SIGTERM or SIGHUP. A second one ends the process at once.
+ * Thread-safe.
  */
 public final class Interruption {
     private static final Map<String, Integer> SIGNALS = Map.of("HUP", 1, "INT", 2, "TERM", 15);

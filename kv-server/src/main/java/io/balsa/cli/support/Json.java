@@ -14,7 +14,7 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Locale;
 
-/** Writes one JSON document on one line, in the server's own spelling. */
+/** Writes a JSON document on one line, in the server's format. */
 public final class Json {
     private static final JsonFactory FACTORY = new JsonFactory();
 

@@ -16,9 +16,9 @@ import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
 
 /**
- * What was typed, whatever the locale. A JVM decodes its arguments before {@code main}; in the C locale, which cron, systemd
- * and containers have, each byte beyond ASCII becomes the same replacement character, and different keys become one. The
- * kernel still has the bytes.
+ * Recovers the original command-line arguments regardless of the locale. A JVM decodes its arguments before
+ * {@code main}; in the C locale, which cron, systemd and containers have, each byte beyond ASCII becomes the same
+ * replacement character, and different keys become one. The kernel still has the bytes.
  */
 public final class RawArguments {
     private static final Path COMMAND_LINE = Path.of("/proc/self/cmdline");

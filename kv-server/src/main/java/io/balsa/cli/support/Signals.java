@@ -3,7 +3,7 @@ package io.balsa.cli.support;
 import java.lang.reflect.Proxy;
 
 /**
- * What this process does when it is sent a signal. By reflection, since the compiler takes no {@code sun.misc}, and nothing else tells of
+ * Installs signal handlers. By reflection, since the compiler takes no {@code sun.misc}, and nothing else tells of
  * signals.
  */
 public final class Signals {

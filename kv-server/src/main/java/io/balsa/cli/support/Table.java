@@ -4,7 +4,7 @@ import java.io.PrintWriter;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Columns as wide as their widest cell, the last one open. */
+/** Prints rows in aligned columns. */
 public final class Table {
     private final List<String[]> rows = new ArrayList<>();
 

@@ -7,7 +7,7 @@ import java.nio.charset.CharsetDecoder;
 import java.nio.charset.CoderResult;
 import java.nio.charset.StandardCharsets;
 
-/** Text as people save it: UTF-8, or UTF-16 as some editors on Windows write it, with or without a byte-order mark. */
+/** Decodes UTF-8 or UTF-16 text, with or without a byte-order mark. */
 public final class TextFile {
     private static final char BYTE_ORDER_MARK = '\uFEFF';
 

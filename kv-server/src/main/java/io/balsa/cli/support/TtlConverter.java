@@ -6,7 +6,7 @@ import java.util.regex.Pattern;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
 
-/** Reads how long something lives, as the servers do: {@code 30s}, {@code 15m}, {@code 24h}. */
+/** Parses a TTL such as {@code 30s}, {@code 15m} or {@code 24h}. */
 public final class TtlConverter implements ITypeConverter<Duration> {
     private static final Pattern TIME = Pattern.compile("([0-9]{1,9})(ms|s|m|h|d)");
 

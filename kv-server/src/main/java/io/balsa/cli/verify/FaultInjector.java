@@ -16,8 +16,8 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What happens to the cluster while it is under load: leadership is handed over, and the hook is called for one server after the other. One at a
- * time, and the next one only once all servers are there again. Used by one thread.
+ * Injects faults during a run: it transfers leadership and calls the hook for each server in turn. One at a time, and
+ * the next one only once all servers are there again. Used by one thread.
  */
 final class FaultInjector {
     private static final CallOption PER_SERVER = CallOption.deadline(Duration.ofSeconds(1));

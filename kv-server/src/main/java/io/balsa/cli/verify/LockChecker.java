@@ -12,8 +12,9 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Whether a lock had one holder at a time. Three things must hold: nobody gets it while another one is sure to hold it; whoever asks for it after
- * another one got it has a greater fence; and no write under a fence takes place behind one under a greater fence.
+ * Checks that a lock had at most one holder at a time. Three things must hold: nobody gets it while another one is sure
+ * to hold it; whoever asks for it after another one got it has a greater fence; and no write under a fence takes place
+ * behind one under a greater fence.
  */
 final class LockChecker {
     /** One write under a fence. */

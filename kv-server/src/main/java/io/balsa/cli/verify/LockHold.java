@@ -3,7 +3,7 @@ package io.balsa.cli.verify;
 import java.util.List;
 
 /**
- * One time that a client held a lock.
+ * One interval during which a client held a lock.
  *
  * @param askedNanos when it asked for the lock
  * @param gotNanos when it was told that it holds it

@@ -15,8 +15,9 @@ import java.util.Collection;
 import java.util.Locale;
 
 /**
- * The files of a run, for whoever wants to look at it again: {@code report.txt} as it was printed, {@code history.jsonl} with every operation on
- * a key, {@code locks.jsonl} with each time that a lock was held, and {@code violation.txt}, if there was one.
+ * Writes the report and histories of a run. The files of a run, for whoever wants to look at it again:
+ * {@code report.txt} as it was printed, {@code history.jsonl} with every operation on a key, {@code locks.jsonl} with
+ * each time that a lock was held, and {@code violation.txt}, if there was one.
  */
 final class ResultFiles {
     private final Path directory;

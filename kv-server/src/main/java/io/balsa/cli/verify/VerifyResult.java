@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * What can be said of a run.
+ * The verdict on a run.
  *
  * @param violations each in some lines for people, the smallest part of the run that shows it
  * @param doubts why nothing can be said, if there are no violations

@@ -13,7 +13,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** The load: clients on threads of their own, each with one server that it asks first, at a bounded rate. Used once. */
+/** Runs rate-limited clients, each with a dedicated thread and a preferred server. Used once. */
 final class VerifyWorkload implements AutoCloseable {
     private static final int LOCKS = 2;
     private static final long OVERTIME_NANOS_MAX = TimeUnit.MINUTES.toNanos(1);

@@ -1,9 +1,9 @@
 /**
- * {@code balsa verify}: puts a bounded load on a cluster for staging, disturbs it meanwhile, and judges what the clients saw.
+ * {@code balsa verify}: runs a bounded load against a staging cluster, injects faults and checks the results.
  *
- * <p>{@link io.balsa.cli.verify.VerifyCommand} is the command. {@code KeyClient} reads and writes, {@code LockClient} holds locks and writes under
- * their fences, {@code FaultInjector} hands leadership over and calls the operator's hook. {@link io.balsa.linearizability} judges the keys and {@code
- * LockChecker} the locks; {@code Outcome} is what can be said of both, and {@code ResultFiles} the files that show it.
+ * <p>{@code KeyClient} and {@code LockClient} generate the load, and {@code FaultInjector} the faults.
+ * {@link io.balsa.linearizability} checks the keys and {@code LockChecker} the locks; {@code ResultFiles} saves the
+ * histories.
  */
 @NullMarked
 package io.balsa.cli.verify;

@@ -14,7 +14,7 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * The bodies of an {@link AccessCommand}, as {@link CommandCodec} has them, and the records of {@code AccessTable}.
+ * Encodes the body of an {@link AccessCommand} and the stored users, roles and tokens.
  *
  * <pre>
  *   kind:1 = 17  Switch       on:1 | credential

@@ -17,7 +17,7 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Commands as the bytes that travel in the log; stateless, any thread. Numbers are big-endian.
+ * Encodes commands for the Raft log; stateless and thread-safe. Numbers are big-endian.
  *
  * <pre>
  *   command        version:1 | body             1: kinds 1 to 4; 2: 6 and 9; 3: 5, 10 to 15, and a Put in a Txn with a lease;

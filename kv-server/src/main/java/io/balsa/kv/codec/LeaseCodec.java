@@ -5,7 +5,7 @@ import io.balsa.kv.MalformedCommandException;
 import java.nio.ByteBuffer;
 
 /**
- * The bodies of a {@link LeaseCommand}, as {@link CommandCodec} has them.
+ * Encodes the body of a {@link LeaseCommand}.
  *
  * <pre>
  *   kind:1 = 11  Grant      ttlMillis:8

@@ -4,7 +4,7 @@ import io.balsa.kv.Outcome;
 import java.nio.ByteBuffer;
 
 /**
- * The outcomes of leases and locks as {@link OutcomeCodec} keeps them; stateless.
+ * Encodes lease and lock outcomes for {@link OutcomeCodec}; stateless.
  *
  * <pre>
  *   kind 10  Granted        lease:8 | ttlMillis:8

@@ -9,8 +9,7 @@ import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Outcomes as the bytes of an idempotency record, so that a retry gets the first attempt's answer, and as what one server tells
- * another; stateless.
+ * Encodes outcomes for idempotency records and forwarded results; stateless.
  *
  * <pre>
  *   outcome    version:1 = 1 | kind:1 | revision:8 | ...

@@ -13,8 +13,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Whether a user may do what he asks for: all of it, or none. Decided from the state that the command or query meets. What an answer
- * would tell needs a right, too: a write that returns the value before reads it. Owned by the state machine's thread.
+ * Checks that a user is permitted to execute every part of a command or query. Decided from the state that the command
+ * or query meets. What an answer would tell needs a right, too: a write that returns the value before reads it. Owned
+ * by the state machine's thread.
  */
 final class Authorizer implements Command.Handler<Boolean>, LeaseCommand.LeaseHandler<Boolean>, Query.Handler<Boolean> {
     private final Access access;

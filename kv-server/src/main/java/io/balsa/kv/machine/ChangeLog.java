@@ -6,8 +6,8 @@ import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The last changes of keys, in memory: a ring of blocks that are used again, so that a change costs a copy and no garbage. It
- * is not a part of the replicated state, and nothing of it is on any disk.
+ * The recent key changes, kept in memory in a ring of reusable blocks to avoid allocation. It is not a part of the
+ * replicated state, and nothing of it is on any disk.
  *
  * <p>The state machine's thread writes, and {@link #publish}es whole entries of the log. Any thread reads, by a {@link
  * ChangeReader} of its own, without a lock: a reader copies, then looks whether the ring has taken the place back meanwhile.

@@ -6,8 +6,7 @@ import java.nio.ByteBuffer;
 import java.util.Arrays;
 
 /**
- * Reads a {@link ChangeLog} from any place on, one change after the other. Owned by one thread, which need not be the state
- * machine's.
+ * Reads a {@link ChangeLog} sequentially from any position. Owned by one thread, which need not be the state machine's.
  */
 public final class ChangeReader {
     private static final int COPIED_BYTES = 64 << 10;

@@ -5,8 +5,8 @@ import java.nio.charset.StandardCharsets;
 import java.util.OptionalLong;
 
 /**
- * Numbers as the values of keys: a 64-bit integer in ASCII digits, with a minus in front if need be. The JDK's own parser also
- * takes the digits of other scripts, and more of them in each version: two servers could read two numbers.
+ * Parses and formats counter values: signed 64-bit integers in ASCII digits. The JDK's own parser also takes the digits
+ * of other scripts, and more of them in each version: two servers could read two numbers.
  */
 final class Counter {
     private static final int TEXT_BYTES_MAX = 64;

@@ -4,7 +4,7 @@ import java.util.Arrays;
 import java.util.function.LongPredicate;
 
 /**
- * Pairs of a deadline and a lease, the least first: a heap in two arrays, 16 bytes a pair, as there may be a million. Owned by the
+ * A min-heap of lease deadlines, held in two arrays at 16 bytes per lease because there may be a million. Owned by the
  * state machine's thread.
  */
 final class DeadlineHeap {

@@ -13,7 +13,8 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Which commands were applied under which idempotency key, and with what outcome; applies each once. Owned by the state machine's thread.
+ * Records the outcome for each idempotency key, so that a retried command is applied only once. Owned by the state
+ * machine's thread.
  *
  * <p>Bounded in records and in bytes. The oldest record goes first, by the order in which the commands were applied and
  * never by a clock, so that every server forgets the same ones at the same place of the log. A command's outcome is kept

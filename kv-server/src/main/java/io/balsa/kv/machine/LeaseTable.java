@@ -8,8 +8,8 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The leases, which keys end with which, and the time that they live by: it passes when the leader says so in the log, and stands
- * still meanwhile. Call {@link #reload} first. Owned by the state machine's thread.
+ * Stores leases, their attached keys and the lease clock, which advances only through log entries from the leader. Call
+ * {@link #reload} first. Owned by the state machine's thread.
  */
 final class LeaseTable {
     /** The leader does not report less than this, so every lease gets it on top. */

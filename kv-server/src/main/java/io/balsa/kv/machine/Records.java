@@ -4,9 +4,10 @@ import io.balsa.kv.State;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The one door through which the state machine changes its {@link State}: what is put and removed changes {@link StateHash} by
- * the same step, and the hash is a record of the state like any other, so that it is as old as the rest on every disk and
- * in every copy. Call {@link #reload} first. Owned by the state machine's thread.
+ * The only writer of the state machine's {@link State}; it keeps the state hash up to date. The one door through which
+ * the state machine changes its {@link State}: what is put and removed changes {@link StateHash} by the same step, and
+ * the hash is a record of the state like any other, so that it is as old as the rest on every disk and in every copy.
+ * Call {@link #reload} first. Owned by the state machine's thread.
  */
 final class Records {
     private final State state;

@@ -8,7 +8,7 @@ import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A lease as the state has it.
+ * The stored form of a lease.
  *
  * <pre>
  *   deadline:8 | ttlMillis:8 | keys:4 | kind:1 = 0

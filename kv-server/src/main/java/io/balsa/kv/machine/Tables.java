@@ -11,7 +11,7 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where the state machine keeps what, in its {@code State}: one byte names the table. Numbers are big-endian, so that
+ * The layout of the state machine's tables, each identified by a one-byte key prefix. Numbers are big-endian, so that
  * they sort as they count.
  *
  * <pre>

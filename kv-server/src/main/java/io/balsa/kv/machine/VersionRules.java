@@ -8,9 +8,9 @@ import java.nio.ByteBuffer;
 import java.util.List;
 
 /**
- * Which rules commands are applied by. Command version 5 corrects what some older commands do. The corrections start at the
- * membership entry that requires that version, so all servers switch at the same index and older logs replay unchanged. Call
- * {@link #reload} first. Owned by the state machine's thread.
+ * Selects the semantics of commands by the cluster's command version. Command version 5 corrects what some older
+ * commands do. The corrections start at the membership entry that requires that version, so all servers switch at the
+ * same index and older logs replay unchanged. Call {@link #reload} first. Owned by the state machine's thread.
  */
 final class VersionRules {
     private final Records records;

@@ -8,7 +8,7 @@ import io.balsa.tls.TlsConfig;
 import io.vertx.core.net.HostAndPort;
 import org.jspecify.annotations.Nullable;
 
-/** Which ports let in whoever reaches them from another machine. */
+/** Finds ports that other hosts can reach without authentication. */
 public final class ExposureCheck {
     private final boolean http;
     private final boolean raft;

@@ -3,7 +3,7 @@ package io.balsa.server.check;
 import java.util.ArrayList;
 import java.util.List;
 
-/** What {@link StartupCheck} found. Not thread-safe. */
+/** The findings of a {@link StartupCheck}. Not thread-safe. */
 public final class StartupReport {
     public enum Severity {
         /** A setting has no effect, which is normal in this state. */

@@ -11,8 +11,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps the membership true to where its members are. Servers find one that comes back at another address by what it says of
- * itself; the leader then records that, so that all others, and whoever lists the members, know it too.
+ * Updates the membership when a member's address changes. Servers find one that comes back at another address by what
+ * it says of itself; the leader then records that, so that all others, and whoever lists the members, know it too.
  */
 public final class AddressUpdater {
     /** Between two looks. */

@@ -14,9 +14,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * How a new cluster begins: once a server has met all that it was told of, it knows by which data directories they vote, and
- * that is the first membership. Until then it neither votes nor acknowledges. A server whose disk was wiped never gets
- * there: the others know it by another directory and say so, and it waits until their leader takes it in anew. Nor does it begin a second cluster with a server that has data and does not know it.
+ * Bootstraps a new cluster: once a server has contacted all configured peers, their data directory ids form the first
+ * membership. Until then it neither votes nor acknowledges. A server whose disk was wiped never gets there: the others
+ * know it by another directory and say so, and it waits until their leader takes it in anew. Nor does it begin a second
+ * cluster with a server that has data and does not know it.
  */
 final class ClusterBootstrap {
     private static final Logger LOG = LoggerFactory.getLogger(ClusterBootstrap.class);

@@ -32,7 +32,7 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The other servers: how this one reaches them, begins a cluster with them, and what they tell of themselves and of it. Its room is
+ * Manages the transport to the other servers, the cluster bootstrap and the information that peers report. Its room is
  * that of the voter which has least.
  */
 public final class Peers implements SpaceStatus {

@@ -13,7 +13,7 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** Transfers leadership to another server and watches until that one leads: for operators, and before a shutdown. */
+/** Transfers leadership and waits for the new leader, on an operator's request or before a shutdown. */
 public final class RaftLeaderTransfer implements LeaderTransfer {
     private static final long WATCH_MILLIS = 10;
 

@@ -8,8 +8,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Notices that this server was removed from its cluster. Nobody sends it the entry that says so (thesis §4.2.3), but each server that
- * it meets tells by which disk it knows it, and one whose log is further and that knows it by none has let it go. Thread-safe.
+ * Detects that this server was removed from its cluster. Nobody sends it the entry that says so (thesis §4.2.3), but
+ * each server that it meets tells by which disk it knows it, and one whose log is further and that knows it by none has
+ * let it go. Thread-safe.
  */
 final class RemovalDetector {
     private static final Logger LOG = LoggerFactory.getLogger(RemovalDetector.class);

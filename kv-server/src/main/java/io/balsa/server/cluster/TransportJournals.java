@@ -10,7 +10,7 @@ import io.balsa.transport.TcpTransport;
 import java.util.List;
 import java.util.function.Consumer;
 
-/** Asks other servers for their journals of elections on the connections that Raft has to them, and is asked there. */
+/** Exchanges election journals with peers over the Raft transport. */
 public final class TransportJournals implements ElectionJournals {
     private static final int TIMEOUT_MILLIS = 1_000;
 

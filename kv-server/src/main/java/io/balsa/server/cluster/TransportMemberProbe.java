@@ -7,7 +7,7 @@ import io.balsa.transport.TcpTransport;
 import io.vertx.core.net.HostAndPort;
 import java.util.function.Consumer;
 
-/** Looks at a server before it is taken in: it must be there, of this cluster, and empty. */
+/** Checks that a new member is reachable, belongs to this cluster and is empty. */
 public final class TransportMemberProbe implements MemberProbe {
     private final TcpTransport transport;
 

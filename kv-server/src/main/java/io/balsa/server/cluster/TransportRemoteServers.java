@@ -11,8 +11,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reaches the other servers on Raft's connections. The first byte of a question is -1 for a status report in JSON, -2 for {@link
- * SingleWrites}, and zero or more for {@link TransportJournals}.
+ * Queries other servers over the Raft transport. The first byte of a question is -1 for a status report in JSON, -2 for
+ * {@link SingleWrites}, and zero or more for {@link TransportJournals}.
  */
 public record TransportRemoteServers(TcpTransport transport, Node forwardingNode, LeaderTransfer forwardingTransfer)
         implements RemoteServers {

@@ -10,8 +10,8 @@ import java.util.List;
 import java.util.regex.Pattern;
 
 /**
- * Where a server listens, for clients and for other servers, and where both are told to find it. Where any port will do, the
- * system picks one here, before anybody is told, and a socket holds it until the server listens there.
+ * A server's listen and advertised addresses for clients and peers. Where any port will do, the system picks one here,
+ * before anybody is told, and a socket holds it until the server listens there.
  */
 public final class Listeners implements AutoCloseable {
     /** {@code 0.0.0.0} or {@code [::]}: to listen on all of a machine's addresses, not to be called. */

@@ -14,7 +14,7 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How one server is set up.
+ * The configuration of one server.
  *
  * @param tls how its ports are encrypted
  * @param perClient what one client may take of it

@@ -11,7 +11,7 @@ import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Set;
 
-/** Names that outlast a power cut: to flush a file does not flush the entry that its directory has of it ({@code fsync(2)}). */
+/** Makes directory entries durable, which flushing the file alone does not do ({@code fsync(2)}). */
 public final class Directories {
     private static final Set<PosixFilePermission> OWNER_ONLY = PosixFilePermissions.fromString("rwx------");
 

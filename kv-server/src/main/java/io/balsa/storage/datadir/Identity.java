@@ -28,7 +28,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Whose data a directory holds; one line of JSON, so that a person can read it.
+ * The cluster and server that a data directory belongs to, stored as one line of JSON.
  *
  * <pre>
  * {"format":1,"cluster":"kon-tiki","node":"n1","directory":"0f3c…","members":"n1=10.0.0.1:9081/0f3c…,n2=…"}

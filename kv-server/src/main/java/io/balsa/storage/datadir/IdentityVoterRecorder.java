@@ -8,8 +8,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Notes who votes in the data directory's identity. That takes two flushes, on a thread of their own, while the Raft thread
- * sends and writes its log.
+ * Records the voters in the data directory's identity file. That takes two flushes, on a thread of their own, while the
+ * Raft thread sends and writes its log.
  */
 public final class IdentityVoterRecorder implements VoterRecorder {
     private final DataDirectory directory;

@@ -18,8 +18,8 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * Moves a damaged store out of the way, within its data directory, so that the server can begin anew beside it. Nothing is
- * deleted: what is set aside is a whole data directory by itself, with its identity and the reason.
+ * Moves a corrupt store into a subdirectory, so that the server can restart with an empty one. Nothing is deleted: what
+ * is set aside is a whole data directory by itself, with its identity and the reason.
  *
  * <pre>
  * 1  set-aside.draft/             made: a copy of the identity, and reason.txt

@@ -1,7 +1,7 @@
 package io.balsa.storage.datadir;
 
 /**
- * A damaged store that was moved out of the way, within the data directory.
+ * A corrupt store that was quarantined inside the data directory.
  *
  * @param name of its directory, like {@code set-aside-20261129T150107Z}
  * @param bytes that its files take

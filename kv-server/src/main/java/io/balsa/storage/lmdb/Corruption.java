@@ -4,7 +4,7 @@ import io.balsa.node.CorruptStoreException;
 import io.balsa.node.StorageException;
 import java.nio.file.Path;
 
-/** The words for what cannot be read: what it is, what was found. */
+/** Builds the errors that report corrupt data. */
 public final class Corruption {
     private Corruption() {}
 

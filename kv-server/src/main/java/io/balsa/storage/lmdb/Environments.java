@@ -14,7 +14,7 @@ import org.lmdbjava.LmdbNativeException;
 import org.lmdbjava.Stat;
 import org.lmdbjava.Txn;
 
-/** Opens LMDB environments and puts their failures into words. */
+/** Opens LMDB environments and translates their errors. */
 public final class Environments {
     /** With less than this free, a failed write is put down to the full disk: it may show as an I/O error first. */
     private static final long FULL_BELOW_BYTES = 16 << 20;

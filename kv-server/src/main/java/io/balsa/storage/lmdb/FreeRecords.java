@@ -7,8 +7,8 @@ import java.nio.file.Path;
 import java.util.BitSet;
 
 /**
- * Gathers the free pages from the records of their tree: under the number of the transaction that freed them, how many
- * pages, and their numbers, the highest first.
+ * Collects LMDB's free pages from their records, which map a transaction id to a count and page numbers in descending
+ * order.
  */
 public final class FreeRecords implements TreeWalk.Visitor {
     private static final long FIRST_PAGE = 2;

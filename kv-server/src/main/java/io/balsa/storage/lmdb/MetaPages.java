@@ -11,9 +11,9 @@ import java.nio.file.StandardOpenOption;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Looks at LMDB's two meta pages before LMDB does. Each commit writes one of them, in turn, and the one with the higher
- * transaction number counts. They have no checksum: one flipped bit in a number and LMDB would go on from the commit
- * before, without the last, acknowledged one.
+ * Validates LMDB's two meta pages before LMDB opens the file. Each commit writes one of them, in turn, and the one with
+ * the higher transaction number counts. They have no checksum: one flipped bit in a number and LMDB would go on from
+ * the commit before, without the last, acknowledged one.
  *
  * <p>So the newer one must prove its number. A commit puts the pages that it freed under its own number into its tree of free
  * pages: the highest key in there is the transaction's number. Only a commit that found no records may have nothing to free, and

@@ -9,8 +9,9 @@ import java.nio.ByteOrder;
 import java.util.Objects;
 
 /**
- * Walks the entries of one block ({@link EntryCodec} draws it) and checks what it passes. It reads LMDB's memory in
- * place: valid only within the transaction; what it returns is copied. Owned by one thread, reused for many blocks.
+ * Iterates over and validates the entries of one log block; {@link EntryCodec} describes the format. It reads LMDB's
+ * memory in place: valid only within the transaction; what it returns is copied. Owned by one thread, reused for many
+ * blocks.
  */
 public final class BlockReader {
     private static final int[] EARLIER_CHECKSUMS_AT = {20, 48};

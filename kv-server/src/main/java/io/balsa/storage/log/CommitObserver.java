@@ -1,6 +1,6 @@
 package io.balsa.storage.log;
 
-/** Sees every commit of the log; called on the Raft thread right after it, so it must return at once. */
+/** Observes log commits on the Raft thread, and must not block. */
 @FunctionalInterface
 public interface CommitObserver {
     /** Looks away. */

@@ -14,8 +14,8 @@ import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The bytes of the log. What one turn appends is one block (several when it is large), so that a commit changes as
- * few pages as it can. All numbers are little-endian.
+ * Encodes log entries. What one turn appends is one block (several when it is large), so that a commit changes as few
+ * pages as it can. All numbers are little-endian.
  *
  * <pre>
  * block, in the tree stored under the index of its first entry

@@ -13,7 +13,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A server's log: in LMDB ({@link LogTree}), but for its end ({@link WriteAheadLog}).
+ * The Raft log: older entries are in LMDB ({@link LogTree}), and the newest in the {@link WriteAheadLog}.
  *
  * <p>What only appends goes to the tail, which takes one flush of as few pages as there can be. Everything else, and the
  * append for which the tail has no room, is one durable transaction of LMDB, which takes along what the tail has. Term, vote, a

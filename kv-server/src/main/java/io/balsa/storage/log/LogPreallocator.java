@@ -10,10 +10,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
 /**
- * Keeps the log's file filled with zeros ahead of what LMDB uses, so that most commits neither lengthen it nor make
- * the file system allocate. Really written: space that is only reserved is marked as unwritten, and the first write
- * to it must record the change as a longer file would. What is filled also takes the deletes of a disk that is full: when
- * that is over it is filled again.
+ * Extends the log file with zeros in advance, so that most commits need no file system allocation. Really written:
+ * space that is only reserved is marked as unwritten, and the first write to it must record the change as a longer file
+ * would. What is filled also takes the deletes of a disk that is full: when that is over it is filled again.
  *
  * <p>It writes between two commits, on the thread that commits, and only past the end of the file and of LMDB's last
  * page: so it can never touch a page that LMDB has written or is writing. A step is small, and the next commit flushes

@@ -23,8 +23,9 @@ import org.lmdbjava.PutFlags;
 import org.lmdbjava.Txn;
 
 /**
- * The log's part in LMDB: all but what the {@link WriteAheadLog} has. Everything is in the main database, under integers: the head (term,
- * vote, anchor) under 0, blocks of entries under the index of their first one ({@link EntryCodec}).
+ * The part of the log that is stored in LMDB rather than in the {@link WriteAheadLog}. Everything is in the main
+ * database, under integers: the head (term, vote, anchor) under 0, blocks of entries under the index of their first one
+ * ({@link EntryCodec}).
  *
  * <p>Everything that is read is checked, and refused with a {@link StorageException} that names the entry when it is
  * damaged: nothing is ever cut off silently, since a damaged entry may be an acknowledged one.

@@ -18,10 +18,10 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The end of a log, which its tree does not have yet: a file of fixed size, into which each append writes one block
- * ({@link EntryCodec}) and flushes it. Nothing else of the disk changes: LMDB would write a path of its tree for the same
- * entries, and another one of its tree of free pages. When it has enough, and whenever the tree is written anyway, its
- * entries go into the tree in the same commit, many in a block, and it begins anew.
+ * A fixed-size file for the log entries that are not in LMDB yet; each append writes and flushes one block
+ * ({@link EntryCodec}). Nothing else of the disk changes: LMDB would write a path of its tree for the same entries, and
+ * another one of its tree of free pages. When it has enough, and whenever the tree is written anyway, its entries go
+ * into the tree in the same commit, many in a block, and it begins anew.
  *
  * <pre>
  *   page 0          page 1          page 2          page 3          page 4

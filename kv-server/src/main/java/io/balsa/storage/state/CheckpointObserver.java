@@ -2,7 +2,7 @@ package io.balsa.storage.state;
 
 import io.balsa.node.StorageException;
 
-/** Sees every checkpoint of the state; called on the checkpointer's thread. Must be thread-safe. */
+/** Observes state checkpoints on the checkpointer's thread. Must be thread-safe. */
 @FunctionalInterface
 public interface CheckpointObserver {
     /** Looks away. */

@@ -6,7 +6,7 @@ import org.jspecify.annotations.Nullable;
 import org.lmdbjava.Cursor;
 import org.lmdbjava.GetOp;
 
-/** Those of a range in LMDB, in the order of the keys, each value found when it is asked for. Valid within the cursor's transaction. */
+/** Iterates over a key range in LMDB and loads values on demand. Valid within the cursor's transaction. */
 final class DiskEntries implements Entries {
     /** Reads the value of a listed key. */
     interface Values {

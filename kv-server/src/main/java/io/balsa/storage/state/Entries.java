@@ -1,6 +1,6 @@
 package io.balsa.storage.state;
 
-/** Steps over keys and values in one direction. */
+/** Iterates over keys and values in one direction. */
 interface Entries {
     /** Steps to the next one; false after the last. At first it stands before the first one. */
     boolean next();

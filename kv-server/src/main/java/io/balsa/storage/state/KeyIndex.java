@@ -12,9 +12,9 @@ import java.util.List;
 import java.util.SplittableRandom;
 
 /**
- * In which place each key's record lies, outside the Java heap: 16 bytes a key, in buckets that are split one by one when they are
- * full (extendible hashing: Fagin, Nievergelt, Pippenger, Strong, 1979). So it grows without a pause, and a look-up takes one miss of
- * the processor's caches, where a tree of 10⁷ keys takes a dozen.
+ * An off-heap hash index from keys to record locations, at 16 bytes per key, whose buckets split individually
+ * (extendible hashing: Fagin, Nievergelt, Pippenger, Strong, 1979). So it grows without a pause, and a look-up takes
+ * one miss of the processor's caches, where a tree of 10⁷ keys takes a dozen.
  *
  * <pre>
  * directory: by the hash's first bits      bucket: {@value #SLOTS} slots, from the one on that the hash's next bits name

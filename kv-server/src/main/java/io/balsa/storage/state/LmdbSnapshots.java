@@ -27,9 +27,9 @@ import org.jspecify.annotations.Nullable;
 import org.lmdbjava.LmdbException;
 
 /**
- * The state in LMDB is its own snapshot: sends it to followers as it was at its last checkpoint, one read transaction a
- * transfer, and puts together what a leader sends. One thread sends, one receives, and neither is waited for but by {@link
- * #install}, for as long as one chunk takes.
+ * Sends snapshots of the last checkpoint to followers, with one read transaction per transfer, and receives snapshots
+ * from the leader. One thread sends, one receives, and neither is waited for but by {@link #install}, for as long as
+ * one chunk takes.
  *
  * <p>A read transaction keeps the file from using freed pages again. So none outlives its transfer, or a time without a
  * request for the next chunk, or a time in all that follows from the state's size and the rate.

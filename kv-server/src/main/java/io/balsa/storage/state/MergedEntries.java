@@ -2,7 +2,7 @@ package io.balsa.storage.state;
 
 import java.util.Arrays;
 
-/** Two merged, of which the newer one says what a key's value is when both know it. */
+/** Merges two iterators; the newer one wins when both contain a key. */
 final class MergedEntries implements Entries {
     private final Entries newer;
     private final Entries older;

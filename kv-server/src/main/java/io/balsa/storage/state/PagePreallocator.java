@@ -8,10 +8,10 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 
 /**
- * Writes zeros, one page at a time, where the next transaction will probably lengthen the file of a state. LMDB writes up to 64
- * neighbours at once, the page cache keeps what came in one write in one piece, and each page that is later written anew
- * makes the whole piece dirty: where the keys had come in order, 22,000 changes at random made 3 GiB dirty, and the kernel
- * slowed down whoever wrote anything, the log too.
+ * Extends the state file with zeros, one page at a time, before the next transaction needs the space. LMDB writes up to
+ * 64 neighbours at once, the page cache keeps what came in one write in one piece, and each page that is later written
+ * anew makes the whole piece dirty: where the keys had come in order, 22,000 changes at random made 3 GiB dirty, and
+ * the kernel slowed down whoever wrote anything, the log too.
  *
  * <p>As much as the transaction before lengthened it. Most zeros never reach the disk: the commit overwrites them in the
  * page cache before it flushes.

@@ -6,7 +6,7 @@ import java.util.Arrays;
 import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
-/** Finds the records of keys: a {@link KeyIndex} names the places where one may be, the record there says whose it is. Owned by one thread. */
+/** Finds a key's record by checking the candidate locations in the {@link KeyIndex}. Owned by one thread. */
 final class RecordFinder {
     /** A checksum covers the whole record: a partial read verifies it if that takes no more than this beyond the part. */
     private static final int CHECKED_EXCESS_BYTES = 32 << 10;

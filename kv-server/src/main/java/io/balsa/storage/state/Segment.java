@@ -9,8 +9,8 @@ import java.util.function.LongConsumer;
 import java.util.zip.CRC32C;
 
 /**
- * Reads one segment: records of the state, one behind the other, as checkpoints wrote them. What a key's last record says
- * counts, the others are garbage. Integers are little-endian.
+ * Reads a segment: a sequence of state records written by a checkpoint. What a key's last record says counts, the
+ * others are garbage. Integers are little-endian.
  *
  * <pre>
  * segment

@@ -2,7 +2,7 @@ package io.balsa.storage.state;
 
 import io.balsa.raft.SnapshotTransferId;
 
-/** Sees snapshots go and come; called on the threads that do it. Must be thread-safe. */
+/** Observes snapshot transfers on the sending and receiving threads. Must be thread-safe. */
 public interface SnapshotObserver {
     /** Looks away. */
     SnapshotObserver NONE = new SnapshotObserver() {};

@@ -21,8 +21,8 @@ import org.lmdbjava.PutFlags;
 import org.lmdbjava.Txn;
 
 /**
- * Puts a snapshot that comes in chunks together as an LMDB environment of its own. Its index is written last: without
- * that it is no state. Owned by one thread.
+ * Assembles the chunks of a received snapshot into a separate LMDB environment. Its index is written last: without that
+ * it is no state. Owned by one thread.
  */
 public final class SnapshotWriter implements AutoCloseable {
     /** What one transaction holds in memory; and a flush of all at the end would hold up the log's. */

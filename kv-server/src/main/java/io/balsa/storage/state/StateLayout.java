@@ -10,7 +10,7 @@ import java.util.HexFormat;
 import java.util.zip.CRC32C;
 
 /**
- * How keys and values lie in {@code state/}. Integers in it are little-endian.
+ * The layout of keys and values in {@code state/}. Integers in it are little-endian.
  *
  * <pre>
  * key                                     value

@@ -3,7 +3,7 @@ package io.balsa.storage.state;
 import java.util.Arrays;
 import java.util.Iterator;
 
-/** The changes of a table, or of a part of it. */
+/** Iterates over all or part of a {@link MemTable}. */
 final class TableEntries implements Entries {
     private final Iterator<MemTable.Change> iterator;
     private byte[] key = MemTable.REMOVED;
