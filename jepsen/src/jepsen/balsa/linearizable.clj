@@ -3,8 +3,9 @@
   and of balsa verify: Wing and Gong's search with Lowe's memory, per key, helped by the revisions in the answers. See
   io.balsa.linearizability.LinearizabilityChecker."
   (:require [jepsen.balsa.history :as history])
-  (:import (io.balsa.linearizability CounterExample History LinearizabilityChecker LinearizabilityChecker$Verdict$Linearizable
-                             LinearizabilityChecker$Verdict$TooHard LinearizabilityChecker$Verdict$Violation Operation)
+  (:import (io.balsa.linearizability CounterExample History LinearizabilityChecker
+                                     LinearizabilityChecker$Verdict$Linearizable
+                                     LinearizabilityChecker$Verdict$TooHard LinearizabilityChecker$Verdict$Violation Operation)
            (io.balsa.kv Command$Delete Command$Put Key KeyValue Outcome$Deleted Outcome$PreconditionFailed
                         Outcome$Written Precondition Precondition$ModRevision Query$Get QueryResult$One)
            (java.nio ByteBuffer)
