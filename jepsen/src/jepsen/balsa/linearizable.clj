@@ -5,7 +5,8 @@
   (:require [jepsen.balsa.history :as history])
   (:import (io.balsa.linearizability CounterExample History LinearizabilityChecker
                                      LinearizabilityChecker$Verdict$Linearizable
-                                     LinearizabilityChecker$Verdict$TooHard LinearizabilityChecker$Verdict$Violation Operation)
+                                     LinearizabilityChecker$Verdict$TooHard LinearizabilityChecker$Verdict$Violation
+                                     Operation)
            (io.balsa.kv Command$Delete Command$Put Key KeyValue Outcome$Deleted Outcome$PreconditionFailed
                         Outcome$Written Precondition Precondition$ModRevision Query$Get QueryResult$One)
            (java.nio ByteBuffer)

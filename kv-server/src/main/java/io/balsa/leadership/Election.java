@@ -92,9 +92,4 @@ public record Election(
     public String outcome() {
         return leader == null ? "none" : leader.equals(node) ? "won" : "followed";
     }
-
-    /** This server led before. */
-    public boolean isDeposed() {
-        return node.equals(previousLeader);
-    }
 }

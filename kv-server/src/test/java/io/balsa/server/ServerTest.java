@@ -97,7 +97,7 @@ final class ServerTest {
                 .filteredOn(line -> line.contains("serves HTTP"))
                 .singleElement()
                 .asString()
-                .endsWith("sockets by epoll");
+                .endsWith("network transport epoll");
     }
 
     @Test
