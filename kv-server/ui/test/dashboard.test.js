@@ -42,14 +42,29 @@ test('the first view says who leads, what may fail, and how leadership went', as
   await page.getByText(/^since .*, in term \d+$/).waitFor();
   assert.equal(await page.locator('.servers tbody tr').count(), 3);
   assert.match(await page.locator('.servers tr.leads').innerText(), new RegExp(`^${leader}`));
-  assert.match(await page.locator('.timeline li').first().innerText(), /was elected|took over/);
-  await page.locator('.timeline summary', { hasText: 'Votes' }).first().click();
+  const current = page.locator('.timeline > li', { hasText: 'current leader' });
+  assert.match(await current.innerText(), /was (re-)?elected|took over/);
+  await current.locator('summary', { hasText: 'Votes' }).first().click();
   await page.getByText(/voted for|would vote for|No votes/).first().waitFor();
   await put('app/counted', '1');
   await page.waitForFunction(() => Number(document.querySelector('.figure b')?.textContent) > 0);
   assert.match(await page.locator('.figure').first().innerText(), /p99\s*≤ [\d.]+ m?s/);
   await isAccessible(page);
   await picture('cluster');
+  await close();
+});
+
+test('a failed pre-vote does not hide when the leader was elected', async () => {
+  const { page, close } = await open('about:blank');
+  await page.route(/\/v1\/cluster\/elections\?/, async (route) => {
+    const json = await ask(follower, 'GET', '/v1/cluster/elections');
+    json.elections.unshift({ ...json.elections[0], term: json.elections[0].term + 1, leader: null });
+    await route.fulfill({ json });
+  });
+  await page.goto(`${urlOf(follower)}/ui/`);
+  await page.getByText('No winner', { exact: true }).first().waitFor();
+  await page.getByText(/^since .*, in term \d+$/).waitFor();
+  await page.unrouteAll({ behavior: 'wait' });
   await close();
 });
 

@@ -195,7 +195,7 @@ public record ElectionSummary(
                 }
                 if (!granted.isEmpty()) {
                     clauses.add(and(granted) + (preVotes ? " would vote for " : " voted for ") + candidate);
-                } else if (won && parts.size() > 0 && votes.size() <= 1) {
+                } else if (won && partOf(parts, candidate) != null && votes.size() <= 1) {
                     clauses.add(candidate + " needed only its own vote");
                 } else if (!won && !preVotes && votes.containsKey(candidate)) {
                     clauses.add(candidate + " received only its own vote");

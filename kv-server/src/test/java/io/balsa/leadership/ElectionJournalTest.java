@@ -190,6 +190,15 @@ class ElectionJournalTest {
     }
 
     @Test
+    void aServerThatRejectedTheWinnerDoesNotClaimThatItWonAlone() {
+        List<Vote> votes = List.of(new Vote(8, N2, N3, false, Verdict.VOTED_ALREADY));
+        Election record = new Election(1, N3, 8, 0, Election.Trigger.TIMEOUT, N1, 7, N2, -1, -1, -1, -1, -1, 0, votes);
+        assertThat(ElectionSummary.of(List.of(record)).sentence())
+                .contains("n3 rejected n2")
+                .doesNotContain("its own vote");
+    }
+
+    @Test
     void aSplitVoteLeavesTwoTerms() {
         calm();
         n2.asks(8, Transition.Trigger.CONNECTION_CLOSED, N1, N3);
