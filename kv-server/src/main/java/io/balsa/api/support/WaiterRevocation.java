@@ -46,11 +46,22 @@ final class WaiterRevocation implements Consumer<ReadResult> {
                 && !mayWait(access, valid, entry.holder().name())) {
             QueryResult denied = new QueryResult.Denied(entry.revision(), access.userOf(valid) != null);
             ReadResult denial = new ReadResult.Served(denied, served.consistency(), served.leader(), served.term());
+            if (!entry.waits() && hasAnotherToken(access, entry.holder().name())) {
+                reply.accept(denial); // A retry with that token may already be using the lock.
+                return;
+            }
             // The denial comes last, so that a retry with another token does not race with the removal.
             remove(entry.lease(), entry.holder(), () -> reply.accept(denial));
         } else {
             reply.accept(result);
         }
+    }
+
+    private boolean hasAnotherToken(Access access, Key lock) {
+        return access.tokens().entrySet().stream()
+                .anyMatch(token -> token.getValue().user().equals(user)
+                        && !token.getKey().equals(caller)
+                        && mayWait(access, token.getKey(), lock));
     }
 
     private static boolean mayWait(Access access, Credential credential, Key lock) {

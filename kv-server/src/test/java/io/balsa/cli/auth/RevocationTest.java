@@ -283,6 +283,30 @@ final class RevocationTest {
         }
     }
 
+    @Test
+    void aWaiterThatRotatedItsTokenKeepsTheLock() throws Exception {
+        restart(true);
+        String old = user("ann", "--grant lock:job");
+        String rotated = json(request(OPERATOR, "POST /v1/users/ann/tokens", ""))
+                .path("token")
+                .asText();
+        long held =
+                json(request(OPERATOR, "POST /v1/locks/job", TTL)).path("fence").asLong();
+        long entry = json(request(old, "POST /v1/locks/job?queue", TTL))
+                .path("lease")
+                .asLong();
+        String poll = "GET /v1/locks/job?wait=60s&place=" + entry;
+        var stale = startWait(request(old, poll, ""), 1);
+
+        balsa("token delete " + Tokens.id(Tokens.credential(old)));
+        balsa("lease revoke " + held);
+
+        assertThat(stale.get()).isEqualTo(401);
+        assertThat(status(rotated, poll, "")).isEqualTo(200);
+        assertThat(status(rotated, "POST /v1/leases/" + entry + "/keepalive", ""))
+                .isEqualTo(200);
+    }
+
     /** Returns the future status of a request, once the server holds this many lock waits. */
     private Future<Integer> startWait(HttpRequest.Builder request, int waits) {
         var response = http.sendAsync(request.build(), BodyHandlers.discarding());
