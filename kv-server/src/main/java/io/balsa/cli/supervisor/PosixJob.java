@@ -81,13 +81,14 @@ final class PosixJob implements Job {
             groups.add(pid);
             control.moved(groupLeader, pid);
         }
-        if (System.nanoTime() - scannedAt > scanNanos
-                || groups.alive(withDaemons).isEmpty()) {
+        // A process may be moving to a new group, so the job has ended only if a scan finds none.
+        boolean seemsEnded = groups.alive(withDaemons).isEmpty();
+        if (seemsEnded || System.nanoTime() - scannedAt > scanNanos) {
             groups.scan(watchdog.pid());
             scannedAt = System.nanoTime();
             scanNanos = Math.min(2 * scanNanos, SCAN_NANOS_MAX);
         }
-        return exitCode.isEmpty() || !groups.alive(withDaemons).isEmpty();
+        return exitCode.isEmpty() || !seemsEnded || !groups.alive(withDaemons).isEmpty();
     }
 
     private void reap() throws InterruptedException {
