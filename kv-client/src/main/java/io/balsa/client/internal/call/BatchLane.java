@@ -38,6 +38,9 @@ public final class BatchLane {
 
     private static final int RENEWAL_REQUESTS_MAX = 32;
 
+    /** A slow renewal stays open, and must not block its own retry. */
+    private static final Duration RENEWAL_REQUEST_MAX = Duration.ofMillis(250);
+
     private final Endpoint endpoint;
     private final BatchEntry.Queue queue;
     private final BatchingSender.Opener transport;
@@ -143,9 +146,13 @@ public final class BatchLane {
             exchange.end(reply, failure);
         });
         if (slot != null) {
-            slot.endsWithin(REQUEST_MAX);
+            slot.endsWithin(slotTime());
         }
         request.start();
+    }
+
+    private Duration slotTime() {
+        return queue == BatchEntry.Queue.RENEWALS ? RENEWAL_REQUEST_MAX : REQUEST_MAX;
     }
 
     private void requestEnded() {
@@ -216,7 +223,7 @@ public final class BatchLane {
                 }
             }
             var unused = opened.reply().whenComplete(this::answered);
-            slot.endsWithin(REQUEST_MAX);
+            slot.endsWithin(slotTime());
             opened.start();
         }
 
