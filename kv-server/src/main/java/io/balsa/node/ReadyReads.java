@@ -34,6 +34,9 @@ final class ReadyReads {
     /** Whether the first queued scan has begun. */
     private boolean scanning;
 
+    /** The entries that a scan has delayed are applied before the next scan begins. */
+    private long delayedIndex;
+
     ReadyReads(Raft raft, KvStateMachine stateMachine, Observer observer, TurnBudget budget) {
         this.raft = raft;
         this.stateMachine = stateMachine;
@@ -47,7 +50,8 @@ final class ReadyReads {
 
     /** Whether another turn would serve more. */
     boolean hasWork() {
-        return size() > 0 && budget.allowsReads();
+        boolean hasScan = !scans.queue.isEmpty() && stateMachine.lastApplied() >= delayedIndex;
+        return scanning || ((hasScan || !points.queue.isEmpty()) && budget.allowsReads());
     }
 
     /** Whether a scan spans turns now. Applying an entry would restart it. */
@@ -84,13 +88,15 @@ final class ReadyReads {
             }
             if (scanning && lane == scans) {
                 scanning = false;
-                return; // Entries are applied before the next scan begins.
+                delayedIndex = raft.commitIndex();
             }
         }
     }
 
     private boolean isOpen(Lane lane) {
-        return hasMemory && lane.turnWork < budget.work() && !stateMachine.isApplying();
+        boolean mayRun =
+                lane == points ? hasMemory : scanning || (hasMemory && stateMachine.lastApplied() >= delayedIndex);
+        return mayRun && lane.turnWork < budget.work() && !stateMachine.isApplying();
     }
 
     /** Returns false if the read needs another turn. */

@@ -162,6 +162,22 @@ final class TurnBudgetTest {
         assertThat(results().get(0).revision()).isGreaterThanOrEqualTo(keys);
     }
 
+    @Test
+    void entriesThatACountDelayedAreAppliedBeforeTheNextCount() {
+        fill();
+        List<Input> puts = IntStream.range(0, 50_000)
+                .mapToObj(i -> write(smallPut("k-" + i)))
+                .toList();
+        for (boolean more = loop.turn(puts); more; ) {
+            more = loop.turn(List.of());
+        }
+        long revision = machine.revision();
+        turn(Collections.nCopies(2, read(new Query.Count(ALL, 100_000), Consistency.STALE)));
+        turn(List.of());
+        run(IntStream.range(0, 7).mapToObj(i -> write(put(i))).toList());
+        assertThat(results()).extracting(QueryResult::revision).containsExactly(revision, revision + 7);
+    }
+
     private static Command smallPut(String key) {
         return new Command.Put(Key.of(key), ByteBuffer.allocate(1), Precondition.NONE, false);
     }
