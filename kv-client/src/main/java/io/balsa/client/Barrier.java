@@ -39,6 +39,8 @@ public final class Barrier {
      *     callers specified a different number of parties, {@code deadline} if the servers were unavailable,
      *     {@code interrupted} or {@code closed}
      * @throws UnknownOutcomeException if no server confirmed the withdrawal, so the other parties may still pass
+     * @throws ForbiddenException if the permission is missing. A party whose permission or token is revoked while it
+     *     waits cannot withdraw, so the other parties may count it for up to 15 more seconds
      */
     public void await(Duration wait) {
         String prefix = "barriers/" + name + "/";
