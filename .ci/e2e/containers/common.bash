@@ -11,8 +11,8 @@ await() {
   local end=$((SECONDS + $1)) what=$2
   shift 2
   until "$@" >/dev/null 2>&1; do
-    ((SECONDS < end)) || fail "not in time: $what"
-    sleep 0.2
+    ((SECONDS < end)) || fail "timed out waiting for $what"
+    sleep 1 # An attempt can cost a podman exec and a TLS handshake, which take CPU time from the servers.
   done
 }
 
