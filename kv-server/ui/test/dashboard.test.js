@@ -4,6 +4,7 @@ import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
 import { browser, fitsItsWidth, isAccessible, open } from './browser.js';
 import { ask, cluster, put, roles, until, urlOf, valueOf } from './cluster.js';
+import { checkFailedPreVote } from './failed-pre-vote.js';
 import { checkUnsavedEdits } from './unsaved-edits.js';
 
 /** The view of keys looks at its server as often. */
@@ -54,19 +55,7 @@ test('the first view says who leads, what may fail, and how leadership went', as
   await close();
 });
 
-test('a failed pre-vote does not hide when the leader was elected', async () => {
-  const { page, close } = await open('about:blank');
-  await page.route(/\/v1\/cluster\/elections\?/, async (route) => {
-    const json = await ask(follower, 'GET', '/v1/cluster/elections');
-    json.elections.unshift({ ...json.elections[0], term: json.elections[0].term + 1, leader: null });
-    await route.fulfill({ json });
-  });
-  await page.goto(`${urlOf(follower)}/ui/`);
-  await page.getByText('No winner', { exact: true }).first().waitFor();
-  await page.getByText(/^since .*, in term \d+$/).waitFor();
-  await page.unrouteAll({ behavior: 'wait' });
-  await close();
-});
+test('a failed pre-vote does not hide when the leader was elected', () => checkFailedPreVote(follower));
 
 test('the header and the tab name the cluster', async () => {
   const { page, close } = await open(`${urlOf(follower)}/ui/#locks`);
