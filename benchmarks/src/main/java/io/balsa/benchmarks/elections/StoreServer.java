@@ -2,12 +2,12 @@ package io.balsa.benchmarks.elections;
 
 import io.balsa.kv.ChangeListener;
 import io.balsa.kv.Command;
-import io.balsa.kv.codec.CommandCodec;
 import io.balsa.kv.Holder;
 import io.balsa.kv.Key;
-import io.balsa.kv.machine.KvStateMachine;
 import io.balsa.kv.Query;
 import io.balsa.kv.QueryResult;
+import io.balsa.kv.codec.CommandCodec;
+import io.balsa.kv.machine.KvStateMachine;
 import io.balsa.node.Compaction;
 import io.balsa.node.Consistency;
 import io.balsa.node.Input;

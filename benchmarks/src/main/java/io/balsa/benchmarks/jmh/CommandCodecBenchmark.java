@@ -1,8 +1,8 @@
 package io.balsa.benchmarks.jmh;
 
 import io.balsa.kv.Command;
-import io.balsa.kv.codec.CommandCodec;
 import io.balsa.kv.MalformedCommandException;
+import io.balsa.kv.codec.CommandCodec;
 import java.nio.ByteBuffer;
 import java.util.concurrent.TimeUnit;
 import org.openjdk.jmh.annotations.Benchmark;

@@ -2,8 +2,8 @@ package io.balsa.benchmarks.jmh;
 
 import io.balsa.raft.LogEntry;
 import io.balsa.raft.NodeId;
-import io.balsa.storage.log.CommitObserver;
 import io.balsa.storage.datadir.DataDirectory;
+import io.balsa.storage.log.CommitObserver;
 import io.balsa.storage.log.LmdbLog;
 import java.io.IOException;
 import java.nio.ByteBuffer;

@@ -1,8 +1,8 @@
 package io.balsa.benchmarks.jmh;
 
 import io.balsa.kv.Access;
-import io.balsa.kv.machine.KvStateMachine;
 import io.balsa.kv.Query;
+import io.balsa.kv.machine.KvStateMachine;
 import io.balsa.node.ChangeResult;
 import io.balsa.node.Consistency;
 import io.balsa.node.Node;

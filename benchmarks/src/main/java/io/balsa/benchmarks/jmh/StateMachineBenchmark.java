@@ -2,13 +2,13 @@ package io.balsa.benchmarks.jmh;
 
 import io.balsa.benchmarks.load.Keys;
 import io.balsa.kv.KeyRange;
-import io.balsa.kv.machine.KvStateMachine;
 import io.balsa.kv.Outcome;
 import io.balsa.kv.Query;
 import io.balsa.kv.QueryResult;
+import io.balsa.kv.machine.KvStateMachine;
 import io.balsa.raft.NodeId;
-import io.balsa.storage.state.CheckpointObserver;
 import io.balsa.storage.datadir.DataDirectory;
+import io.balsa.storage.state.CheckpointObserver;
 import io.balsa.storage.state.LmdbState;
 import java.io.IOException;
 import java.nio.ByteBuffer;
