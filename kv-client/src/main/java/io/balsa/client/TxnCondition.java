@@ -1,6 +1,8 @@
 package io.balsa.client;
 
+import com.fasterxml.jackson.core.JsonGenerator;
 import io.balsa.client.internal.support.JsonBytes;
+import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
 /** An immutable condition on one key in a transaction. The static methods of {@link Txn} create conditions. */
@@ -35,15 +37,16 @@ public final class TxnCondition {
         return new TxnCondition(key, "value", null, value);
     }
 
-    void writeTo(JsonBytes out) {
-        out.raw("{\"key\":");
-        out.text(key.bytes(), Integer.MAX_VALUE);
+    void writeTo(JsonGenerator out) throws IOException {
+        out.writeStartObject();
+        JsonBytes.text(out, "key", key.bytes());
         if (json == null) {
-            out.value(bytes);
+            JsonBytes.value(out, bytes);
         } else {
-            out.raw(",\"").raw(member).raw("\":").raw(json);
+            out.writeFieldName(member);
+            out.writeRawValue(json);
         }
-        out.raw("}");
+        out.writeEndObject();
     }
 
     /** {@return a human-readable description, whose format may change} */

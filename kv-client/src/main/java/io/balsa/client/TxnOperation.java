@@ -1,8 +1,10 @@
 package io.balsa.client;
 
+import com.fasterxml.jackson.core.JsonGenerator;
 import io.balsa.client.internal.protocol.Lifetime;
 import io.balsa.client.internal.support.JsonBytes;
 import io.balsa.client.internal.support.Utf8;
+import java.io.IOException;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -66,19 +68,22 @@ public final class TxnOperation {
         return lifetime == null ? List.of() : lifetime.leases();
     }
 
-    void writeTo(JsonBytes out) {
-        out.raw("{\"").raw(kind.member).raw("\":{\"key\":");
-        out.text(key.bytes(), Integer.MAX_VALUE);
+    void writeTo(JsonGenerator out) throws IOException {
+        out.writeStartObject();
+        out.writeObjectFieldStart(kind.member);
+        JsonBytes.text(out, "key", key.bytes());
         if (value != null) {
-            out.value(value);
+            JsonBytes.value(out, value);
         }
         if (lifetime != null) {
-            out.raw(",\"lease\":").raw(lifetime.value());
+            out.writeFieldName("lease");
+            out.writeNumber(lifetime.value());
         }
         if (kind == Kind.INCREMENT) {
-            out.raw(",\"by\":").raw(String.valueOf(by));
+            out.writeNumberField("by", by);
         }
-        out.raw("}}");
+        out.writeEndObject();
+        out.writeEndObject();
     }
 
     /** {@return a human-readable description, whose format may change} */

@@ -1,10 +1,11 @@
 package io.balsa.client.internal.call;
 
+import com.fasterxml.jackson.core.JsonGenerator;
 import io.balsa.client.internal.net.HttpTransport;
 import io.balsa.client.internal.net.TransportException;
 import io.balsa.client.internal.protocol.BatchEntry;
 import io.balsa.client.internal.protocol.Operation;
-import io.balsa.client.internal.support.JsonBytes;
+import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
@@ -67,7 +68,7 @@ final class BatchedExchange implements HttpTransport.Exchange {
     }
 
     /** Writes it into the request that is about to be sent; false and nothing written when it was given up. */
-    synchronized boolean writeTo(JsonBytes json) {
+    synchronized boolean writeTo(JsonGenerator json) throws IOException {
         if (givenUp) {
             return false;
         }

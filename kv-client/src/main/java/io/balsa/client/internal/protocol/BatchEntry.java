@@ -1,7 +1,9 @@
 package io.balsa.client.internal.protocol;
 
+import com.fasterxml.jackson.core.JsonGenerator;
 import io.balsa.client.Consistency;
 import io.balsa.client.internal.support.JsonBytes;
+import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Queue;
@@ -71,23 +73,22 @@ public record BatchEntry(
                 + 2 * idBytes;
     }
 
-    public void writeTo(JsonBytes json) {
+    public void writeTo(JsonGenerator out) throws IOException {
+        out.writeStartObject();
+        out.writeStringField("op", op);
         if (queue == Queue.RENEWALS) {
-            json.raw("{\"op\":\"keepalive\",\"lease\":")
-                    .raw(new String(key, StandardCharsets.US_ASCII))
-                    .raw("}");
-            return;
+            out.writeFieldName("lease");
+            out.writeNumber(new String(key, StandardCharsets.US_ASCII));
+        } else {
+            JsonBytes.text(out, "key", key);
         }
-        json.raw("{\"op\":\"").raw(op).raw("\",\"key\":");
-        json.text(key, Integer.MAX_VALUE);
         if (value != null) {
-            json.value(value);
+            JsonBytes.value(out, value);
         }
-        json.raw(condition.json());
+        out.writeRaw(condition.json());
         if (once != null) {
-            json.raw(",\"idempotencyKey\":");
-            json.text(JsonBytes.ascii(once.text), Integer.MAX_VALUE);
+            out.writeStringField("idempotencyKey", once.text);
         }
-        json.raw("}");
+        out.writeEndObject();
     }
 }
