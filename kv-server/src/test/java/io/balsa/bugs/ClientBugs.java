@@ -64,7 +64,7 @@ final class ClientBugs {
                                         "posix.libc.kill(pid, SIGKILL.intValue());"),
                                 new Bug.Patch(
                                         "cli/supervisor/PosixJob.java",
-                                        "exitCode.isEmpty() || !groups.alive(withDaemons).isEmpty()",
+                                        "exitCode.isEmpty() || !seemsEnded || !groups.alive(withDaemons).isEmpty()",
                                         "exitCode.isEmpty()"),
                                 new Bug.Patch(
                                         "cli/supervisor/PosixJob.java",
