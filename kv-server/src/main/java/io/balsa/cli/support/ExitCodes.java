@@ -44,6 +44,6 @@ public final class ExitCodes {
     }
 
     public static String oneLine(@Nullable String message) {
-        return message == null ? "unknown error" : message.replaceAll("\\R", " ");
+        return message == null ? "unknown error" : message.replaceAll("\\R|\\p{Cc}", " ");
     }
 }
