@@ -124,7 +124,13 @@ final class RaftTelemetry implements Observer, SnapshotObserver {
 
     @Override
     public void readEnded(SnapshotTransferId transfer, long index, long bytes, String reason) {
-        LOG.warn("{} stopped sending a snapshot up to {} after {} bytes: {}, {}", self, index, bytes, reason, transfer);
+        LOG.warn(
+                "{} stopped sending the snapshot at index {} after {} bytes: {} (transfer {})",
+                self,
+                index,
+                bytes,
+                reason,
+                transfer);
         metrics.snapshots().failed("sent");
     }
 
