@@ -53,7 +53,7 @@ public final class SnapshotDecoder {
         }
         int checksum = chunk.getInt();
         if (checksum != SnapshotEncoder.checksum(previousChecksum, data.duplicate())) {
-            throw new RefusedException("a chunk has an invalid checksum or is out of sequence after " + this);
+            throw new RefusedException("a chunk is corrupt or out of sequence (invalid checksum) after " + this);
         }
         if (chunk.getLong() != offset) {
             throw new RefusedException("unexpected chunk offset after " + this);

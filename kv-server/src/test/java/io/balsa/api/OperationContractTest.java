@@ -99,7 +99,7 @@ class OperationContractTest {
         assertThat(server.get("/livez").status()).isEqualTo(200);
         Answer ready = server.get("/readyz?verbose");
         assertThat(ready.status()).isEqualTo(200);
-        assertThat(ready.text()).contains("[+] n1 is the leader in term 7").endsWith("ready\n");
+        assertThat(ready.text()).contains("[+] n1 leads in term 7").endsWith("ready\n");
         server.node.refuse(Refusal.NO_LEADER, null);
         assertThat(server.get("/livez").status()).isEqualTo(200);
         assertThat(server.get("/readyz").status()).isEqualTo(503);

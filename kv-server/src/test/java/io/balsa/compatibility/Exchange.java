@@ -249,7 +249,9 @@ record Exchange(
         }
         answerHeaders.forEach((name, value) -> {
             String other = now.answerHeaders.get(name);
-            if (other == null || !(value.equals("<text>") || value.equals(other))) {
+            // The entity tag of a dashboard file is a hash of its content, which changes between releases.
+            boolean mayChange = value.equals("<text>") || (name.equals("ETag") && requestLine.startsWith("GET /ui/"));
+            if (other == null || !(mayChange || value.equals(other))) {
                 found.add("the header " + name + " was " + value + " and is " + other);
             }
         });

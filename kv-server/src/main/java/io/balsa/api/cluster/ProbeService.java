@@ -55,10 +55,7 @@ public final class ProbeService implements Service {
         StringBuilder text = new StringBuilder();
         if (verbose) {
             check(text, serves, "the Raft loop last ran " + ageMillis + " ms ago");
-            check(
-                    text,
-                    hasLeader,
-                    hasLeader ? status.leader() + " is the leader in term " + status.term() : "no leader");
+            check(text, hasLeader, hasLeader ? status.leader() + " leads in term " + status.term() : "no leader");
             check(text, caughtUp, unapplied + " committed entries are not applied yet");
             check(
                     text,
