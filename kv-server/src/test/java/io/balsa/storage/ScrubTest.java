@@ -165,7 +165,7 @@ final class ScrubTest {
         assertRefused(record + 6, "");
         assertRefused(record + 8, "");
         assertRefused(record + 8 + file.getShort(record + 6), "CRC32C");
-        assertRefused(freed + 8 + 8 + 1, "freed"); // The second byte of how many there are: fewer would be no harm.
+        assertRefused(freed + 8 + 8 + 1, "free list"); // The second byte of how many there are: fewer would be no harm.
         assertRefused(freed + 8 + 16, "page ");
         assertRefused(meta + 16 + 72 + 6, "level");
         assertRefused(meta + 16 + 72 + 32, "it counts");

@@ -14,7 +14,7 @@ class StoreRecipesTest {
 
     @Test
     void theEndOfALeaderWakesOneOfAQueueAndAllOfAHerd() {
-        assertThat(woken(Algorithm.QUEUE, "it is your turn")).isEqualTo(1);
+        assertThat(woken(Algorithm.QUEUE, "lock granted")).isEqualTo(1);
         assertThat(woken(Algorithm.HERD, StoreClient.FREE)).isEqualTo(8);
     }
 

@@ -7,7 +7,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 class WorldTest {
-    private static final int PINNED_HASH = -642500756;
+    private static final int PINNED_HASH = 1_724_723_195;
 
     @ParameterizedTest
     @EnumSource(Algorithm.class)
