@@ -7,8 +7,11 @@ final class WriteWindow {
     /** A command's bytes are flushed, sent to the followers, applied and checkpointed. */
     private static final int WORK_PER_BYTE = 4;
 
-    /** The total {@link WriteWeight} that fills the window if nothing is known about the writes: a little more than the largest batch. */
-    private static final int UNMEASURED_WEIGHT_MAX = 1_100;
+    /**
+     * The total {@link WriteWeight} that fills the window if nothing is known about the writes: just above the Java
+     * client's largest batch. Each of them may read 1 MiB, and a lease renewal waits for all of them.
+     */
+    private static final int UNMEASURED_WEIGHT_MAX = 520;
 
     /** The writes of one turn, which are in the log from after {@code previousIndex} up to {@code lastIndex}. */
     private record Group(long previousIndex, long lastIndex, long weight, long bytes, long estimate) {}
