@@ -1,6 +1,5 @@
 package io.balsa.client;
 
-import com.fasterxml.jackson.core.JsonGenerator;
 import io.balsa.client.internal.net.HttpTransport;
 import io.balsa.client.internal.protocol.AccessResponses;
 import io.balsa.client.internal.protocol.Lifetime;
@@ -10,7 +9,6 @@ import io.balsa.client.internal.protocol.Responses;
 import io.balsa.client.internal.support.JsonBytes;
 import io.balsa.client.internal.support.OneLine;
 import io.balsa.client.internal.support.Utf8;
-import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
@@ -74,20 +72,18 @@ final class AccessCalls {
                 "role",
                 "/v1/roles/",
                 Objects.requireNonNull(role, "role is null").name());
-        byte[] body = JsonBytes.object(256, json -> {
-            json.writeArrayFieldStart("grants");
-            for (Role.Grant grant : role.grants()) {
-                json.writeStartObject();
-                JsonBytes.text(json, "prefix", Utf8.encode(grant.prefix(), "prefix"));
-                strings(
-                        json,
-                        "rights",
-                        grant.rights().stream().map(AccessCalls::word).toList());
-                json.writeEndObject();
-            }
-            json.writeEndArray();
-            json.writeStringField("cluster", role.cluster() == ClusterRight.NONE ? null : word(role.cluster()));
-        });
+        JsonBytes json = new JsonBytes(256).raw("{\"grants\":[");
+        String comma = "";
+        for (Role.Grant grant : role.grants()) {
+            json.raw(comma).raw("{\"prefix\":");
+            json.text(Utf8.encode(grant.prefix(), "prefix"), Integer.MAX_VALUE);
+            json.raw(",\"rights\":")
+                    .raw(strings(grant.rights().stream().map(AccessCalls::word).toList()))
+                    .raw("}");
+            comma = ",";
+        }
+        String cluster = role.cluster() == ClusterRight.NONE ? "null" : '"' + word(role.cluster()) + '"';
+        byte[] body = json.raw("],\"cluster\":" + cluster + "}").toBytes();
         return change(
                 "put role",
                 role.name(),
@@ -101,7 +97,7 @@ final class AccessCalls {
     static Calls.Call<User> putUser(String name, List<String> roles, CallOptions options) {
         String path = path("user", "/v1/users/", name);
         Objects.requireNonNull(roles, "roles is null").forEach(role -> check("role", role));
-        byte[] body = JsonBytes.object(128, json -> strings(json, "roles", roles));
+        byte[] body = JsonBytes.ascii("{\"roles\":" + strings(roles) + "}");
         return change(
                 "put user",
                 name,
@@ -114,19 +110,16 @@ final class AccessCalls {
 
     static Calls.Call<NewToken> newToken(String user, String label, @Nullable Duration ttl, CallOptions options) {
         String path = path("user", "/v1/users/", user) + "/tokens";
-        byte[] body = JsonBytes.object(128, json -> {
-            JsonBytes.text(json, "label", Utf8.encode(Objects.requireNonNull(label, "label is null"), "label"));
-            if (ttl != null) {
-                json.writeStringField("ttl", Lifetime.text(ttl));
-            }
-        });
+        JsonBytes json = new JsonBytes(128).raw("{\"label\":");
+        json.text(Utf8.encode(Objects.requireNonNull(label, "label is null"), "label"), Integer.MAX_VALUE);
+        json.raw(ttl == null ? "}" : ",\"ttl\":\"" + Lifetime.text(ttl) + "\"}");
         boolean isPlain = label.isEmpty() && ttl == null; // Older servers accept no body.
         return change(
                 "new token",
                 user,
                 "POST",
                 path,
-                isPlain ? NO_BYTES : body,
+                isPlain ? NO_BYTES : json.toBytes(),
                 options,
                 reply -> AccessResponses.token(reply, user));
     }
@@ -189,9 +182,9 @@ final class AccessCalls {
         return name;
     }
 
-    private static void strings(JsonGenerator json, String name, List<String> words) throws IOException {
-        json.writeFieldName(name);
-        json.writeArray(words.toArray(String[]::new), 0, words.size());
+    /** Of words that need no escape. */
+    private static String strings(List<String> words) {
+        return words.isEmpty() ? "[]" : "[\"" + String.join("\",\"", words) + "\"]";
     }
 
     /** As the servers write it. */

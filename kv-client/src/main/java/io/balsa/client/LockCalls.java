@@ -48,10 +48,10 @@ final class LockCalls {
      * @param options with an idempotency key
      */
     static Calls.Call<Placed> acquire(String name, Duration ttl, String value, boolean queues, CallOptions options) {
-        byte[] body = JsonBytes.object(64 + value.length(), json -> {
-            json.writeStringField("ttl", Lifetime.text(ttl));
-            JsonBytes.text(json, "value", Utf8.encode(value, "value"));
-        });
+        JsonBytes json = new JsonBytes(64 + value.length());
+        json.raw("{\"ttl\":\"" + Lifetime.text(ttl) + "\",\"value\":");
+        json.text(Utf8.encode(value, "value"), Integer.MAX_VALUE);
+        byte[] body = json.raw("}").toBytes();
         String target = RequestTarget.lock(name)
                 .flag("queue", queues)
                 .withTimeout(options.deadline())

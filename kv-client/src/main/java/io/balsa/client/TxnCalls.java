@@ -1,6 +1,5 @@
 package io.balsa.client;
 
-import com.fasterxml.jackson.core.JsonGenerator;
 import io.balsa.client.internal.net.HttpTransport;
 import io.balsa.client.internal.protocol.Lifetime;
 import io.balsa.client.internal.protocol.Operation;
@@ -8,7 +7,6 @@ import io.balsa.client.internal.protocol.Precondition;
 import io.balsa.client.internal.protocol.RequestTarget;
 import io.balsa.client.internal.protocol.Responses;
 import io.balsa.client.internal.support.JsonBytes;
-import java.io.IOException;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -81,22 +79,19 @@ final class TxnCalls {
     }
 
     private static byte[] body(Txn txn) {
-        return JsonBytes.object(BYTES_EXPECTED, json -> {
-            json.writeArrayFieldStart("if");
-            for (TxnCondition condition : txn.conditions) {
-                condition.writeTo(json);
-            }
-            json.writeEndArray();
-            write(json, "then", txn.then);
-            write(json, "else", txn.otherwise);
-        });
+        JsonBytes json = new JsonBytes(BYTES_EXPECTED);
+        json.raw("{\"if\":[");
+        for (int i = 0; i < txn.conditions.size(); i++) {
+            txn.conditions.get(i).writeTo(i == 0 ? json : json.raw(","));
+        }
+        write(json.raw("],\"then\":["), txn.then);
+        write(json.raw("],\"else\":["), txn.otherwise);
+        return json.raw("]}").toBytes();
     }
 
-    private static void write(JsonGenerator json, String name, List<TxnOperation> operations) throws IOException {
-        json.writeArrayFieldStart(name);
-        for (TxnOperation operation : operations) {
-            operation.writeTo(json);
+    private static void write(JsonBytes json, List<TxnOperation> operations) {
+        for (int i = 0; i < operations.size(); i++) {
+            operations.get(i).writeTo(i == 0 ? json : json.raw(","));
         }
-        json.writeEndArray();
     }
 }

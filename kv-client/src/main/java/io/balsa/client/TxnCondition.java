@@ -1,8 +1,6 @@
 package io.balsa.client;
 
-import com.fasterxml.jackson.core.JsonGenerator;
 import io.balsa.client.internal.support.JsonBytes;
-import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
 /** An immutable condition on one key in a transaction. The static methods of {@link Txn} create conditions. */
@@ -37,16 +35,15 @@ public final class TxnCondition {
         return new TxnCondition(key, "value", null, value);
     }
 
-    void writeTo(JsonGenerator out) throws IOException {
-        out.writeStartObject();
-        JsonBytes.text(out, "key", key.bytes());
+    void writeTo(JsonBytes out) {
+        out.raw("{\"key\":");
+        out.text(key.bytes(), Integer.MAX_VALUE);
         if (json == null) {
-            JsonBytes.value(out, bytes);
+            out.value(bytes);
         } else {
-            out.writeFieldName(member);
-            out.writeRawValue(json);
+            out.raw(",\"").raw(member).raw("\":").raw(json);
         }
-        out.writeEndObject();
+        out.raw("}");
     }
 
     /** {@return a human-readable description, whose format may change} */

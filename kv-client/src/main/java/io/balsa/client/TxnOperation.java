@@ -1,10 +1,8 @@
 package io.balsa.client;
 
-import com.fasterxml.jackson.core.JsonGenerator;
 import io.balsa.client.internal.protocol.Lifetime;
 import io.balsa.client.internal.support.JsonBytes;
 import io.balsa.client.internal.support.Utf8;
-import java.io.IOException;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -68,22 +66,19 @@ public final class TxnOperation {
         return lifetime == null ? List.of() : lifetime.leases();
     }
 
-    void writeTo(JsonGenerator out) throws IOException {
-        out.writeStartObject();
-        out.writeObjectFieldStart(kind.member);
-        JsonBytes.text(out, "key", key.bytes());
+    void writeTo(JsonBytes out) {
+        out.raw("{\"").raw(kind.member).raw("\":{\"key\":");
+        out.text(key.bytes(), Integer.MAX_VALUE);
         if (value != null) {
-            JsonBytes.value(out, value);
+            out.value(value);
         }
         if (lifetime != null) {
-            out.writeFieldName("lease");
-            out.writeNumber(lifetime.value());
+            out.raw(",\"lease\":").raw(lifetime.value());
         }
         if (kind == Kind.INCREMENT) {
-            out.writeNumberField("by", by);
+            out.raw(",\"by\":").raw(String.valueOf(by));
         }
-        out.writeEndObject();
-        out.writeEndObject();
+        out.raw("}}");
     }
 
     /** {@return a human-readable description, whose format may change} */

@@ -65,8 +65,9 @@ final class AccessTest {
         assertThat(access.putRole(role.with("", Right.LOCK).with(ClusterRight.VIEW)))
                 .isEqualTo(role);
         assertThat(asked())
-                .isEqualTo("PUT /v1/roles/app {\"grants\":[{\"prefix\":\"a\\n\\\"\",\"rights\":[\"read\",\"write\"]},"
-                        + "{\"prefix\":\"\",\"rights\":[\"lock\"]}],\"cluster\":\"view\"}");
+                .isEqualTo(
+                        "PUT /v1/roles/app {\"grants\":[{\"prefix\":\"a\\u000a\\\"\",\"rights\":[\"read\",\"write\"]},"
+                                + "{\"prefix\":\"\",\"rights\":[\"lock\"]}],\"cluster\":\"view\"}");
         access.putRole(Role.named("."));
         assertThat(asked()).isEqualTo("PUT /v1/roles/%2E {\"grants\":[],\"cluster\":null}");
         answer("{\"items\":[" + ROLE + "]}");

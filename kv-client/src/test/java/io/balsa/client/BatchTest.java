@@ -41,7 +41,7 @@ final class BatchTest extends BatchFixture {
         assertThat(server.seen().get(1).body())
                 .isEqualTo(
                         "{\"operations\":["
-                                + "{\"op\":\"put\",\"key\":\"k/1\",\"value\":\"say \\\"hi\\\"\\n\\\\ ü\"},"
+                                + "{\"op\":\"put\",\"key\":\"k/1\",\"value\":\"say \\\"hi\\\"\\u000a\\\\ ü\"},"
                                 + "{\"op\":\"put\",\"key\":\"k2\",\"value\":\"Yf8A\",\"encoding\":\"base64\"},"
                                 + "{\"op\":\"put\",\"key\":\"k3\",\"value\":\"\",\"ifNoneMatch\":\"*\"},"
                                 + "{\"op\":\"put\",\"key\":\"k4\",\"value\":\"v\",\"ifMatch\":\"*\"},"

@@ -56,7 +56,7 @@ final class TxnTest {
         assertThat(request.body())
                 .isEqualTo("{\"if\":[{\"key\":\"a\",\"modRevision\":57},{\"key\":\"b\",\"exists\":false},"
                         + "{\"key\":\"c\",\"exists\":true},{\"key\":\"d\",\"createRevision\":3},{\"key\":\"e\",\"version\":4}],"
-                        + "\"then\":[{\"put\":{\"key\":\"a\",\"value\":\"x\\n\\\"é\\\"\"}},{\"delete\":{\"key\":\"b\"}},"
+                        + "\"then\":[{\"put\":{\"key\":\"a\",\"value\":\"x\\u000a\\\"é\\\"\"}},{\"delete\":{\"key\":\"b\"}},"
                         + "{\"incr\":{\"key\":\"n\",\"by\":-1}},"
                         + "{\"put\":{\"key\":\"raw\",\"value\":\"/wA=\",\"encoding\":\"base64\"}}],"
                         + "\"else\":[{\"get\":{\"key\":\"a\"}}]}");

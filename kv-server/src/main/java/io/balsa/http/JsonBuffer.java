@@ -1,116 +1,99 @@
 package io.balsa.http;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonFactoryBuilder;
-import com.fasterxml.jackson.core.JsonGenerator;
-import com.fasterxml.jackson.core.io.SerializedString;
-import com.fasterxml.jackson.core.json.JsonWriteFeature;
 import io.balsa.client.internal.support.Utf8;
 import io.vertx.core.buffer.Buffer;
-import java.io.ByteArrayOutputStream;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+import java.util.Base64;
 import org.jspecify.annotations.Nullable;
 
-/** Writes one JSON document after another into a reusable buffer with Jackson's generator. Owned by one event loop. */
+/**
+ * Writes JSON text straight into bytes that are used again for the next answer: a value goes from its bytes to the
+ * answer's without a tree or a String between. Owned by one event loop.
+ */
 public final class JsonBuffer {
     private static final int KEPT_BYTES_MAX = 64 << 10;
-    private static final JsonFactory FACTORY = new JsonFactoryBuilder()
-            .rootValueSeparator((String) null)
-            .disable(JsonWriteFeature.WRITE_HEX_UPPER_CASE)
-            .build();
+    private static final byte[] HEX = "0123456789abcdef".getBytes(StandardCharsets.US_ASCII);
 
-    private Bytes bytes = new Bytes();
-    private JsonGenerator json = generator(bytes);
+    private byte[] bytes = new byte[1024];
+    private int length;
+    /** A comma is due before the next field or element. */
+    private boolean comma;
 
-    /** Whether the generator holds no part of a document, so that it can be reused. */
-    private boolean reusable = true;
-
-    private static final class Bytes extends ByteArrayOutputStream {
-        byte[] array() {
-            return buf;
-        }
-    }
-
-    private interface Step {
-        void run() throws IOException;
-    }
-
-    private static JsonGenerator generator(Bytes bytes) {
-        try {
-            return FACTORY.createGenerator(bytes);
-        } catch (IOException impossible) {
-            throw new UncheckedIOException(impossible);
-        }
-    }
-
-    /** Starts the next document, even if the previous one is incomplete. */
+    /** Starts the next document. */
     public JsonBuffer clear() {
-        if (!reusable || capacityBytes() > KEPT_BYTES_MAX) {
-            bytes = new Bytes();
-            json = generator(bytes);
-            reusable = true;
+        if (bytes.length > KEPT_BYTES_MAX) {
+            bytes = new byte[1024];
         }
-        bytes.reset();
+        length = 0;
+        comma = false;
         return this;
     }
 
+    /** What it has allocated. */
     int capacityBytes() {
-        return bytes.array().length;
+        return bytes.length;
     }
 
-    /** Returns a copy of the document, which is one line, between two ASCII strings. */
+    /** A copy of the document, which is one line, between two texts of ASCII. */
     public ByteBuffer between(String before, String after) {
-        flush();
-        ByteBuffer copy = ByteBuffer.allocate(before.length() + bytes.size() + after.length());
-        copy.put(before.getBytes(StandardCharsets.US_ASCII)).put(bytes.array(), 0, bytes.size());
+        ByteBuffer copy = ByteBuffer.allocate(before.length() + length + after.length());
+        copy.put(before.getBytes(StandardCharsets.US_ASCII)).put(bytes, 0, length);
         return copy.put(after.getBytes(StandardCharsets.US_ASCII)).flip();
     }
 
-    /** Returns a copy of the document with a trailing newline. */
+    /** A copy of the document, with a line's end for the terminal. */
     Buffer toBuffer() {
-        flush();
-        return Buffer.buffer(bytes.size() + 1)
-                .appendBytes(bytes.array(), 0, bytes.size())
-                .appendByte((byte) '\n');
+        put('\n');
+        return Buffer.buffer(length).appendBytes(bytes, 0, length);
     }
 
     public void beginObject() {
-        write(() -> json.writeStartObject());
-    }
-
-    public void beginObject(String name) {
-        write(() -> json.writeObjectFieldStart(name));
+        separate();
+        put('{');
+        comma = false;
     }
 
     public void endObject() {
-        write(() -> json.writeEndObject());
+        put('}');
+        comma = true;
     }
 
     public void beginArray(String name) {
-        write(() -> json.writeArrayFieldStart(name));
+        name(name);
+        put('[');
+        comma = false;
     }
 
     public void endArray() {
-        write(() -> json.writeEndArray());
+        put(']');
+        comma = true;
+    }
+
+    /** An object as the value of a field. */
+    public void beginObject(String name) {
+        name(name);
+        put('{');
+        comma = false;
     }
 
     public void field(String name, long value) {
-        write(() -> json.writeNumberField(name, value));
+        name(name);
+        number(value);
     }
 
     public void field(String name, boolean value) {
-        write(() -> json.writeBooleanField(name, value));
+        name(name);
+        ascii(value ? "true" : "false");
     }
 
     public void field(String name, String value) {
         name(name);
-        textElement(value);
+        text(value);
     }
 
-    /** Writes {@code value} as a string, or null. */
+    /** Text, or null. */
     public void nullable(String name, @Nullable Object value) {
         if (value == null) {
             nullField(name);
@@ -120,73 +103,175 @@ public final class JsonBuffer {
     }
 
     public void nullField(String name) {
-        write(() -> json.writeNullField(name));
+        name(name);
+        ascii("null");
     }
 
+    /** An element of an array. */
     public void nullElement() {
-        write(() -> json.writeNull());
+        separate();
+        ascii("null");
+        comma = true;
     }
 
+    /** A field whose value is the UTF-8 text in {@code value}; what is not UTF-8 in it is replaced. */
     public void textField(String name, byte[] value) {
         name(name);
-        textElement(value);
-    }
-
-    public void textElement(String value) {
-        utf8(value.getBytes(StandardCharsets.UTF_8));
-    }
-
-    /** Writes UTF-8 text, replacing malformed sequences. */
-    public void textElement(byte[] value) {
-        if (Utf8.isValid(value)) {
-            utf8(value);
-        } else {
-            textElement(new String(value, StandardCharsets.UTF_8));
+        if (!tryText(value, 0, value.length)) {
+            text(new String(value, StandardCharsets.UTF_8));
         }
     }
 
+    /** An element of an array. */
+    public void textElement(String value) {
+        textElement(value.getBytes(StandardCharsets.UTF_8));
+    }
+
+    /** The same, otherwise as {@link #textField}. */
+    public void textElement(byte[] value) {
+        separate();
+        if (!tryText(value, 0, value.length)) {
+            text(new String(value, StandardCharsets.UTF_8));
+        }
+        comma = true;
+    }
+
+    /** An element of an array. */
     public void element(long value) {
-        write(() -> json.writeNumber(value));
+        separate();
+        number(value);
+        comma = true;
     }
 
-    /** Writes an array element that is already JSON. */
-    public void element(byte[] document) {
-        write(() -> json.writeRawValue(new SerializedString(new String(document, StandardCharsets.UTF_8))));
+    /** An element of an array that is JSON already, as {@link #between} gives it. */
+    public void element(byte[] json) {
+        separate();
+        raw(json);
+        comma = true;
     }
 
-    /** Writes the fields {@code value} and {@code encoding}: text if the bytes are UTF-8, otherwise base64. */
+    /** The two fields {@code value} and {@code encoding}: text when the bytes are UTF-8, else base64. */
     public void valueFields(ByteBuffer value) {
         byte[] source = new byte[value.remaining()];
         value.get(value.position(), source);
-        boolean isText = Utf8.isValid(source);
         name("value");
-        if (isText) {
-            utf8(source);
-        } else {
-            write(() -> json.writeBinary(source));
+        boolean isText = tryText(source, 0, source.length);
+        if (!isText) {
+            put('"');
+            raw(Base64.getEncoder().encode(source));
+            put('"');
         }
-        write(() -> json.writeStringField("encoding", isText ? "utf8" : "base64"));
+        field("encoding", isText ? "utf8" : "base64");
     }
 
     private void name(String name) {
-        write(() -> json.writeFieldName(name));
+        separate();
+        put('"');
+        ascii(name);
+        put('"');
+        put(':');
+        comma = true;
     }
 
-    private void utf8(byte[] text) {
-        write(() -> json.writeUTF8String(text, 0, text.length));
+    private void separate() {
+        if (comma) {
+            put(',');
+        }
     }
 
-    private void flush() {
-        write(json::flush);
-        reusable = json.getOutputContext().inRoot();
+    private void text(String value) {
+        byte[] utf8 = value.getBytes(StandardCharsets.UTF_8);
+        boolean wellFormed = tryText(utf8, 0, utf8.length);
+        assert wellFormed;
     }
 
-    private void write(Step step) {
-        reusable = false;
-        try {
-            step.run();
-        } catch (IOException malformed) {
-            throw new UncheckedIOException(malformed);
+    private void number(long value) {
+        if (value < 0 || value > Integer.MAX_VALUE) {
+            ascii(Long.toString(value));
+            return;
+        }
+        int digits = 1;
+        for (long power = 10; value >= power; power *= 10) {
+            digits++;
+        }
+        reserve(digits);
+        int rest = (int) value;
+        for (int at = length + digits - 1; at >= length; at--) {
+            bytes[at] = (byte) ('0' + rest % 10);
+            rest /= 10;
+        }
+        length += digits;
+    }
+
+    /** Writes a string, or nothing and answers false when the bytes are not UTF-8. */
+    private boolean tryText(byte[] source, int from, int to) {
+        int begin = length;
+        reserve(to - from + 2);
+        bytes[length++] = '"';
+        int at = from;
+        int copied = from;
+        while (at < to) {
+            byte b = source[at];
+            if (b >= 0x20 && b != '"' && b != '\\') {
+                at++;
+            } else if (b < 0) {
+                int size = Utf8.sequence(source, at, to);
+                if (size == 0) {
+                    length = begin;
+                    return false;
+                }
+                at += size;
+            } else {
+                copy(source, copied, at);
+                escape(b);
+                copied = ++at;
+            }
+        }
+        copy(source, copied, to);
+        put('"');
+        return true;
+    }
+
+    private void escape(byte b) {
+        put('\\');
+        switch (b) {
+            case '"', '\\' -> put((char) b);
+            case '\n' -> put('n');
+            case '\r' -> put('r');
+            case '\t' -> put('t');
+            default -> {
+                ascii("u00");
+                put((char) HEX[b >> 4]);
+                put((char) HEX[b & 15]);
+            }
+        }
+    }
+
+    private void copy(byte[] source, int from, int to) {
+        reserve(to - from);
+        System.arraycopy(source, from, bytes, length, to - from);
+        length += to - from;
+    }
+
+    private void raw(byte[] source) {
+        copy(source, 0, source.length);
+    }
+
+    private void ascii(String text) {
+        reserve(text.length());
+        for (int i = 0; i < text.length(); i++) {
+            bytes[length++] = (byte) text.charAt(i);
+        }
+    }
+
+    private void put(char ascii) {
+        reserve(1);
+        bytes[length++] = (byte) ascii;
+    }
+
+    private void reserve(int more) {
+        if (bytes.length - length < more) {
+            bytes = Arrays.copyOf(bytes, Math.max(bytes.length * 2, length + more));
         }
     }
 }

@@ -113,21 +113,6 @@ class JsonBufferTest {
     }
 
     @Test
-    void anAbandonedDocumentLeavesNothingBehind() {
-        json.beginObject();
-        json.beginArray("abandoned");
-        for (int i = 0; i < 2; i++) {
-            json.clear().beginObject();
-            json.beginArray("a");
-            json.element("{\"b\":\"😀\"}".getBytes(StandardCharsets.UTF_8));
-            json.textElement("😀");
-            json.endArray();
-            json.endObject();
-            assertThat(json.toBuffer().toString()).isEqualTo("{\"a\":[{\"b\":\"😀\"},\"😀\"]}\n");
-        }
-    }
-
-    @Test
     void aValueBeginsAtItsBuffersPosition() {
         ByteBuffer value = ByteBuffer.wrap("before|a b c|after".getBytes(StandardCharsets.UTF_8))
                 .position(7)

@@ -51,7 +51,7 @@ final class AccessCommandsTest {
                         app   view     lock        (all)
                         """);
         assertThat(terminal.seen())
-                .contains("PUT /v1/roles/app {\"grants\":[{\"prefix\":\"a\\n/\",\"rights\":[\"read\",\"write\"]},"
+                .contains("PUT /v1/roles/app {\"grants\":[{\"prefix\":\"a\\u000a/\",\"rights\":[\"read\",\"write\"]},"
                         + "{\"prefix\":\"\",\"rights\":[\"lock\"]}],\"cluster\":\"view\"}");
         terminal.clear();
         terminal.answer(200, "{\"items\":[" + role + ",{\"name\":\"none\",\"grants\":[],\"cluster\":null}]}");

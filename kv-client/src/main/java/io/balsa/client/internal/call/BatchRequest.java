@@ -57,18 +57,21 @@ final class BatchRequest {
         for (BatchedExchange operation : operations) {
             bytesMax += operation.form.bytesMax() + 1;
         }
-        byte[] body = JsonBytes.object((int) Math.min(bytesMax, 2L * BatchLane.BYTES_MAX), json -> {
-            json.writeArrayFieldStart("operations");
-            for (BatchedExchange operation : operations) {
-                if (operation.writeTo(json)) {
-                    written.add(operation);
-                }
+        JsonBytes json = new JsonBytes((int) Math.min(bytesMax, 2L * BatchLane.BYTES_MAX));
+        json.raw("{\"operations\":[");
+        for (BatchedExchange operation : operations) {
+            if (!written.isEmpty()) {
+                json.raw(",");
             }
-            json.writeEndArray();
-        });
+            if (operation.writeTo(json)) {
+                written.add(operation);
+            } else if (!written.isEmpty()) {
+                json.dropLast();
+            }
+        }
         if (written.isEmpty()) {
             throw new CancellationException("cancelled before it was sent");
         }
-        return body;
+        return json.raw("]}").toBytes();
     }
 }

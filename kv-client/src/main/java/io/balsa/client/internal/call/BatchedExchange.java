@@ -1,11 +1,10 @@
 package io.balsa.client.internal.call;
 
-import com.fasterxml.jackson.core.JsonGenerator;
 import io.balsa.client.internal.net.HttpTransport;
 import io.balsa.client.internal.net.TransportException;
 import io.balsa.client.internal.protocol.BatchEntry;
 import io.balsa.client.internal.protocol.Operation;
-import java.io.IOException;
+import io.balsa.client.internal.support.JsonBytes;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
@@ -68,7 +67,7 @@ final class BatchedExchange implements HttpTransport.Exchange {
     }
 
     /** Writes it into the request that is about to be sent; false and nothing written when it was given up. */
-    synchronized boolean writeTo(JsonGenerator json) throws IOException {
+    synchronized boolean writeTo(JsonBytes json) {
         if (givenUp) {
             return false;
         }

@@ -1,9 +1,7 @@
 package io.balsa.client.internal.protocol;
 
-import com.fasterxml.jackson.core.JsonGenerator;
 import io.balsa.client.Consistency;
 import io.balsa.client.internal.support.JsonBytes;
-import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Queue;
@@ -73,22 +71,23 @@ public record BatchEntry(
                 + 2 * idBytes;
     }
 
-    public void writeTo(JsonGenerator out) throws IOException {
-        out.writeStartObject();
-        out.writeStringField("op", op);
+    public void writeTo(JsonBytes json) {
         if (queue == Queue.RENEWALS) {
-            out.writeFieldName("lease");
-            out.writeNumber(new String(key, StandardCharsets.US_ASCII));
-        } else {
-            JsonBytes.text(out, "key", key);
+            json.raw("{\"op\":\"keepalive\",\"lease\":")
+                    .raw(new String(key, StandardCharsets.US_ASCII))
+                    .raw("}");
+            return;
         }
+        json.raw("{\"op\":\"").raw(op).raw("\",\"key\":");
+        json.text(key, Integer.MAX_VALUE);
         if (value != null) {
-            JsonBytes.value(out, value);
+            json.value(value);
         }
-        out.writeRaw(condition.json());
+        json.raw(condition.json());
         if (once != null) {
-            out.writeStringField("idempotencyKey", once.text);
+            json.raw(",\"idempotencyKey\":");
+            json.text(JsonBytes.ascii(once.text), Integer.MAX_VALUE);
         }
-        out.writeEndObject();
+        json.raw("}");
     }
 }

@@ -1,71 +1,127 @@
 package io.balsa.client.internal.support;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonGenerator;
-import java.io.ByteArrayOutputStream;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+import java.util.Base64;
 
-/** Writes JSON request bodies with Jackson's generator. */
+/** Writes JSON into a byte array. Confined to one thread. */
 public final class JsonBytes {
-    /** A value is sent as readable text unless that takes this many bytes more than base64. */
+    /** By so much a value may be longer as text than as base64, for whoever reads along. */
     public static final int TEXT_BYTES_MORE = 64;
 
-    private static final JsonFactory FACTORY = new JsonFactory();
+    private static final byte[] HEX = ascii("0123456789abcdef");
 
-    /** Writes the fields of an object. */
-    public interface Fields {
-        void writeTo(JsonGenerator json) throws IOException;
-    }
+    private byte[] bytes;
+    private int length;
 
-    private JsonBytes() {}
-
-    public static byte[] object(int bytesExpected, Fields fields) {
-        ByteArrayOutputStream bytes = new ByteArrayOutputStream(bytesExpected);
-        try (JsonGenerator json = FACTORY.createGenerator(bytes)) {
-            json.writeStartObject();
-            fields.writeTo(json);
-            json.writeEndObject();
-        } catch (IOException impossible) {
-            throw new UncheckedIOException(impossible);
-        }
-        return bytes.toByteArray();
+    public JsonBytes(int bytesExpected) {
+        bytes = new byte[bytesExpected];
     }
 
     public static byte[] ascii(String text) {
         return text.getBytes(StandardCharsets.US_ASCII);
     }
 
+    /** Of so many bytes as base64. */
     public static int base64Length(int length) {
         return (int) Math.min(Integer.MAX_VALUE / 2, (length + 2L) / 3 * 4);
     }
 
-    /** Writes a string field. The bytes must be valid UTF-8. */
-    public static void text(JsonGenerator json, String name, byte[] utf8) throws IOException {
-        json.writeFieldName(name);
-        json.writeUTF8String(utf8, 0, utf8.length);
+    /** ASCII text as it is. */
+    @SuppressWarnings("deprecation") // It copies the low bytes, which is what ASCII is.
+    public JsonBytes raw(String ascii) {
+        reserve(ascii.length());
+        ascii.getBytes(0, ascii.length(), bytes, length);
+        length += ascii.length();
+        return this;
     }
 
-    /** Writes the field {@code value}, and {@code encoding} if the value is sent as base64. */
-    public static void value(JsonGenerator json, byte[] value) throws IOException {
-        if (Utf8.isValid(value) && escapedLengthMax(value) <= base64Length(value.length) + TEXT_BYTES_MORE) {
-            text(json, "value", value);
-        } else {
-            json.writeBinaryField("value", value);
-            json.writeStringField("encoding", "base64");
-        }
-    }
-
-    private static long escapedLengthMax(byte[] utf8) {
-        long length = utf8.length;
-        for (byte b : utf8) {
-            if (b == '"' || b == '\\') {
-                length++;
-            } else if ((b & 0xff) < ' ') {
-                length += 5;
+    /**
+     * A string of this text in UTF-8. False, and nothing written, when it is not UTF-8 or would take more than
+     * {@code bytesMax} between its quotes.
+     */
+    public boolean text(byte[] utf8, int bytesMax) {
+        int begin = length;
+        reserve(utf8.length + 2);
+        put('"');
+        int copied = 0;
+        int at = 0;
+        while (at < utf8.length) {
+            byte b = utf8[at];
+            if (b >= ' ' && b != '"' && b != '\\') {
+                at++;
+            } else if (b < 0) {
+                int size = Utf8.sequence(utf8, at, utf8.length);
+                if (size == 0) {
+                    length = begin;
+                    return false;
+                }
+                at += size;
+            } else {
+                copy(utf8, copied, at);
+                escape(b);
+                copied = ++at;
             }
         }
-        return length;
+        copy(utf8, copied, at);
+        if (length - begin - 1 > bytesMax) {
+            length = begin;
+            return false;
+        }
+        put('"');
+        return true;
+    }
+
+    /** A member {@code value}, as text if it is UTF-8 and not much longer that way, else as base64 with a member that says so. */
+    public void value(byte[] value) {
+        raw(",\"value\":");
+        if (!text(value, base64Length(value.length) + TEXT_BYTES_MORE)) {
+            base64(value);
+            raw(",\"encoding\":\"base64\"");
+        }
+    }
+
+    private void base64(byte[] value) {
+        put('"');
+        byte[] encoded = Base64.getEncoder().encode(value);
+        copy(encoded, 0, encoded.length);
+        put('"');
+    }
+
+    /** Takes the last byte back. */
+    public void dropLast() {
+        length--;
+    }
+
+    public byte[] toBytes() {
+        return Arrays.copyOf(bytes, length);
+    }
+
+    private void escape(byte b) {
+        put('\\');
+        if (b == '"' || b == '\\') {
+            put((char) b);
+        } else {
+            raw("u00");
+            put((char) HEX[b >> 4]);
+            put((char) HEX[b & 0xf]);
+        }
+    }
+
+    private void copy(byte[] source, int from, int to) {
+        reserve(to - from);
+        System.arraycopy(source, from, bytes, length, to - from);
+        length += to - from;
+    }
+
+    private void put(char ascii) {
+        reserve(1);
+        bytes[length++] = (byte) ascii;
+    }
+
+    private void reserve(int more) {
+        if (bytes.length - length < more) {
+            bytes = Arrays.copyOf(bytes, Math.max(2 * bytes.length, length + more));
+        }
     }
 }
