@@ -2,7 +2,10 @@ package io.balsa.http;
 
 import io.balsa.client.internal.support.Utf8;
 import io.vertx.core.buffer.Buffer;
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
 import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.Base64;
@@ -13,6 +16,8 @@ import org.jspecify.annotations.Nullable;
  * answer's without a tree or a String between. Owned by one event loop.
  */
 public final class JsonBuffer {
+    private static final VarHandle LONGS = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.nativeOrder());
+    private static final long EACH_BYTE = 0x0101_0101_0101_0101L;
     private static final int KEPT_BYTES_MAX = 64 << 10;
     private static final byte[] HEX = "0123456789abcdef".getBytes(StandardCharsets.US_ASCII);
 
@@ -214,6 +219,9 @@ public final class JsonBuffer {
             byte b = source[at];
             if (b >= 0x20 && b != '"' && b != '\\') {
                 at++;
+                while (at + Long.BYTES <= to && isPlainAscii((long) LONGS.get(source, at))) {
+                    at += Long.BYTES;
+                }
             } else if (b < 0) {
                 int size = Utf8.sequence(source, at, to);
                 if (size == 0) {
@@ -230,6 +238,14 @@ public final class JsonBuffer {
         copy(source, copied, to);
         put('"');
         return true;
+    }
+
+    /** Whether all eight bytes are ASCII and need no escape. Each subtraction sets a top bit only if a byte is too small. */
+    private static boolean isPlainAscii(long eight) {
+        long control = eight - EACH_BYTE * 0x20;
+        long quote = (eight ^ (EACH_BYTE * '"')) - EACH_BYTE;
+        long backslash = (eight ^ (EACH_BYTE * '\\')) - EACH_BYTE;
+        return ((eight | control | quote | backslash) & (EACH_BYTE << 7)) == 0;
     }
 
     private void escape(byte b) {

@@ -142,4 +142,23 @@ class JsonBufferTest {
             assertThat(read.path("bytes").asText()).isEqualTo("\"\n");
         }
     }
+
+    @Test
+    void everyByteAtEveryPositionOfALongTextIsEscapedOrReplaced() throws Exception {
+        ObjectMapper mapper = new ObjectMapper();
+        for (int value = 0; value < 256; value++) {
+            for (int position = 0; position < 20; position++) {
+                byte[] text = "x".repeat(20).getBytes(StandardCharsets.UTF_8);
+                text[position] = (byte) value;
+                JsonBuffer buffer = new JsonBuffer();
+                buffer.textElement(text);
+                assertThat(mapper.readValue(
+                                StandardCharsets.UTF_8
+                                        .decode(buffer.between("", ""))
+                                        .toString(),
+                                String.class))
+                        .isEqualTo(new String(text, StandardCharsets.UTF_8));
+            }
+        }
+    }
 }
