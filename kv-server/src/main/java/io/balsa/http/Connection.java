@@ -102,12 +102,29 @@ final class Connection extends ChannelInboundHandlerAdapter {
 
     private void takeOrKeep(HttpObject object) {
         Dispatcher other = object instanceof HttpRequest request ? betterFor(request) : null;
-        if (other != null || !take(object)) {
+        if (other != null || (object instanceof HttpRequest request && pauses(request)) || !take(object)) {
             waiting.add(object);
+            channel.config().setAutoRead(false);
+        } else if (arriving != null && channel.config().isAutoRead() && pauses(arriving.request())) {
             channel.config().setAutoRead(false);
         }
         if (other != null) {
             moveTo(other);
+        }
+    }
+
+    /** Whether the request's body has to wait for the {@link UploadPacer}. */
+    private boolean pauses(HttpRequest request) {
+        return place == null
+                && !isRead(request)
+                && request.decoderResult().isSuccess()
+                && HttpUtil.getContentLength(request, 0L) > UploadPacer.SMALL_BODY_BYTES
+                && dispatcher.uploads.pauses(this::resumeUpload);
+    }
+
+    private void resumeUpload() {
+        if (place == null) { // Otherwise another event loop owns it by now.
+            resume();
         }
     }
 

@@ -37,6 +37,7 @@ final class Dispatcher {
     final Routes routes;
     final ReplyQueue replies;
     final SharedBodies bodies;
+    final UploadPacer uploads;
     /** Used again for every answer of this loop. */
     final JsonBuffer json = new JsonBuffer();
 
@@ -61,6 +62,7 @@ final class Dispatcher {
         this.atRaft = atRaft;
         this.routes = server.routes(context);
         this.replies = new ReplyQueue(context);
+        this.uploads = new UploadPacer(task -> vertx.setTimer(1, timer -> task.run()), System::nanoTime);
         this.bodies = new SharedBodies(server.memory());
         this.otherTimer = server.metrics.httpTimer("other", "other");
     }

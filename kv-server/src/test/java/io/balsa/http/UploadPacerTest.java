@@ -1,0 +1,39 @@
+package io.balsa.http;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Queue;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+final class UploadPacerTest {
+    private final Queue<Runnable> passes = new ArrayDeque<>();
+    private final List<Integer> resumed = new ArrayList<>();
+    private long nanos;
+    private final UploadPacer pacer = new UploadPacer(passes::add, () -> nanos);
+
+    @Test
+    void uploadsBeyondTheRoundResumeInOrderAndFewAtATime() {
+        assertThat(pacer.pauses(() -> resumed.add(-1))).isFalse();
+        nanos += UploadPacer.ROUND_NANOS;
+        assertThat(pacer.pauses(() -> nanos += UploadPacer.ROUND_NANOS)).isTrue();
+        IntStream.range(0, 100)
+                .forEach(i -> assertThat(pacer.pauses(() -> resumed.add(i))).isTrue());
+
+        passes.remove().run();
+        assertThat(resumed).as("after an upload that took a whole round").isEmpty();
+        passes.remove().run();
+        assertThat(resumed).hasSize(UploadPacer.RESUMES_PER_ROUND);
+        assertThat(pacer.pauses(() -> resumed.add(100))).as("a newcomer").isTrue();
+        while (!passes.isEmpty()) {
+            passes.remove().run();
+        }
+
+        assertThat(resumed).hasSize(101).isSorted();
+        nanos += UploadPacer.ROUND_NANOS;
+        assertThat(pacer.pauses(() -> {})).isFalse();
+    }
+}
