@@ -84,7 +84,10 @@ final class LockTest {
     void whoGivesUpLeavesTheQueue() throws Exception {
         locks.enter();
         CompletableFuture<Held> cancelled = lock.acquireAsync(LONG);
-        Await.until(() -> locks.queue().size() == 2);
+        // Its poll shows that the client knows its queue entry. An earlier cancellation takes another path.
+        Await.until(() ->
+                server.seen().stream().anyMatch(request -> request.target().contains("place=")));
+        assertThat(locks.queue()).hasSize(2);
         cancelled.cancel(false);
         Await.until(() -> locks.queue().size() == 1);
 

@@ -430,9 +430,9 @@ public final class BugZoo {
                                 new Patch("kv/machine/Revision.java", "private long last;", "long last;"),
                                 new Patch(
                                         "kv/machine/KvStateMachine.java",
-                                        "        return query.giveTo(queries);",
+                                        "        return queries.slice(query, workMax);",
                                         "        revision.last += query instanceof Query.Page ? 1 : 0;\n"
-                                                + "        return query.giveTo(queries);")));
+                                                + "        return queries.slice(query, workMax);")));
     }
 
     /** Some of the above once more, with all checks but the clients' own switched off. */

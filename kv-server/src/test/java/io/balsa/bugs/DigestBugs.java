@@ -61,9 +61,9 @@ final class DigestBugs {
                                 new Patch("kv/machine/Revision.java", "private long last;", "long last;"),
                                 new Patch(
                                         "kv/machine/KvStateMachine.java",
-                                        "        return query.giveTo(queries);",
+                                        "        return queries.slice(query, workMax);",
                                         "        revision.last += query instanceof Query.Page ? 1 : 0;\n"
-                                                + "        return query.giveTo(queries);")),
+                                                + "        return queries.slice(query, workMax);")),
                 foundByServers("(found by the servers) a restart forgets the revision", "1")
                         .by(
                                 "kv/machine/Revision.java",
