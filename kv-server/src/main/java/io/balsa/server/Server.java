@@ -274,11 +274,12 @@ public final class Server implements AutoCloseable {
         TcpTransport transport = peers.transport();
         int raftPort = await(transport.start(), START_SECONDS_MAX);
         opened.closeLater(() -> await(transport.close(), STOP_SECONDS_MAX));
+        AddressUpdater moves = new AddressUpdater(raftThread, peers::movedTo);
+        moves.recordOwnAddress(config.id());
         http.servesWritesOn(transport.context());
         int httpPort = await(http.start(vertx, EVENT_LOOPS), START_SECONDS_MAX);
         listeners.close();
         opened.closeLater(() -> await(http.stop(), STOP_SECONDS_MAX));
-        AddressUpdater moves = new AddressUpdater(raftThread, peers::movedTo);
         vertx.setPeriodic(AddressUpdater.INTERVAL_MILLIS, timer -> moves.record());
         manageTokens();
         vertx.setPeriodic(WATCHES_RELAX_MILLIS, timer -> watches.relax());

@@ -212,6 +212,15 @@ final class StartupCheckTest {
     }
 
     @Test
+    void aStandaloneServerRecordsItsNewAddressBeforeItServesClients() throws Exception {
+        node.start("--raft=127.0.0.1:0");
+        node.stop();
+
+        assertThat(node.start()).containsSubsequence("n1 has moved from", " to " + node.raft, "serves HTTP");
+        assertThat(node.balsa("member", "list", "--output=json")).contains(node.raft);
+    }
+
+    @Test
     @Tag("slow")
     void thePrintedStepsGrowAStandaloneServerWithItsData() throws Exception {
         try (LocalNode second = new LocalNode(directory, "n2");

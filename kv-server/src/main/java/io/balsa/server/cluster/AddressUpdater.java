@@ -5,6 +5,10 @@ import io.balsa.node.Node;
 import io.balsa.node.NodeStatus;
 import io.balsa.raft.Member;
 import io.balsa.raft.MembershipChange;
+import io.balsa.raft.NodeId;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -20,6 +24,7 @@ public final class AddressUpdater {
 
     private static final Logger LOG = LoggerFactory.getLogger(AddressUpdater.class);
     private static final int TIMEOUT_MILLIS = 5_000;
+    private static final int RETRY_MILLIS = 10;
 
     private final Node node;
     private final Function<Member, @Nullable String> movedTo;
@@ -43,6 +48,30 @@ public final class AddressUpdater {
                 node.change(move, now.membership().revision(), TIMEOUT_MILLIS, result -> tell(member, address, result));
                 return;
             }
+        }
+    }
+
+    /**
+     * Waits until a sole voter's own new address is committed. Call it before clients are served: once a second voter
+     * has been added, this server no longer reports its own address, and the membership would keep the old one.
+     */
+    public void recordOwnAddress(NodeId self) throws InterruptedException {
+        long deadline = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(TIMEOUT_MILLIS);
+        Member member = node.status().membership().member(self);
+        String address = member == null ? null : movedTo.apply(member);
+        if (member == null || address == null) {
+            return;
+        }
+        BlockingQueue<ChangeResult> results = new LinkedBlockingQueue<>();
+        MembershipChange move = new MembershipChange.Move(self, address);
+        while (deadline - System.nanoTime() > 0) {
+            node.change(move, MembershipChange.ANY_REVISION, TIMEOUT_MILLIS, results::add);
+            ChangeResult result = results.poll(deadline - System.nanoTime(), TimeUnit.NANOSECONDS);
+            if (result instanceof ChangeResult.Changed) {
+                tell(member, address, result);
+                return;
+            }
+            Thread.sleep(RETRY_MILLIS); // It has not yet committed the first entry of its term.
         }
     }
 
