@@ -21,7 +21,8 @@ public sealed interface Command
                 Command.Attached,
                 Command.By,
                 LeaseCommand,
-                AccessCommand {
+                AccessCommand,
+                HistoryCommand {
     /** Calls the handler's method for this kind of command. */
     <R> R giveTo(Handler<R> handler);
 
@@ -110,7 +111,7 @@ public sealed interface Command
             if (command instanceof Once) {
                 throw new IllegalArgumentException("a command can have only one Idempotency-Key");
             }
-            if (command instanceof By || command instanceof AccessCommand) {
+            if (command instanceof By || command instanceof AccessCommand || command instanceof HistoryCommand) {
                 throw new IllegalArgumentException(
                         "Idempotency-Key is supported only for key, lease and lock operations");
             }
@@ -253,6 +254,7 @@ public sealed interface Command
                     || command instanceof Fenced
                     || command instanceof By
                     || command instanceof AccessCommand
+                    || command instanceof HistoryCommand
                     || isAboutOtherLeases(command)) {
                 throw new IllegalArgumentException(
                         "this operation does not accept a fencing token, or already has one");
@@ -367,5 +369,7 @@ public sealed interface Command
         R onLease(LeaseCommand command);
 
         R onAccess(AccessCommand command);
+
+        R onHistory(HistoryCommand command);
     }
 }

@@ -100,6 +100,16 @@ public sealed interface Outcome {
         }
     }
 
+    /**
+     * A {@link HistoryCommand} was applied. Compacting has no effect if {@code status} is not enabled.
+     *
+     * @param status the status after the command
+     */
+    record HistoryChanged(long revision, HistoryStatus status) implements Outcome {}
+
+    /** Nothing changed: a {@link HistoryCommand.Compact} named a revision that the store has not reached. */
+    record FutureRevision(long revision) implements Outcome {}
+
     /** Nothing changed for clients: the cluster has another membership now. */
     record MembershipRecorded(long revision) implements Outcome {}
 

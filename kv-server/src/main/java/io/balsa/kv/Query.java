@@ -1,6 +1,7 @@
 package io.balsa.kv;
 
 import java.nio.ByteBuffer;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** A read of the state machine; it changes nothing and is not in the log. A new kind does not compile until it is answered. */
@@ -10,6 +11,11 @@ public sealed interface Query {
 
     /** Whether it may visit many records. */
     default boolean isScan() {
+        return false;
+    }
+
+    /** Whether it reads recorded history. Such a query may take several turns, and entries are applied in between. */
+    default boolean readsHistory() {
         return false;
     }
 
@@ -64,6 +70,91 @@ public sealed interface Query {
         @Override
         public boolean isScan() {
             return countMax > 0;
+        }
+    }
+
+    /**
+     * Evaluates a query as of a revision. The result is a {@link QueryResult.At} or a {@link QueryResult.NoHistory}. A page may
+     * end before its limit, but never empty, if its keys have changed very often since.
+     *
+     * @param revision not negative, or {@link #NOW}; otherwise IllegalArgumentException
+     * @param query a {@link Get}, {@link Page} or {@link Count}; otherwise IllegalArgumentException
+     */
+    record At(long revision, Query query) implements Query {
+        /** Stands for the store's current revision. */
+        public static final long NOW = -1;
+
+        public At {
+            if (revision < NOW) {
+                throw new IllegalArgumentException("a revision must not be negative, got " + revision);
+            }
+            if (!(query instanceof Get || query instanceof Page || query instanceof Count)) {
+                throw new IllegalArgumentException("only a get, a list or a count can be read at a revision");
+            }
+        }
+
+        @Override
+        public <R> R giveTo(Handler<R> handler) {
+            return handler.onAt(this);
+        }
+
+        @Override
+        public boolean readsHistory() {
+            return true;
+        }
+    }
+
+    /**
+     * Lists the versions of a key, newest first, including deletes. The result is a {@link QueryResult.Versions} or a {@link
+     * QueryResult.NoHistory}.
+     *
+     * @param revision the first version is the one that was current at this revision; {@link At#NOW} for the newest
+     * @param limit the maximum number of versions, at least 1
+     * @param bytesMax the maximum sum of keys and values; the first version always fits
+     * @param keysOnly leave the values empty
+     */
+    record Versions(Key key, long revision, int limit, long bytesMax, boolean keysOnly) implements Query {
+        @Override
+        public <R> R giveTo(Handler<R> handler) {
+            return handler.onVersions(this);
+        }
+
+        @Override
+        public boolean readsHistory() {
+            return true;
+        }
+    }
+
+    /**
+     * Reads recorded changes in the order in which watches receive them. The result is a {@link QueryResult.Changes} or a
+     * {@link QueryResult.NoHistory}. Each query examines a bounded part of history, so it may find nothing and still advance.
+     *
+     * @param after only changes of later revisions are returned
+     * @param position 0, or {@link QueryResult.Changes#position} to continue within a revision
+     * @param keys the keys of interest
+     * @param locks the locks of interest
+     * @param bytesMax the maximum sum of keys and values; the first change always fits
+     * @param withPrevious whether to fill in {@link Change#previous}
+     */
+    record Changes(
+            long after, long position, List<KeyRange> keys, List<KeyRange> locks, long bytesMax, boolean withPrevious)
+            implements Query {
+        @Override
+        public <R> R giveTo(Handler<R> handler) {
+            return handler.onChanges(this);
+        }
+
+        @Override
+        public boolean readsHistory() {
+            return true;
+        }
+    }
+
+    /** Returns {@link QueryResult.History}, whether history is on or off. Any authenticated user may read it. */
+    record History() implements Query {
+        @Override
+        public <R> R giveTo(Handler<R> handler) {
+            return handler.onHistory(this);
         }
     }
 
@@ -152,6 +243,11 @@ public sealed interface Query {
         public boolean isScan() {
             return query.isScan();
         }
+
+        @Override
+        public boolean readsHistory() {
+            return query.readsHistory();
+        }
     }
 
     /** Whether who asks may do that with the cluster: answered with its revision alone, or with {@link QueryResult.Denied}. */
@@ -190,6 +286,14 @@ public sealed interface Query {
         R onPage(Page page);
 
         R onCount(Count count);
+
+        R onAt(At at);
+
+        R onVersions(Versions versions);
+
+        R onChanges(Changes changes);
+
+        R onHistory(History history);
 
         R onLease(Lease lease);
 

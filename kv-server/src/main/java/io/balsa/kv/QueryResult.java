@@ -101,6 +101,58 @@ public sealed interface QueryResult {
     /** Of {@link Query.Count}; {@code capped} when there are more than were counted. */
     record Count(long revision, long count, boolean capped) implements QueryResult {}
 
+    /**
+     * The result of {@link Query.At}.
+     *
+     * @param result a {@link One}, {@link Page} or {@link Count}, whose own revision is the one that was read
+     */
+    record At(long revision, QueryResult result) implements QueryResult {}
+
+    /**
+     * The result of {@link Query.Versions}.
+     *
+     * @param items newest first, without {@link Change#previous}. The last one may be older than {@code oldestRevision}: it is
+     *     the value that the key had then
+     * @param next the {@link Query.Versions#revision} of the next page; 0 if there is none
+     * @param oldestRevision see {@link HistoryStatus#oldestRevision}
+     * @param endedLeases the leases of the items that no longer exist
+     */
+    record Versions(long revision, List<Change> items, long next, long oldestRevision, List<Long> endedLeases)
+            implements QueryResult {}
+
+    /**
+     * The result of {@link Query.Changes}. To continue, pass {@code through} as {@code after}, along with {@code position}.
+     *
+     * @param items in order; the last ones may be the first part of a revision after {@code through}
+     * @param through all matching changes up to this revision have been returned
+     * @param position the next change to examine; valid on every server
+     */
+    record Changes(long revision, List<Change> items, long through, long position) implements QueryResult {
+        /** Returns whether there are no further changes at present. */
+        public boolean isCaughtUp() {
+            return through >= revision;
+        }
+    }
+
+    /** The result of {@link Query.History}. */
+    record History(long revision, HistoryStatus status) implements QueryResult {}
+
+    /**
+     * History cannot serve the requested revision.
+     *
+     * @param oldest the smallest revision, or {@link Query.Changes#after}, that this query accepts; 0 while history is off
+     */
+    record NoHistory(long revision, Reason reason, long oldest) implements QueryResult {
+        /** Why the revision is unavailable. */
+        public enum Reason {
+            DISABLED,
+            /** It was compacted, or dropped because of the size or age limit. */
+            COMPACTED,
+            /** It is after this server's revision, which is final only for a linearizable read. */
+            FUTURE
+        }
+    }
+
     /** Of {@link Query.EarlierAttempt}. */
     record EarlierAttempt(long revision, IdempotencyLookup precedent) implements QueryResult {}
 }

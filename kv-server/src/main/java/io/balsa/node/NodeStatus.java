@@ -1,5 +1,6 @@
 package io.balsa.node;
 
+import io.balsa.kv.HistoryStatus;
 import io.balsa.kv.machine.KvStateMachine;
 import io.balsa.raft.Membership;
 import io.balsa.raft.NodeId;
@@ -52,9 +53,34 @@ public record NodeStatus(
      * @param leases how many there are, of locks and of single keys, too
      * @param leasesExpired how many have ended since the start of this process because nobody kept them alive
      * @param fencesRefused how many writes were refused since then because their lock was lost
+     * @param history the settings and extent of history
      */
     public record State(
-            long appliedIndex, long snapshotIndex, long revision, long leases, long leasesExpired, long fencesRefused) {
+            long appliedIndex,
+            long snapshotIndex,
+            long revision,
+            long leases,
+            long leasesExpired,
+            long fencesRefused,
+            HistoryStatus history) {
+        /** Creates the status of a state whose history has never been on. */
+        public State(
+                long appliedIndex,
+                long snapshotIndex,
+                long revision,
+                long leases,
+                long leasesExpired,
+                long fencesRefused) {
+            this(
+                    appliedIndex,
+                    snapshotIndex,
+                    revision,
+                    leases,
+                    leasesExpired,
+                    fencesRefused,
+                    HistoryStatus.NEVER_ENABLED);
+        }
+
         static State of(KvStateMachine machine) {
             return new State(
                     machine.lastApplied(),
@@ -62,7 +88,8 @@ public record NodeStatus(
                     machine.revision(),
                     machine.leases(),
                     machine.leasesExpired(),
-                    machine.fencesRefused());
+                    machine.fencesRefused(),
+                    machine.history());
         }
     }
 

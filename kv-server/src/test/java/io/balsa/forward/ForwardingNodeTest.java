@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.balsa.kv.AccessCommand;
 import io.balsa.kv.Command;
+import io.balsa.kv.HistoryStatus;
 import io.balsa.kv.Holder;
 import io.balsa.kv.Key;
 import io.balsa.kv.LeaseCommand;
@@ -219,7 +220,9 @@ final class ForwardingNodeTest {
                 ByteBuffer.class,
                 ByteBuffer.allocate(1),
                 Outcome.AccessChanged.Result.class,
-                Outcome.AccessChanged.Result.CREATED);
+                Outcome.AccessChanged.Result.CREATED,
+                HistoryStatus.class,
+                new HistoryStatus(true, 1, 2, 3, 4, 5, 6));
         for (Class<?> kind : Outcome.class.getPermittedSubclasses()) {
             if (kind != Outcome.MembershipRecorded.class) { // Not the outcome of a command.
                 Constructor<?> constructor = kind.getConstructors()[0];

@@ -3,6 +3,7 @@ package io.balsa.kv.codec;
 import io.balsa.kv.AccessCommand;
 import io.balsa.kv.Command;
 import io.balsa.kv.Credential;
+import io.balsa.kv.HistoryCommand;
 import io.balsa.kv.IdempotencyKey;
 import io.balsa.kv.Key;
 import io.balsa.kv.KeyRange;
@@ -21,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <pre>
  *   command        version:1 | body             1: kinds 1 to 4; 2: 6 and 9; 3: 5, 10 to 15, and a Put in a Txn with a lease;
- *                                               4: 16 to 23; 5: 24, 25, and a role with the backup permission
+ *                                               4: 16 to 23; 5: 24, 25, and a role with the backup permission; 6: 26 to 29
  *
  *   body           kind:1 = 1  Put          precondition | flags:1 | keyLength:2 | key | valueLength:4 | value
  *                  kind:1 = 2  Delete       precondition | flags:1 | keyLength:2 | key
@@ -34,6 +35,7 @@ import org.jspecify.annotations.Nullable;
  *                  kind:1 = 11 to 15        leases and locks (LeaseCodec)
  *                  kind:1 = 16 By           credential (AccessCodec) | body of another kind
  *                  kind:1 = 17 to 25        users, roles and tokens (AccessCodec)
+ *                  kind:1 = 26 to 29        history (HistoryCodec)
  *
  *   precondition   tag:1  0 none, 1 absent, 2 present, 3 modRevision [ | expected:8 ]
  *   flags          bit 0  return the previous value; the others are 0
@@ -52,7 +54,7 @@ public final class CommandCodec {
     public static final int COMMAND_BYTES_MAX = 2 << 20;
 
     /** The newest version of commands that this build knows. */
-    public static final byte VERSION = 5;
+    public static final byte VERSION = 6;
 
     /** Only commands of this version and later ones begin a ttl. */
     public static final byte FIRST_VERSION_WITH_LEASES = 3;
@@ -165,7 +167,7 @@ public final class CommandCodec {
     /** Writes a command of any kind behind its head: the version, and the id of a {@link Command.Once}. */
     private static final class Encoder implements Command.Handler<ByteBuffer> {
         /** By the version that they write; there is no version 0. */
-        static final Encoder[] OF_VERSION = {of(0), of(1), of(2), of(3), of(4), of(5)};
+        static final Encoder[] OF_VERSION = {of(0), of(1), of(2), of(3), of(4), of(5), of(6)};
 
         private final byte[] head;
 
@@ -284,6 +286,11 @@ public final class CommandCodec {
             return command.giveTo(new AccessCodec(head));
         }
 
+        @Override
+        public ByteBuffer onHistory(HistoryCommand command) {
+            return HistoryCodec.write(head, command);
+        }
+
         /** The head, with so much room behind it for that of what is within. */
         private byte[] longer(int bytes) {
             return Arrays.copyOf(head, head.length + bytes);
@@ -317,6 +324,8 @@ public final class CommandCodec {
             case APPEND -> new Command.Append(readKey(in), readValue(in));
             case ATTACHED -> new Command.Attached(in.getLong(), in.getLong(), readWithin(ATTACHED, in));
             case BY -> new Command.By(Credential.read(in), readWithin(BY, in));
+            case HistoryCodec.ENABLE, HistoryCodec.DISABLE, HistoryCodec.COMPACT, HistoryCodec.TRIM ->
+                HistoryCodec.read(kind, in);
             default ->
                 kind > BY && kind <= AccessCodec.LAST_KIND ? AccessCodec.read(kind, in) : LeaseCodec.read(kind, in);
         };

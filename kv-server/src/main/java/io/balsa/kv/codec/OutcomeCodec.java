@@ -23,6 +23,8 @@ import org.jspecify.annotations.Nullable;
  *              kind 8  NotANumber            overflows:1 | key, to the end
  *              kind 9  AnswerTooLarge        bytesMax:4
  *              kind 10 to 16                 of leases and locks (LeaseOutcomeCodec)
+ *              kind 17 HistoryChanged        enabled:1 | the six numbers of HistoryStatus, 8 each
+ *              kind 18 FutureRevision
  *
  *   previous   0:1, or
  *              1:1 | version:8 | createRevision:8 | modRevision:8 | keyLength:2 | key | value, to the end, or
@@ -41,6 +43,8 @@ public final class OutcomeCodec {
     private static final byte TRANSACTED = 7;
     private static final byte NOT_A_NUMBER = 8;
     private static final byte ANSWER_TOO_LARGE = 9;
+    private static final byte HISTORY_CHANGED = 17;
+    private static final byte FUTURE_REVISION = 18;
 
     private static final int HEADER_BYTES = 10;
 
@@ -74,6 +78,9 @@ public final class OutcomeCodec {
         if (outcome instanceof Outcome.RangeTooLarge || outcome instanceof Outcome.AnswerTooLarge) {
             return HEADER_BYTES + 4;
         }
+        if (outcome instanceof Outcome.HistoryChanged) {
+            return HEADER_BYTES + 1 + 6 * Long.BYTES;
+        }
         return HEADER_BYTES + LeaseOutcomeCodec.bytes(outcome);
     }
 
@@ -104,6 +111,10 @@ public final class OutcomeCodec {
         } else if (outcome instanceof Outcome.Invalid invalid) {
             out.put(INVALID).putLong(invalid.revision());
             out.put(invalid.reason().getBytes(StandardCharsets.UTF_8));
+        } else if (outcome instanceof Outcome.HistoryChanged changed) {
+            HistoryCodec.writeStatus(changed.status(), out.put(HISTORY_CHANGED).putLong(changed.revision()));
+        } else if (outcome instanceof Outcome.FutureRevision future) {
+            out.put(FUTURE_REVISION).putLong(future.revision());
         } else {
             LeaseOutcomeCodec.encode(outcome, out);
         }
@@ -143,6 +154,8 @@ public final class OutcomeCodec {
                 yield new Outcome.NotANumber(revision, Key.owning(rest(in)), overflows);
             }
             case ANSWER_TOO_LARGE -> new Outcome.AnswerTooLarge(revision, in.getInt());
+            case HISTORY_CHANGED -> new Outcome.HistoryChanged(revision, HistoryCodec.readStatus(in));
+            case FUTURE_REVISION -> new Outcome.FutureRevision(revision);
             default -> LeaseOutcomeCodec.decode(kind, revision, in);
         };
     }

@@ -3,6 +3,7 @@ package io.balsa.kv.machine;
 import io.balsa.kv.Access;
 import io.balsa.kv.AccessCommand;
 import io.balsa.kv.Command;
+import io.balsa.kv.HistoryCommand;
 import io.balsa.kv.Key;
 import io.balsa.kv.KeyRange;
 import io.balsa.kv.LeaseCommand;
@@ -10,6 +11,7 @@ import io.balsa.kv.Query;
 import io.balsa.kv.Role;
 import io.balsa.kv.TxnOperation;
 import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -154,6 +156,11 @@ final class Authorizer implements Command.Handler<Boolean>, LeaseCommand.LeaseHa
     }
 
     @Override
+    public Boolean onHistory(HistoryCommand command) {
+        return access.mayUser(user, Role.OfCluster.OPERATE);
+    }
+
+    @Override
     public Boolean onGrant(LeaseCommand.Grant grant) {
         return !rules.corrected() || mayHaveLeases();
     }
@@ -196,6 +203,27 @@ final class Authorizer implements Command.Handler<Boolean>, LeaseCommand.LeaseHa
     @Override
     public Boolean onCount(Query.Count count) {
         return access.mayUser(user, Role.Right.READ, count.range());
+    }
+
+    @Override
+    public Boolean onAt(Query.At at) {
+        return at.query().giveTo(this);
+    }
+
+    @Override
+    public Boolean onVersions(Query.Versions versions) {
+        return may(Role.Right.READ, versions.key());
+    }
+
+    @Override
+    public Boolean onChanges(Query.Changes changes) {
+        return Stream.concat(changes.keys().stream(), changes.locks().stream())
+                .allMatch(range -> access.mayUser(user, Role.Right.WATCH, range));
+    }
+
+    @Override
+    public Boolean onHistory(Query.History history) {
+        return true;
     }
 
     @Override

@@ -4,6 +4,8 @@ import io.balsa.kv.Access;
 import io.balsa.kv.AccessCommand;
 import io.balsa.kv.ChangeListener;
 import io.balsa.kv.Command;
+import io.balsa.kv.HistoryCommand;
+import io.balsa.kv.HistoryStatus;
 import io.balsa.kv.IdempotencyLookup;
 import io.balsa.kv.LeaseCommand;
 import io.balsa.kv.LockListener;
@@ -301,6 +303,11 @@ public final class KvStateMachine {
         return revision.last();
     }
 
+    /** Returns the settings and extent of history. */
+    public HistoryStatus history() {
+        return HistoryStatus.NEVER_ENABLED;
+    }
+
     /** How many there are. */
     public long leases() {
         return leaseTable.count();
@@ -435,6 +442,11 @@ public final class KvStateMachine {
         public Outcome onAccess(AccessCommand command) {
             state.addWork(access.current().estimatedBytes());
             return command.giveTo(access);
+        }
+
+        @Override
+        public Outcome onHistory(HistoryCommand command) {
+            return new Outcome.HistoryChanged(revision.last(), history());
         }
     }
 }

@@ -1,6 +1,7 @@
 package io.balsa.kv.machine;
 
 import io.balsa.kv.Access;
+import io.balsa.kv.HistoryStatus;
 import io.balsa.kv.Holder;
 import io.balsa.kv.IdempotencyLookup;
 import io.balsa.kv.Key;
@@ -69,6 +70,26 @@ final class Queries implements Query.Handler<QueryResult> {
     public QueryResult onCount(Query.Count query) {
         // An empty count runs between the slices of a long one, and must not restart it.
         return (query.isScan() ? counter : new KeyCounter(state)).count(query, revision.last(), sliceWork);
+    }
+
+    @Override
+    public QueryResult onAt(Query.At query) {
+        return new QueryResult.NoHistory(revision.last(), QueryResult.NoHistory.Reason.DISABLED, 0);
+    }
+
+    @Override
+    public QueryResult onVersions(Query.Versions query) {
+        return new QueryResult.NoHistory(revision.last(), QueryResult.NoHistory.Reason.DISABLED, 0);
+    }
+
+    @Override
+    public QueryResult onChanges(Query.Changes query) {
+        return new QueryResult.NoHistory(revision.last(), QueryResult.NoHistory.Reason.DISABLED, 0);
+    }
+
+    @Override
+    public QueryResult onHistory(Query.History query) {
+        return new QueryResult.History(revision.last(), HistoryStatus.NEVER_ENABLED);
     }
 
     @Override

@@ -1,0 +1,77 @@
+package io.balsa.kv;
+
+/** Turns history on or off, or discards a part of it. None of these commands changes a key or the revision. */
+public sealed interface HistoryCommand extends Command {
+    /** The command version that introduced history. */
+    int VERSION = 6;
+
+    @Override
+    default <R> R giveTo(Command.Handler<R> handler) {
+        return handler.onHistory(this);
+    }
+
+    /** History has its own size limit, and an operator must be able to lower it while disk space is low. */
+    @Override
+    default boolean grows() {
+        return false;
+    }
+
+    @Override
+    default int version() {
+        return VERSION;
+    }
+
+    /**
+     * Turns history on, starting at the current revision, or changes its limits. A limit of 0 keeps the previous
+     * setting, or the default if there is none. Any other limit outside its range is an IllegalArgumentException.
+     *
+     * @param bytesMax the size above which the oldest changes are dropped, at most {@link #BYTES_MAX}
+     * @param ageMillisMax the age above which changes are dropped, {@link #AGE_MILLIS_MIN} to {@link #AGE_MILLIS_MAX}
+     */
+    record Enable(long bytesMax, long ageMillisMax) implements HistoryCommand {
+        public static final long BYTES_DEFAULT = 256L << 20;
+        public static final long BYTES_MAX = 4L << 30;
+        public static final long AGE_MILLIS_DEFAULT = 24 * 3_600_000L;
+        public static final long AGE_MILLIS_MIN = 1_000;
+        public static final long AGE_MILLIS_MAX = 365 * AGE_MILLIS_DEFAULT;
+
+        public Enable {
+            if (bytesMax < 0 || bytesMax > BYTES_MAX) {
+                throw new IllegalArgumentException("the history size limit must be at most 4 GiB, got " + bytesMax);
+            }
+            if (ageMillisMax != 0 && (ageMillisMax < AGE_MILLIS_MIN || ageMillisMax > AGE_MILLIS_MAX)) {
+                throw new IllegalArgumentException(
+                        "the history age limit must be 1 second to 365 days, got " + ageMillisMax + " ms");
+            }
+        }
+    }
+
+    /** Turns history off and discards it. The limits are kept for the next {@link Enable}. */
+    record Disable() implements HistoryCommand {}
+
+    /**
+     * Makes a revision the oldest readable one. The changes of that revision remain available to watches.
+     *
+     * @param revision not negative, or {@link Query.At#NOW}; otherwise IllegalArgumentException
+     */
+    record Compact(long revision) implements HistoryCommand {
+        public Compact {
+            if (revision < Query.At.NOW) {
+                throw new IllegalArgumentException("a revision must not be negative, got " + revision);
+            }
+        }
+    }
+
+    /**
+     * Advances the history clock and removes a bounded amount of expired or discarded history. Only the leader proposes it.
+     *
+     * @param elapsedMillis the time since the previous trim; not negative, or IllegalArgumentException
+     */
+    record Trim(int elapsedMillis) implements HistoryCommand {
+        public Trim {
+            if (elapsedMillis < 0) {
+                throw new IllegalArgumentException("elapsed time must not be negative, got " + elapsedMillis);
+            }
+        }
+    }
+}

@@ -1,0 +1,26 @@
+package io.balsa.kv;
+
+/**
+ * The settings and extent of history. It is replicated state, so all servers agree on it.
+ *
+ * @param enabled whether changes are recorded
+ * @param bytesMax the size limit
+ * @param ageMillisMax the age limit
+ * @param bytes the stored size, including discarded history that has not been removed yet
+ * @param oldestRevision the oldest revision that {@link Query.At} can read; 0 while history is off
+ * @param changesAfter the smallest {@link Query.Changes#after}: {@code oldestRevision}, or one less after a compaction
+ * @param oldestAgeMillis the age of the oldest retained change, to about 10 seconds, not counting time without a leader;
+ *     0 if there is none
+ */
+public record HistoryStatus(
+        boolean enabled,
+        long bytesMax,
+        long ageMillisMax,
+        long bytes,
+        long oldestRevision,
+        long changesAfter,
+        long oldestAgeMillis) {
+    /** The status of a store whose history has never been on. */
+    public static final HistoryStatus NEVER_ENABLED = new HistoryStatus(
+            false, HistoryCommand.Enable.BYTES_DEFAULT, HistoryCommand.Enable.AGE_MILLIS_DEFAULT, 0, 0, 0, 0);
+}

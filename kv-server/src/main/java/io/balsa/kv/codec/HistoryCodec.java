@@ -1,0 +1,59 @@
+package io.balsa.kv.codec;
+
+import io.balsa.kv.HistoryCommand;
+import io.balsa.kv.HistoryStatus;
+import java.nio.ByteBuffer;
+
+/**
+ * Encodes the body of a {@link HistoryCommand}.
+ *
+ * <pre>
+ *   kind:1 = 26  Enable   bytesMax:8 | ageMillisMax:8
+ *   kind:1 = 27  Disable
+ *   kind:1 = 28  Compact  revision:8
+ *   kind:1 = 29  Trim     elapsedMillis:4
+ * </pre>
+ */
+final class HistoryCodec {
+    static final byte ENABLE = 26;
+    static final byte DISABLE = 27;
+    static final byte COMPACT = 28;
+    static final byte TRIM = 29;
+
+    private HistoryCodec() {}
+
+    /** Returns {@code head} followed by the command's body, positioned at the end. */
+    static ByteBuffer write(byte[] head, HistoryCommand command) {
+        ByteBuffer out = ByteBuffer.allocate(head.length + 1 + 2 * Long.BYTES).put(head);
+        if (command instanceof HistoryCommand.Enable enable) {
+            return out.put(ENABLE).putLong(enable.bytesMax()).putLong(enable.ageMillisMax());
+        }
+        if (command instanceof HistoryCommand.Compact compact) {
+            return out.put(COMPACT).putLong(compact.revision());
+        }
+        return command instanceof HistoryCommand.Trim trim
+                ? out.put(TRIM).putInt(trim.elapsedMillis())
+                : out.put(DISABLE);
+    }
+
+    /** Reads what follows one of the four kinds. */
+    static HistoryCommand read(byte kind, ByteBuffer in) {
+        return switch (kind) {
+            case ENABLE -> new HistoryCommand.Enable(in.getLong(), in.getLong());
+            case COMPACT -> new HistoryCommand.Compact(in.getLong());
+            case TRIM -> new HistoryCommand.Trim(in.getInt());
+            default -> new HistoryCommand.Disable();
+        };
+    }
+
+    static void writeStatus(HistoryStatus status, ByteBuffer out) {
+        out.put((byte) (status.enabled() ? 1 : 0)).putLong(status.bytesMax()).putLong(status.ageMillisMax());
+        out.putLong(status.bytes()).putLong(status.oldestRevision());
+        out.putLong(status.changesAfter()).putLong(status.oldestAgeMillis());
+    }
+
+    static HistoryStatus readStatus(ByteBuffer in) {
+        return new HistoryStatus(
+                in.get() == 1, in.getLong(), in.getLong(), in.getLong(), in.getLong(), in.getLong(), in.getLong());
+    }
+}
