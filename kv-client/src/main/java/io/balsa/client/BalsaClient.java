@@ -901,11 +901,7 @@ public final class BalsaClient implements AutoCloseable {
      * @throws NotAppliedException if a page cannot be read; consuming the stream can also throw it
      */
     public Stream<KeyValue> list(ListQuery query, CallOption... options) {
-        return Stream.iterate(
-                        listPage(query, options),
-                        page -> page != null,
-                        page -> page.more() ? listPage(query.from(page.cursor()), options) : null)
-                .flatMap(page -> page.items().stream());
+        return KeyCalls.allPages(query, next -> listPage(next, options));
     }
 
     /**
@@ -1483,6 +1479,22 @@ public final class BalsaClient implements AutoCloseable {
     /** {@return the API for managing authentication, roles, users and tokens} */
     public Access access() {
         return new Access(calls);
+    }
+
+    /** {@return the API for reading the versions of keys and for managing the history} */
+    public History history() {
+        return new History(calls);
+    }
+
+    /**
+     * Returns a read-only view of the keys at a revision. This method sends no request.
+     *
+     * @param revision the revision, which must be in the {@linkplain #history history} when the view is read
+     * @return the view
+     * @throws IllegalArgumentException if the revision is negative
+     */
+    public RevisionView at(long revision) {
+        return new RevisionView(calls, revision);
     }
 
     /**

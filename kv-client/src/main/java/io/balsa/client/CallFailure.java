@@ -48,6 +48,7 @@ record CallFailure(Operation<?> operation, List<Attempt> attempts, String tried,
         return switch (code) {
             case "space_quota" ->
                 new SpaceQuotaException(message(NOT_APPLIED, why), attempts, problem.limit(), problem.actual(), null);
+            case "compacted" -> new CompactedException(message(notDone(), why), attempts, problem.oldest(), null);
             case Problem.UNAUTHENTICATED -> new UnauthenticatedException(message(notDone(), why), attempts, null);
             case Problem.FORBIDDEN -> new ForbiddenException(message(notDone(), why), attempts, null);
             default -> failure(code, why, null);

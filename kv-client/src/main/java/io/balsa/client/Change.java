@@ -9,11 +9,13 @@ public final class Change {
     private final Key key;
     private final long revision;
     private final @Nullable KeyValue now;
+    private final @Nullable KeyValue previous;
 
-    private Change(Key key, long revision, @Nullable KeyValue now) {
+    private Change(Key key, long revision, @Nullable KeyValue now, @Nullable KeyValue previous) {
         this.key = Objects.requireNonNull(key, "key is null");
         this.revision = revision;
         this.now = now;
+        this.previous = previous;
     }
 
     /**
@@ -23,7 +25,7 @@ public final class Change {
      * @return the change
      */
     public static Change put(KeyValue now) {
-        return new Change(now.key(), now.modRevision(), now);
+        return new Change(now.key(), now.modRevision(), now, null);
     }
 
     /**
@@ -34,7 +36,17 @@ public final class Change {
      * @return the change
      */
     public static Change delete(Key key, long revision) {
-        return new Change(key, revision, null);
+        return new Change(key, revision, null, null);
+    }
+
+    /**
+     * Adds the entry that this change replaced or deleted.
+     *
+     * @param entry the key with its previous value
+     * @return the modified copy
+     */
+    public Change withPrevious(KeyValue entry) {
+        return new Change(key, revision, now, Objects.requireNonNull(entry, "entry is null"));
     }
 
     /** {@return the key that changed} */
@@ -52,17 +64,27 @@ public final class Change {
         return Optional.ofNullable(now);
     }
 
+    /**
+     * Returns the key as it was before this change, if the watch was started {@link Watched#withPrevious}.
+     *
+     * @return the previous entry; empty for a new key, in the initial listing, and if history was off at the time
+     */
+    public Optional<KeyValue> previous() {
+        return Optional.ofNullable(previous);
+    }
+
     @Override
     public boolean equals(@Nullable Object other) {
         return other instanceof Change same
                 && revision == same.revision
                 && key.equals(same.key)
-                && Objects.equals(now, same.now);
+                && Objects.equals(now, same.now)
+                && Objects.equals(previous, same.previous);
     }
 
     @Override
     public int hashCode() {
-        return Objects.hash(key, revision, now);
+        return Objects.hash(key, revision, now, previous);
     }
 
     /** {@return a human-readable description, whose format may change} */

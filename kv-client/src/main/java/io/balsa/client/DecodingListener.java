@@ -22,13 +22,13 @@ final class DecodingListener<T> implements WatchListener {
         for (Change change : changes.changes()) {
             KeyValue now = change.now().orElse(null);
             if (now == null) {
-                decoded.add(TypedChange.delete(change.key(), change.revision()));
+                decoded.add(withPrevious(TypedChange.delete(change.key(), change.revision()), change));
                 continue;
             }
             TypedValue<T> value = TypedValue.of(now, codec);
             UndecodableException failure = value.failure();
             if (failure == null) {
-                decoded.add(TypedChange.put(value));
+                decoded.add(withPrevious(TypedChange.put(value), change));
             } else {
                 listener.undecodable(failure);
             }
@@ -36,6 +36,12 @@ final class DecodingListener<T> implements WatchListener {
         if (!decoded.isEmpty()) {
             listener.changed(changes.revision(), List.copyOf(decoded));
         }
+    }
+
+    private TypedChange<T> withPrevious(TypedChange<T> typed, Change change) {
+        return change.previous()
+                .map(entry -> typed.withPrevious(TypedValue.of(entry, codec)))
+                .orElse(typed);
     }
 
     @Override

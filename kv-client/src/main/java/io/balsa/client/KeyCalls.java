@@ -11,7 +11,9 @@ import io.balsa.client.internal.protocol.Responses;
 import io.balsa.client.internal.support.Utf8;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Builds the calls for single keys and key ranges. */
@@ -22,6 +24,17 @@ final class KeyCalls {
 
     static Calls.Call<Optional<KeyValue>> get(Key key, CallOptions options) {
         return get("get", Objects.requireNonNull(key, "key is null"), Precondition.NONE, Responses::get, options);
+    }
+
+    /** Always a separate request, because a batch cannot read past revisions. */
+    static Calls.Call<Optional<KeyValue>> getAt(Key key, long revision, CallOptions options) {
+        RequestTarget target = RequestTarget.key(Objects.requireNonNull(key, "key is null"))
+                .with("revision", revision)
+                .with(options.consistency())
+                .withTimeout(options.deadline());
+        return new Calls.Call<>(
+                new Operation<>("get", key, true, true, () -> Operation.getRequest(target), null, Responses::get),
+                options);
     }
 
     /** Answers {@code known} itself unless it has changed. */
@@ -100,7 +113,12 @@ final class KeyCalls {
     }
 
     static Calls.Call<Page> page(ListQuery query, CallOptions options) {
-        RequestTarget target = range(query)
+        return page(query, null, options);
+    }
+
+    /** @param revision null for the current state */
+    static Calls.Call<Page> page(ListQuery query, @Nullable Long revision, CallOptions options) {
+        RequestTarget target = range(query, revision)
                 .with("limit", (Object) query.pageSize())
                 .with("cursor", (Object) query.cursor())
                 .flag("keys", query.keysOnly())
@@ -110,18 +128,35 @@ final class KeyCalls {
         return new Calls.Call<>(Operation.read("list", target, Responses::page), options);
     }
 
+    /** Fetches the first page immediately, and the others on demand. */
+    static Stream<KeyValue> allPages(ListQuery query, Function<ListQuery, Page> fetch) {
+        return Stream.iterate(
+                        fetch.apply(query),
+                        page -> page != null,
+                        page -> page.more() ? fetch.apply(query.from(page.cursor())) : null)
+                .flatMap(page -> page.items().stream());
+    }
+
     static Calls.Call<KeyCount> count(ListQuery query, CallOptions options) {
-        RequestTarget target =
-                range(query).flag("count", true).with(options.consistency()).withTimeout(options.deadline());
+        return count(query, null, options);
+    }
+
+    /** @param revision null for the current state */
+    static Calls.Call<KeyCount> count(ListQuery query, @Nullable Long revision, CallOptions options) {
+        RequestTarget target = range(query, revision)
+                .flag("count", true)
+                .with(options.consistency())
+                .withTimeout(options.deadline());
         return new Calls.Call<>(Operation.read("count", target, Responses::count), options);
     }
 
-    private static RequestTarget range(ListQuery query) {
+    private static RequestTarget range(ListQuery query, @Nullable Long revision) {
         Objects.requireNonNull(query, "query is null");
         return RequestTarget.path("/v1/kv")
                 .with("prefix", query.prefix())
                 .with("start", query.start())
-                .with("end", query.end());
+                .with("end", query.end())
+                .with("revision", revision);
     }
 
     private static <T> Calls.Call<T> write(

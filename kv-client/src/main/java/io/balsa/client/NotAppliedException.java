@@ -5,7 +5,8 @@ import org.jspecify.annotations.Nullable;
 
 /** Thrown when a call had no effect and never will, so it is safe to retry. Failed reads also throw this exception. */
 public sealed class NotAppliedException extends BalsaException
-        permits FenceLostException,
+        permits CompactedException,
+                FenceLostException,
                 ForbiddenException,
                 PreconditionFailedException,
                 SpaceQuotaException,

@@ -13,11 +13,13 @@ public final class TypedChange<T> {
     private final Key key;
     private final long revision;
     private final @Nullable TypedValue<T> now;
+    private final @Nullable TypedValue<T> previous;
 
-    private TypedChange(Key key, long revision, @Nullable TypedValue<T> now) {
+    private TypedChange(Key key, long revision, @Nullable TypedValue<T> now, @Nullable TypedValue<T> previous) {
         this.key = Objects.requireNonNull(key, "key is null");
         this.revision = revision;
         this.now = now;
+        this.previous = previous;
     }
 
     /**
@@ -28,7 +30,7 @@ public final class TypedChange<T> {
      * @return the change
      */
     public static <T> TypedChange<T> put(TypedValue<T> now) {
-        return new TypedChange<>(now.key(), now.modRevision(), now);
+        return new TypedChange<>(now.key(), now.modRevision(), now, null);
     }
 
     /**
@@ -40,7 +42,17 @@ public final class TypedChange<T> {
      * @return the change
      */
     public static <T> TypedChange<T> delete(Key key, long revision) {
-        return new TypedChange<>(key, revision, null);
+        return new TypedChange<>(key, revision, null, null);
+    }
+
+    /**
+     * Adds the entry that this change replaced or deleted.
+     *
+     * @param entry the key with its previous value
+     * @return the modified copy
+     */
+    public TypedChange<T> withPrevious(TypedValue<T> entry) {
+        return new TypedChange<>(key, revision, now, Objects.requireNonNull(entry, "entry is null"));
     }
 
     /** {@return the key that changed} */
@@ -63,17 +75,28 @@ public final class TypedChange<T> {
         return Optional.ofNullable(now);
     }
 
+    /**
+     * Returns the key as it was before this change. If the codec cannot decode that value, its
+     * {@link TypedValue#value} method throws.
+     *
+     * @return the previous entry, or empty in the same cases as {@link Change#previous}
+     */
+    public Optional<TypedValue<T>> previous() {
+        return Optional.ofNullable(previous);
+    }
+
     @Override
     public boolean equals(@Nullable Object other) {
         return other instanceof TypedChange<?> same
                 && revision == same.revision
                 && key.equals(same.key)
-                && Objects.equals(now, same.now);
+                && Objects.equals(now, same.now)
+                && Objects.equals(previous, same.previous);
     }
 
     @Override
     public int hashCode() {
-        return Objects.hash(key, revision, now);
+        return Objects.hash(key, revision, now, previous);
     }
 
     /** {@return a human-readable description, whose format may change} */

@@ -53,9 +53,9 @@ public interface TypedListener<T> {
     default void disconnected(String reason) {}
 
     /**
-     * Called when the watch stops because access is denied. The default implementation logs a warning.
+     * Called when the watch stops; see {@link WatchListener#refused}. The default implementation logs a warning.
      *
-     * @param reason an {@link UnauthenticatedException} or {@link ForbiddenException}
+     * @param reason the cause, such as an {@link UnauthenticatedException} or {@link ForbiddenException}
      */
     default void refused(NotAppliedException reason) {
         DecodingListener.REFUSED.refused(reason);

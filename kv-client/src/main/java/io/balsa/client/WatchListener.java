@@ -47,13 +47,14 @@ public interface WatchListener {
     default void disconnected(String reason) {}
 
     /**
-     * Called when the watch stops because access is denied. No further calls follow. The default implementation logs a
-     * warning.
+     * Called when the watch stops because access is denied, or because it needs previous values and history is off. No
+     * further calls follow. The default implementation logs a warning.
      *
-     * @param reason an {@link UnauthenticatedException} or {@link ForbiddenException}
+     * @param reason an {@link UnauthenticatedException} or {@link ForbiddenException}, or an exception with the code
+     *     {@code history_off}
      */
     default void refused(NotAppliedException reason) {
         Logger.getLogger(BalsaClient.class.getName())
-                .log(Level.WARNING, "a watch stopped because access was denied: {0}", reason.getMessage());
+                .log(Level.WARNING, "a watch stopped because the servers rejected it: {0}", reason.getMessage());
     }
 }

@@ -169,7 +169,8 @@ final class WatchSession implements Watch {
             throw new IOException("redirected to " + elsewhere.leader());
         }
         if (outcome instanceof Outcome.Refused refused
-                && Problem.isDenial(refused.problem().code())) {
+                && (Problem.isDenial(refused.problem().code())
+                        || refused.problem().code().equals(Problem.HISTORY_OFF))) {
             Attempts attempts = new Attempts();
             if (asked != null) {
                 attempts.add(asked, refused.text());

@@ -19,11 +19,13 @@ public final class Watched {
     private final List<Selector> selectors;
     private final boolean initial;
     private final long from;
+    private final boolean previous;
 
-    private Watched(List<Selector> selectors, boolean initial, long from) {
+    private Watched(List<Selector> selectors, boolean initial, long from, boolean previous) {
         this.selectors = selectors;
         this.initial = initial;
         this.from = from;
+        this.previous = previous;
     }
 
     /**
@@ -34,7 +36,7 @@ public final class Watched {
      */
     public static Watched prefix(String prefix) {
         return Objects.requireNonNull(prefix, "prefix is null").isEmpty()
-                ? new Watched(List.of(new Selector("prefix", null)), false, -1)
+                ? new Watched(List.of(new Selector("prefix", null)), false, -1, false)
                 : prefix(Key.of(prefix));
     }
 
@@ -47,7 +49,7 @@ public final class Watched {
      */
     public static Watched prefix(Key prefix) {
         return new Watched(
-                List.of(new Selector("prefix", Objects.requireNonNull(prefix, "prefix is null"))), false, -1);
+                List.of(new Selector("prefix", Objects.requireNonNull(prefix, "prefix is null"))), false, -1, false);
     }
 
     /**
@@ -67,24 +69,24 @@ public final class Watched {
      * @return the selection
      */
     public static Watched key(Key key) {
-        return new Watched(List.of(new Selector("key", Objects.requireNonNull(key, "key is null"))), false, -1);
+        return new Watched(List.of(new Selector("key", Objects.requireNonNull(key, "key is null"))), false, -1, false);
     }
 
     /** Who holds a lock. Its changes say only that there is one. */
     static Watched lock(String name) {
-        return new Watched(List.of(new Selector("lock", Key.of(name))), false, -1);
+        return new Watched(List.of(new Selector("lock", Key.of(name))), false, -1, false);
     }
 
     /**
      * Combines two selections. A watch can have up to 16 keys and prefixes.
      *
-     * @param other the keys to add; its starting point is ignored
+     * @param other the keys to add; its starting point and other modifiers are ignored
      * @return the combined selection
      */
     public Watched and(Watched other) {
         List<Selector> both = new ArrayList<>(selectors);
         both.addAll(other.selectors);
-        return new Watched(List.copyOf(both), initial, from);
+        return new Watched(List.copyOf(both), initial, from, previous);
     }
 
     /**
@@ -94,7 +96,7 @@ public final class Watched {
      * @return the modified copy
      */
     public Watched initial() {
-        return new Watched(selectors, true, from);
+        return new Watched(selectors, true, from, previous);
     }
 
     /**
@@ -110,7 +112,17 @@ public final class Watched {
         if (revision < 1) {
             throw new IllegalArgumentException("a revision must be at least 1; got " + revision);
         }
-        return new Watched(selectors, initial, revision);
+        return new Watched(selectors, initial, revision, previous);
+    }
+
+    /**
+     * Adds the {@linkplain Change#previous previous entry} to each change. This requires {@link History} to be on.
+     * Otherwise, the watch stops with {@link WatchListener#refused} and the code {@code history_off}.
+     *
+     * @return the modified copy
+     */
+    public Watched withPrevious() {
+        return new Watched(selectors, initial, from, true);
     }
 
     boolean isInitial() {
@@ -129,7 +141,9 @@ public final class Watched {
             // An empty prefix, of all keys, has no Key.
             target.with(selector.name, selector.key == null ? new byte[0] : selector.key.bytes());
         }
-        target.with("from", (Object) (next < 0 ? null : next)).flag("initial", initial);
+        target.with("from", (Object) (next < 0 ? null : next))
+                .flag("initial", initial)
+                .flag("previous", previous);
         return new HttpTransport.Request(
                 "GET", target.toString(), Map.of("Accept", "application/x-ndjson"), HttpTransport.Request.NO_BODY);
     }

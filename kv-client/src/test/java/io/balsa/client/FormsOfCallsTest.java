@@ -115,7 +115,8 @@ final class FormsOfCallsTest {
     /** Those that wait for something else than an answer, or ask nothing. */
     @Test
     void eachCallThatWaitsHasAFormThatDoesNot() {
-        Set<String> others = Set.of("list", "backup", "typed", "counter", "lock", "semaphore", "barrier", "elect");
+        Set<String> others =
+                Set.of("at", "list", "backup", "typed", "counter", "lock", "semaphore", "barrier", "elect");
         List<Method> methods = Arrays.stream(BalsaClient.class.getDeclaredMethods())
                 .filter(method -> Modifier.isPublic(method.getModifiers()) && !method.isSynthetic())
                 .filter(method -> !Modifier.isStatic(method.getModifiers()) && method.getParameterCount() > 0)

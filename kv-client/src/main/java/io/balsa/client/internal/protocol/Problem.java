@@ -14,6 +14,7 @@ import org.jspecify.annotations.Nullable;
  * @param limit what was exceeded or fallen short of; -1 when not given
  * @param actual what there is instead; -1 when not given
  * @param modRevision what a failed condition found; 0 when the key does not exist
+ * @param oldest the oldest readable revision; -1 when not given
  */
 public record Problem(
         String code,
@@ -23,9 +24,11 @@ public record Problem(
         @Nullable String leader,
         long limit,
         long actual,
-        long modRevision) {
+        long modRevision,
+        long oldest) {
     public static final String UNAUTHENTICATED = "unauthenticated";
     public static final String FORBIDDEN = "forbidden";
+    public static final String HISTORY_OFF = "history_off";
 
     /** A body that is no problem document says nothing: its outcome is unknown. */
     public static Problem read(byte[] body) {
@@ -37,6 +40,7 @@ public record Problem(
         long limit = -1;
         long actual = -1;
         long modRevision = 0;
+        long oldest = -1;
         try (JsonParser json = Responses.parser(body)) {
             if (json.nextToken() != JsonToken.START_OBJECT) {
                 return nothing();
@@ -53,13 +57,15 @@ public record Problem(
                     case "limit" -> limit = json.getValueAsLong();
                     case "actual" -> actual = json.getValueAsLong();
                     case "modRevision" -> modRevision = json.getValueAsLong();
+                    case "oldest" -> oldest = json.getValueAsLong();
                     default -> json.skipChildren();
                 }
             }
         } catch (IOException notJson) {
             return nothing();
         }
-        return new Problem(code, detail, retryable, outcome.equals("not_applied"), leader, limit, actual, modRevision);
+        return new Problem(
+                code, detail, retryable, outcome.equals("not_applied"), leader, limit, actual, modRevision, oldest);
     }
 
     /** The servers do not let this client do it, and would say the same again. */
@@ -68,6 +74,6 @@ public record Problem(
     }
 
     private static Problem nothing() {
-        return new Problem("", "", false, false, null, -1, -1, 0);
+        return new Problem("", "", false, false, null, -1, -1, 0, -1);
     }
 }

@@ -1,7 +1,9 @@
 package io.balsa.client.internal.protocol;
 
 import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonToken;
 import io.balsa.client.Change;
+import io.balsa.client.KeyValue;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
@@ -49,6 +51,7 @@ public record WatchEvent(Type type, long revision, @Nullable Change change, bool
         private String type = "";
         private String name = "";
         private boolean more;
+        private @Nullable KeyValue previous;
 
         @Override
         public void read(String member, JsonParser json) throws IOException {
@@ -56,13 +59,19 @@ public record WatchEvent(Type type, long revision, @Nullable Change change, bool
                 case "type" -> type = json.getText();
                 case "name" -> name = json.getText();
                 case "more" -> more = json.getBooleanValue();
+                case "previous" ->
+                    previous = json.currentToken() == JsonToken.VALUE_NULL ? null : Responses.keyValue(json);
                 case "revision" -> numbers.read(member, json);
                 default -> item.read(member, json);
             }
         }
 
         private WatchEvent change(Change change) throws IOException {
-            return new WatchEvent(Type.CHANGE, numbers.need("revision"), change, more);
+            return new WatchEvent(
+                    Type.CHANGE,
+                    numbers.need("revision"),
+                    previous == null ? change : change.withPrevious(previous),
+                    more);
         }
     }
 }

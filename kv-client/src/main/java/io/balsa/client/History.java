@@ -1,0 +1,178 @@
+package io.balsa.client;
+
+import io.balsa.client.internal.protocol.Problem;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Reads and manages the cluster's history of changes, which is off by default. If authentication is enabled,
+ * {@link #enable}, {@link #disable} and {@link #compact} require {@link ClusterRight#OPERATE}. This class is
+ * thread-safe.
+ *
+ * <pre>{@code
+ * client.history().enable();
+ * client.history().versions("app/colour").limit(10).forEach(System.out::println);
+ * }</pre>
+ *
+ * @see BalsaClient#at
+ * @see Watched#withPrevious
+ */
+public final class History {
+    private static final int PAGE_SIZE = 100;
+
+    private final Calls calls;
+
+    History(Calls calls) {
+        this.calls = calls;
+    }
+
+    /**
+     * Reports whether history is on, its limits, and the revisions that it covers.
+     *
+     * @param options overrides of the client's defaults for this call
+     * @return the status
+     * @throws NotAppliedException if the request fails
+     */
+    public HistoryStatus status(CallOption... options) {
+        return calls.await(HistoryCalls.status(calls.options(options)));
+    }
+
+    /**
+     * Asynchronous version of {@link #status}.
+     *
+     * @param options overrides of the client's defaults for this call
+     * @return a future that completes with the status
+     */
+    public CompletableFuture<HistoryStatus> statusAsync(CallOption... options) {
+        return calls.start(HistoryCalls.status(calls.options(options)));
+    }
+
+    /**
+     * Returns a view of the current revision, so that several reads or pages show the same state.
+     *
+     * @param options overrides of the client's defaults for this call
+     * @return the view
+     * @throws NotAppliedException if the request fails; the code is {@code history_off} if history is off
+     */
+    public RevisionView pin(CallOption... options) {
+        HistoryStatus status = status(options);
+        if (!status.enabled()) {
+            throw new NotAppliedException(Problem.HISTORY_OFF, "history is off; turn it on with 'balsa history on'");
+        }
+        return new RevisionView(calls, status.revision());
+    }
+
+    /**
+     * Lists the versions of a key, newest first. Further pages are fetched as the stream is consumed, which can throw
+     * the same exceptions.
+     *
+     * @param key the key
+     * @param options overrides of the client's defaults for this call
+     * @return the writes and deletions, or an empty stream if none is known
+     * @throws CompactedException if the history is compacted past a page that has not been fetched yet
+     * @throws NotAppliedException if the request fails; the code is {@code history_off} if history is off
+     */
+    public Stream<KeyVersion> versions(String key, CallOption... options) {
+        return versions(Key.of(key), options);
+    }
+
+    /**
+     * Lists the versions of a key, newest first. Further pages are fetched as the stream is consumed, which can throw
+     * the same exceptions.
+     *
+     * @param key the key
+     * @param options overrides of the client's defaults for this call
+     * @return the writes and deletions, or an empty stream if none is known
+     * @throws CompactedException if the history is compacted past a page that has not been fetched yet
+     * @throws NotAppliedException if the request fails; the code is {@code history_off} if history is off
+     */
+    public Stream<KeyVersion> versions(Key key, CallOption... options) {
+        return Stream.iterate(
+                        versionsPage(key, PAGE_SIZE, null, options),
+                        page -> page != null,
+                        page -> page.more() ? versionsPage(key, PAGE_SIZE, page.cursor(), options) : null)
+                .flatMap(page -> page.items().stream());
+    }
+
+    /**
+     * Reads one page of the versions of a key, newest first.
+     *
+     * @param key the key
+     * @param pageSize the maximum number of versions, from 1 to 1,000
+     * @param cursor the previous page's {@link VersionPage#cursor}, or null for the first page
+     * @param options overrides of the client's defaults for this call
+     * @return the page
+     * @throws CompactedException if the history has been compacted past the cursor
+     * @throws NotAppliedException if the request fails; the code is {@code history_off} if history is off
+     */
+    public VersionPage versionsPage(Key key, int pageSize, @Nullable String cursor, CallOption... options) {
+        return calls.await(HistoryCalls.versions(key, pageSize, cursor, calls.options(options)));
+    }
+
+    /**
+     * Asynchronous version of {@link #versionsPage}.
+     *
+     * @param key the key
+     * @param pageSize the maximum number of versions, from 1 to 1,000
+     * @param cursor the previous page's {@link VersionPage#cursor}, or null for the first page
+     * @param options overrides of the client's defaults for this call
+     * @return a future that completes with the page
+     */
+    public CompletableFuture<VersionPage> versionsPageAsync(
+            Key key, int pageSize, @Nullable String cursor, CallOption... options) {
+        return calls.start(HistoryCalls.versions(key, pageSize, cursor, calls.options(options)));
+    }
+
+    /**
+     * Turns history on, starting at the current revision. Afterwards the servers cannot be downgraded to a release
+     * without history. If history is already on, nothing changes.
+     *
+     * @param options overrides of the client's defaults for this call
+     * @return the new status
+     * @throws NotAppliedException if the write was not applied
+     * @throws UnknownOutcomeException if the write may have been applied
+     */
+    public HistoryStatus enable(CallOption... options) {
+        return enable(HistoryLimits.unchanged(), options);
+    }
+
+    /**
+     * Turns history on with the given limits, or changes the limits if it is already on.
+     *
+     * @param limits the limits to set
+     * @param options overrides of the client's defaults for this call
+     * @return the new status
+     * @throws NotAppliedException if the write was not applied
+     * @throws UnknownOutcomeException if the write may have been applied
+     */
+    public HistoryStatus enable(HistoryLimits limits, CallOption... options) {
+        return calls.await(HistoryCalls.enable(limits, calls.options(options)));
+    }
+
+    /**
+     * Turns history off and discards it. Current keys are not affected.
+     *
+     * @param options overrides of the client's defaults for this call
+     * @return the new status
+     * @throws NotAppliedException if the write was not applied
+     * @throws UnknownOutcomeException if the write may have been applied
+     */
+    public HistoryStatus disable(CallOption... options) {
+        return calls.await(HistoryCalls.disable(calls.options(options)));
+    }
+
+    /**
+     * Discards the history before a revision. This is not needed to limit disk use, because the servers enforce the
+     * history's limits automatically.
+     *
+     * @param revision the oldest revision that remains readable
+     * @param options overrides of the client's defaults for this call
+     * @return the new status
+     * @throws NotAppliedException if the write was not applied
+     * @throws UnknownOutcomeException if the write may have been applied
+     */
+    public HistoryStatus compact(long revision, CallOption... options) {
+        return calls.await(HistoryCalls.compact(revision, calls.options(options)));
+    }
+}
