@@ -1,7 +1,7 @@
 package io.balsa.watch;
 
-import io.balsa.kv.KeyRange;
 import io.balsa.kv.Query;
+import io.balsa.kv.QueryResult;
 import io.balsa.node.Consistency;
 import io.balsa.node.Node;
 import io.balsa.node.ReadResult;
@@ -16,14 +16,11 @@ import java.util.concurrent.Executor;
  * one. Owned by the thread of a {@link WatchLoop}.
  */
 final class PendingWatches {
-    /** Begins a watch in a store at {@code revision}. */
+    /** Begins a watch in a store with this revision and history. */
     @FunctionalInterface
     interface Begin {
-        void begin(Watch watch, long revision);
+        void begin(Watch watch, QueryResult.History store);
     }
-
-    /** No key is asked for: the answer's revision is all that matters. */
-    private static final Query REVISION = new Query.Count(new KeyRange(new byte[0], new byte[0]), 0);
 
     private static final long TIMEOUT_MILLIS = 5_000;
 
@@ -54,7 +51,7 @@ final class PendingWatches {
         List<Watch> those = waiting;
         waiting = new ArrayList<>();
         node.read(
-                REVISION,
+                new Query.History(),
                 Consistency.LINEARIZABLE,
                 TIMEOUT_MILLIS,
                 result -> thread.execute(() -> answered(those, result)));
@@ -63,8 +60,8 @@ final class PendingWatches {
     private void answered(List<Watch> those, ReadResult result) {
         asked = false;
         if (result instanceof ReadResult.Served served) {
-            long revision = served.result().revision();
-            those.forEach(watch -> begin.begin(watch, revision));
+            QueryResult.History store = (QueryResult.History) served.result();
+            those.forEach(watch -> begin.begin(watch, store));
             ask();
             return;
         }

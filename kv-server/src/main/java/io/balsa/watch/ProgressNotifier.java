@@ -47,6 +47,9 @@ final class ProgressNotifier {
             watch.announce(watch.loop.liveRevision());
         } else {
             watch.announces = true;
+            if (watch.isReplaying && watch.revision() >= 0) {
+                watch.reportProgress(); // Otherwise the client would take the silence for a dead connection.
+            }
         }
     }
 }

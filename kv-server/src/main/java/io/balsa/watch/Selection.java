@@ -62,6 +62,21 @@ public final class Selection {
                 || selectors.stream().allMatch(selector -> access.may(caller, Role.Right.WATCH, selector.range()));
     }
 
+    List<KeyRange> keyRanges() {
+        return ranges(false);
+    }
+
+    List<KeyRange> lockRanges() {
+        return ranges(true);
+    }
+
+    private List<KeyRange> ranges(boolean ofLocks) {
+        return selectors.stream()
+                .filter(selector -> (selector.kind == Kind.LOCK) == ofLocks)
+                .map(Selector::range)
+                .toList();
+    }
+
     /** Whether it wants what the reader is at. */
     boolean matches(ChangeReader reader) {
         for (Selector selector : selectors) {

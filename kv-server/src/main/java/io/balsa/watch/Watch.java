@@ -11,7 +11,7 @@ public final class Watch {
         STARTING,
         /** Is told the present keys. */
         LISTING,
-        /** Reads the log by itself, or would if its client took more. */
+        /** Reads the log or the stored history by itself, or would if its client took more. */
         BEHIND,
         /** Is told each change as it comes. */
         LIVE,
@@ -48,8 +48,18 @@ public final class Watch {
     boolean waits;
 
     boolean isIndexed;
-    /** It was told a part of a revision, and no more yet. */
-    boolean isTorn;
+    /** It is waiting for a page of the stored history. */
+    boolean isReplaying;
+    /** Where to continue in the stored history, so that a large revision is not read again from its start. */
+    HistoryReplays.@Nullable PageStart replayedPage;
+
+    /** The delivered changes show that the client has everything up to this revision; negative if there were none. */
+    private long deliveredThrough = -1;
+    /** The number of delivered changes of a revision that is not complete yet. */
+    int deliveredInRevision;
+    /** How many of the next changes to skip, because a partly delivered revision is being read again. */
+    int duplicates;
+
     /** It is to be told how far it is as soon as it is live. */
     boolean announces = true;
 
@@ -86,6 +96,10 @@ public final class Watch {
      * @return false when the client takes no more: the watch stands
      */
     boolean offer(WatchEvent next) {
+        if (duplicates > 0) {
+            duplicates--;
+            return true;
+        }
         WatchEvent before = held;
         if (before != null && !tell(before, before.revision() == next.revision())) {
             return false;
@@ -106,7 +120,8 @@ public final class Watch {
             standAt(change.revision() - 1, change.position);
             return false;
         }
-        isTorn = more;
+        deliveredThrough = more ? change.revision() - 1 : change.revision();
+        deliveredInRevision = more ? deliveredInRevision + 1 : 0;
         toldMillis = loop.nowMillis();
         watcher.changed(change, more || wholeFrom >= 0); // Until it has a whole state there is no place to go on from.
         return phase != Phase.CLOSED;
@@ -118,6 +133,31 @@ public final class Watch {
         revision = ofRevision;
         position = at;
         held = null;
+    }
+
+    /** Gives up the position in the log, which was overwritten. The client has at least the changes up to {@code atLeast}. */
+    void leaveLog(long atLeast) {
+        standAt(Math.max(atLeast, deliveredThrough), -1);
+    }
+
+    boolean isWithinRevision() {
+        return deliveredInRevision > 0;
+    }
+
+    /** Forgets what was delivered, because the watch starts again. */
+    void reset() {
+        wholeFrom = -1;
+        deliveredThrough = -1;
+        deliveredInRevision = 0;
+        duplicates = 0;
+        replayedPage = null;
+        announces = true;
+    }
+
+    /** Reports the position during a long replay, without implying that the watch has caught up. */
+    void reportProgress() {
+        toldMillis = loop.nowMillis();
+        watcher.upTo(revision);
     }
 
     void announce(long ofRevision) {
@@ -136,7 +176,7 @@ public final class Watch {
     public long revision() {
         return switch (phase) {
             case LIVE -> wholeFrom >= 0 ? -1 : loop.liveRevision();
-            case BEHIND -> wholeFrom >= 0 || isTorn ? -1 : revision;
+            case BEHIND -> wholeFrom >= 0 || isWithinRevision() ? -1 : revision;
             case NEW, STARTING, LISTING, CLOSED -> -1;
         };
     }

@@ -11,7 +11,7 @@ public final class WatchEvent {
     /** In the change log; negative: it is not from there. */
     final long position;
 
-    private final @Nullable ByteBuffer[] forms = new ByteBuffer[4];
+    private final @Nullable ByteBuffer[] forms = new ByteBuffer[8];
 
     WatchEvent(Change change, long position) {
         this.change = change;
@@ -29,7 +29,7 @@ public final class WatchEvent {
     /**
      * A view of what {@code write} has made of the change.
      *
-     * @param number 0 to 3; the same for the same form
+     * @param number 0 to 7; the same for the same form
      */
     public ByteBuffer form(int number, Function<Change, ByteBuffer> write) {
         ByteBuffer known = forms[number];

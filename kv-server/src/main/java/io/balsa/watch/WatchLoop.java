@@ -1,6 +1,8 @@
 package io.balsa.watch;
 
 import io.balsa.kv.Access;
+import io.balsa.kv.HistoryStatus;
+import io.balsa.kv.QueryResult;
 import io.balsa.kv.machine.ChangeReader;
 import io.balsa.node.Node;
 import java.util.ArrayDeque;
@@ -13,7 +15,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The watches of one thread. Those that are up to date are told by {@link SyncedWatchers}. One that is not reads the log of changes by itself, a
- * little at a time, until it has caught up. Whoever has the loop calls {@link #tick} every {@link #TICK_MILLIS}.
+ * little at a time, until it has caught up. One that is older than the log is served by {@link HistoryReplays} first.
+ * Whoever has the loop calls {@link #tick} every {@link #TICK_MILLIS}.
  *
  * <p>Owned by that thread; only {@link #wake} and {@link #behind} may be called by others.
  */
@@ -35,6 +38,7 @@ public final class WatchLoop {
 
     private final PendingWatches starts;
     private final InitialListings listings;
+    private final HistoryReplays replays;
     private final SyncedWatchers live;
     private final ProgressNotifier reminders;
 
@@ -60,6 +64,7 @@ public final class WatchLoop {
         this.starts = new PendingWatches(node, thread, this::begin);
         this.listings = new InitialListings(
                 node, thread, watch -> !isDenied(watch, node.access()), watch -> goOnBehind(watch, watch.revision));
+        this.replays = new HistoryReplays(node, thread, watch -> !isDenied(watch, node.access()), this::notInHistory);
         this.live = new SyncedWatchers(watches.log());
         this.reminders = new ProgressNotifier(node, leaderlessMillis, clockMillis.getAsLong());
         this.own = new ChangeReader(watches.log());
@@ -96,12 +101,14 @@ public final class WatchLoop {
         }
     }
 
-    private void begin(Watch watch, long storeRevision) {
+    private void begin(Watch watch, QueryResult.History store) {
         if (watch.phase != Watch.Phase.STARTING || isDenied(watch, node.access())) {
             return;
         }
+        long storeRevision = store.revision();
         if (watch.revision > storeRevision) {
-            lose(watch, storeRevision); // Its revision is that of another store, or of another life of this one.
+            // Its revision is that of another store, or of another life of this one.
+            lose(watch, storeRevision, oldestRevision(store.status()));
         } else if (watch.revision >= 0) {
             goOnBehind(watch, watch.revision);
         } else {
@@ -132,12 +139,27 @@ public final class WatchLoop {
         }
     }
 
-    /** The log has forgotten what it was to be told next. */
-    private void lose(Watch watch, long storeRevision) {
-        watch.wholeFrom = -1;
-        watch.isTorn = false;
-        watch.announces = true;
-        watch.watcher.lost(watches.oldestRevision());
+    /** Returns the first revision that a watch can start from. */
+    private long oldestRevision(HistoryStatus history) {
+        long inLog = watches.oldestRevision();
+        return history.enabled() ? Math.min(inLog, history.changesAfter() + 1) : inLog;
+    }
+
+    private void notInHistory(Watch watch, QueryResult.NoHistory missing) {
+        long inLog = watches.oldestRevision();
+        if (watch.revision + 1 >= inLog) {
+            proceed(watch); // The replay has already reached the log.
+        } else if (missing.reason() == QueryResult.NoHistory.Reason.COMPACTED) {
+            lose(watch, missing.revision(), Math.min(inLog, missing.oldest() + 1));
+        } else {
+            lose(watch, missing.revision(), inLog);
+        }
+    }
+
+    /** Reports that the watch's next changes are not available, and restarts it. */
+    private void lose(Watch watch, long storeRevision, long oldest) {
+        watch.reset();
+        watch.watcher.lost(oldest);
         if (watch.phase != Watch.Phase.CLOSED) {
             beginAnew(watch, storeRevision);
         }
@@ -203,7 +225,10 @@ public final class WatchLoop {
             all.stream()
                     .filter(watch -> watch.phase == Watch.Phase.LIVE)
                     .toList()
-                    .forEach(watch -> goOnBehind(watch, live.revision()));
+                    .forEach(watch -> {
+                        watch.leaveLog(live.revision());
+                        proceed(watch);
+                    });
             live.skipToEnd();
         }
         catchingUp.addAll(ahead);
@@ -223,7 +248,8 @@ public final class WatchLoop {
 
     /** Reads a part of the log for one watch. Returns false when there was nothing to read. */
     private boolean catchUp(Watch watch) {
-        if (live.revision() < Math.max(watch.revision, watch.wholeFrom)) {
+        long begun = watch.isWithinRevision() && watch.position < 0 ? watch.revision + 1 : watch.revision;
+        if (live.revision() < Math.max(begun, watch.wholeFrom)) {
             watch.waits = true;
             ahead.add(watch);
             return false;
@@ -232,10 +258,11 @@ public final class WatchLoop {
             join(watch);
             return false;
         }
+        watch.duplicates = watch.position < 0 ? watch.deliveredInRevision : 0;
         if (watch.position >= 0) {
             own.moveTo(watch.position);
         } else if (!own.moveBehind(watch.revision)) {
-            lose(watch, live.revision());
+            replays.add(watch);
             return true;
         }
         long pause = own.following() + watches.log().blockBytes();
@@ -255,7 +282,8 @@ public final class WatchLoop {
             }
         }
         if (own.isLost()) {
-            lose(watch, live.revision());
+            watch.leaveLog(watch.revision);
+            replays.add(watch);
         } else if (watch.settle()) {
             join(watch);
         }
@@ -281,6 +309,7 @@ public final class WatchLoop {
         checkRights();
         starts.ask();
         listings.ask();
+        replays.ask();
         int kept = 0;
         int standing = 0;
         for (int i = 0; i < all.size(); i++) { // Who is told something may begin another watch.

@@ -32,6 +32,11 @@ public interface Watcher {
     /** The right to know is gone. The watch is closed, and was told nothing that was changed since. */
     void denied();
 
+    /** Returns whether changes from the stored history should include the previous value. */
+    default boolean wantsPrevious() {
+        return false;
+    }
+
     /** A pause: everything up to {@code revision} was told, and what follows may take a while. */
     default void settled(long revision) {}
 

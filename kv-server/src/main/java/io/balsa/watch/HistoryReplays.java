@@ -1,0 +1,155 @@
+package io.balsa.watch;
+
+import io.balsa.kv.Change;
+import io.balsa.kv.Query;
+import io.balsa.kv.QueryResult;
+import io.balsa.node.Consistency;
+import io.balsa.node.Node;
+import io.balsa.node.ReadResult;
+import java.util.ArrayDeque;
+import java.util.concurrent.Executor;
+import java.util.function.BiConsumer;
+import java.util.function.Predicate;
+
+/**
+ * Delivers changes from the stored history to watches that are older than the change log. Watches take turns, and only a few
+ * pages are in memory at a time: a waiting or stalled watch keeps just its position. Owned by the thread of a {@link WatchLoop}.
+ */
+final class HistoryReplays {
+    private static final int PAGES_MAX = 2;
+    /** About what a connection accepts in one pass. The rest of a larger page would be dropped and read again. */
+    private static final long PAGE_BYTES_MAX = 32 << 10;
+
+    private static final long TIMEOUT_MILLIS = 5_000;
+
+    /**
+     * The start of a page.
+     *
+     * @param after see {@link Query.Changes#after}
+     * @param position see {@link Query.Changes#position}
+     * @param preceding how many of the watch's changes in the revision after {@code after} come before {@code position}
+     */
+    record PageStart(long after, long position, int preceding) {}
+
+    private final Node node;
+    private final Executor thread;
+    private final Predicate<Watch> allowed;
+    private final BiConsumer<Watch, QueryResult.NoHistory> unavailable;
+    private final ArrayDeque<Watch> waiting = new ArrayDeque<>();
+    private int inFlight;
+
+    /**
+     * @param allowed whether a watch may still receive what was just read
+     * @param unavailable receives each watch whose position is not in the history
+     */
+    HistoryReplays(
+            Node node,
+            Executor thread,
+            Predicate<Watch> allowed,
+            BiConsumer<Watch, QueryResult.NoHistory> unavailable) {
+        this.node = node;
+        this.thread = thread;
+        this.allowed = allowed;
+        this.unavailable = unavailable;
+    }
+
+    /** Delivers at least one more revision to the watch, if its client accepts it, and then returns it to the loop. */
+    void add(Watch watch) {
+        watch.waits = true;
+        watch.isReplaying = true;
+        waiting.add(watch);
+        ask();
+    }
+
+    /** Starts the next reads. Also called at every tick, because a read may have been rejected. */
+    void ask() {
+        while (inFlight < PAGES_MAX && !waiting.isEmpty()) {
+            Watch watch = waiting.remove();
+            if (watch.phase == Watch.Phase.BEHIND) {
+                PageStart start = watch.replayedPage;
+                if (start == null || start.after != watch.revision || start.preceding > watch.deliveredInRevision) {
+                    start = new PageStart(watch.revision, 0, 0);
+                }
+                watch.duplicates = watch.deliveredInRevision - start.preceding;
+                read(watch, start);
+            }
+        }
+    }
+
+    private void read(Watch watch, PageStart start) {
+        inFlight++;
+        Selection selection = watch.selection;
+        Query query = new Query.Changes(
+                start.after,
+                start.position,
+                selection.keyRanges(),
+                selection.lockRanges(),
+                PAGE_BYTES_MAX,
+                watch.watcher.wantsPrevious());
+        // The watch began with a linearizable read, and this server's state never goes back.
+        node.read(
+                query,
+                Consistency.STALE,
+                TIMEOUT_MILLIS,
+                result -> thread.execute(() -> answered(watch, start, result)));
+    }
+
+    private void answered(Watch watch, PageStart start, ReadResult result) {
+        inFlight--;
+        if (!(result instanceof ReadResult.Served served)) {
+            watch.held = null;
+            waiting.add(watch); // Retried at the next tick.
+            return;
+        }
+        if (watch.phase == Watch.Phase.BEHIND && allowed.test(watch)) {
+            if (served.result() instanceof QueryResult.NoHistory missing) {
+                release(watch);
+                unavailable.accept(watch, missing);
+            } else {
+                deliver(watch, start, (QueryResult.Changes) served.result());
+            }
+        }
+        ask();
+    }
+
+    private void deliver(Watch watch, PageStart start, QueryResult.Changes page) {
+        boolean completesRevision = page.through() > start.after || page.isCaughtUp();
+        boolean accepted = offerAll(watch, page, completesRevision ? page.through() : Long.MAX_VALUE);
+        if (start.preceding <= watch.deliveredInRevision) {
+            watch.replayedPage = start;
+        }
+        if (accepted && !completesRevision) {
+            // The watch holds a change until the next page shows whether it is the revision's last, so it keeps its
+            // turn.
+            read(
+                    watch,
+                    new PageStart(
+                            start.after,
+                            page.position(),
+                            start.preceding + page.items().size()));
+            return;
+        }
+        if (accepted && watch.settle()) {
+            watch.standAt(Math.max(start.after, page.through()), -1);
+            watch.watcher.settled(watch.revision);
+        }
+        release(watch);
+        watch.proceed();
+    }
+
+    /** Offers the changes up to {@code lastRevision}, and returns whether the client accepted them. */
+    private static boolean offerAll(Watch watch, QueryResult.Changes page, long lastRevision) {
+        for (Change change : page.items()) {
+            if (change.revision() <= lastRevision && !watch.offer(new WatchEvent(change, -1))) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    private static void release(Watch watch) {
+        watch.waits = false;
+        watch.isReplaying = false;
+        watch.held = null;
+    }
+}
