@@ -29,6 +29,7 @@ tags:
   - name: keys
   - name: leases
   - name: locks
+  - name: history
   - name: cluster
   - name: access
   - name: operation
@@ -46,6 +47,7 @@ paths:
         to `application/json`. Preconditions are evaluated only if the key exists: first `If-Match`, then `If-None-Match`.
       parameters:
         - $ref: '#/components/parameters/raw'
+        - $ref: '#/components/parameters/revision'
         - $ref: '#/components/parameters/consistency'
         - $ref: '#/components/parameters/timeout'
         - $ref: '#/components/parameters/ifMatch'
@@ -62,6 +64,10 @@ paths:
           $ref: '#/components/responses/Problem'
         '404':
           $ref: '#/components/responses/ReadProblem'
+        '409':
+          $ref: '#/components/responses/Problem'
+        '410':
+          $ref: '#/components/responses/Problem'
         '412':
           $ref: '#/components/responses/Problem'
         '413':
@@ -229,7 +235,9 @@ paths:
       summary: List a range of keys
       description: |
         Returns one page of the keys that match `prefix`, `start` and `end`, in byte order. Pass `cursor` to get the next page.
-        Pages are read separately and may reflect different revisions.
+        Pages are read separately and may reflect different revisions, unless the first request has `revision`. The cursor then
+        carries that revision, and fails with 410 once it has left the history. A page at a past revision may have fewer items
+        than `limit`, or none, although `more` is true.
 
         With the `key` parameter, this route behaves like `GET /v1/kv/{key}` and accepts the same parameters and headers.
       parameters:
@@ -244,6 +252,7 @@ paths:
         - $ref: '#/components/parameters/delimiter'
         - $ref: '#/components/parameters/count'
         - $ref: '#/components/parameters/raw'
+        - $ref: '#/components/parameters/revision'
         - $ref: '#/components/parameters/consistency'
         - $ref: '#/components/parameters/timeout'
         - $ref: '#/components/parameters/ifMatch'
@@ -260,6 +269,10 @@ paths:
           $ref: '#/components/responses/Problem'
         '404':
           $ref: '#/components/responses/ReadProblem'
+        '409':
+          $ref: '#/components/responses/Problem'
+        '410':
+          $ref: '#/components/responses/Problem'
         '412':
           $ref: '#/components/responses/Problem'
         '413':
@@ -1547,9 +1560,10 @@ paths:
         * A `progress` event confirms that all changes up to its `revision` have been delivered. It is sent when the watch
           starts and after about 15 seconds without events. To get the existing keys without missing a change, use `initial` or
           read them after the first `progress` event.
-        * A `compacted` event means that the watch missed changes that are no longer in the server's history. The history is
-          limited by size (`--watch-mb`) and is cleared on restart. With `initial`, the server then sends the current keys,
-          followed by `progress`. Without `initial`, read the keys again after the next `progress` event.
+        * A `compacted` event means that the watch missed changes that are no longer in the server's history. Unless history is
+          enabled (`PUT /v1/history`), a server has only a memory buffer (`--watch-mb`), which a restart clears. With `initial`,
+          the server then sends the current keys, followed by `progress`. Without `initial`, read the keys again after the next
+          `progress` event.
         * A `no-leader` event means that this server has no contact with a leader, so other servers may have newer changes. The
           stream resumes when contact is restored.
 
@@ -1583,6 +1597,11 @@ paths:
             start revision is also given, the watch resumes from that revision and sends the existing keys only if changes were
             missed.
           schema: {type: string, enum: ['', 'true', 'false']}
+        - name: previous
+          in: query
+          description: |
+            Adds the field `previous` to `put` and `delete` events. Fails with 409 `history_off` unless history is enabled.
+          schema: {type: string, enum: ['', 'true', 'false']}
         - name: wait
           in: query
           description: |
@@ -1602,12 +1621,194 @@ paths:
           $ref: '#/components/responses/Watch'
         '400':
           $ref: '#/components/responses/Problem'
+        '409':
+          $ref: '#/components/responses/Problem'
         '410':
           $ref: '#/components/responses/Problem'
         '413':
           $ref: '#/components/responses/Problem'
         '429':
           $ref: '#/components/responses/Busy'
+        '503':
+          $ref: '#/components/responses/Unavailable'
+        '504':
+          $ref: '#/components/responses/Problem'
+        default:
+          $ref: '#/components/responses/Problem'
+  /v1/versions/{key}:
+    get:
+      operationId: versions
+      tags: [history]
+      summary: List the versions of a key
+      description: |
+        Returns one page of the key's puts and deletes, newest first. The last version may be older than `oldest`: it is the
+        value that the key had at that revision. A key without versions has an empty list. Requires history.
+      parameters:
+        - $ref: '#/components/parameters/keyInPath'
+        - $ref: '#/components/parameters/limit'
+        - $ref: '#/components/parameters/cursor'
+        - $ref: '#/components/parameters/keys'
+        - $ref: '#/components/parameters/versionsRevision'
+        - $ref: '#/components/parameters/consistency'
+        - $ref: '#/components/parameters/timeout'
+      responses:
+        '200':
+          $ref: '#/components/responses/Versions'
+        '307':
+          $ref: '#/components/responses/NotLeader'
+        '400':
+          $ref: '#/components/responses/Problem'
+        '409':
+          $ref: '#/components/responses/Problem'
+        '410':
+          $ref: '#/components/responses/Problem'
+        '413':
+          $ref: '#/components/responses/Problem'
+        '429':
+          $ref: '#/components/responses/Busy'
+        '500':
+          $ref: '#/components/responses/Problem'
+        '503':
+          $ref: '#/components/responses/Unavailable'
+        '504':
+          $ref: '#/components/responses/Problem'
+        default:
+          $ref: '#/components/responses/Problem'
+  /v1/versions:
+    get:
+      operationId: versionsByQuery
+      tags: [history]
+      summary: List the versions of a key specified in the query string
+      description: Equivalent to `GET /v1/versions/{key}`. Use this form for keys that path normalization would change.
+      parameters:
+        - $ref: '#/components/parameters/keyInQueryRequired'
+        - $ref: '#/components/parameters/limit'
+        - $ref: '#/components/parameters/cursor'
+        - $ref: '#/components/parameters/keys'
+        - $ref: '#/components/parameters/versionsRevision'
+        - $ref: '#/components/parameters/consistency'
+        - $ref: '#/components/parameters/timeout'
+      responses:
+        '200':
+          $ref: '#/components/responses/Versions'
+        '307':
+          $ref: '#/components/responses/NotLeader'
+        '400':
+          $ref: '#/components/responses/Problem'
+        '409':
+          $ref: '#/components/responses/Problem'
+        '410':
+          $ref: '#/components/responses/Problem'
+        '413':
+          $ref: '#/components/responses/Problem'
+        '429':
+          $ref: '#/components/responses/Busy'
+        '500':
+          $ref: '#/components/responses/Problem'
+        '503':
+          $ref: '#/components/responses/Unavailable'
+        '504':
+          $ref: '#/components/responses/Problem'
+        default:
+          $ref: '#/components/responses/Problem'
+  /v1/history:
+    get:
+      operationId: history
+      tags: [history]
+      summary: Get the limits and the extent of the history
+      parameters:
+        - $ref: '#/components/parameters/consistency'
+        - $ref: '#/components/parameters/timeout'
+      responses:
+        '200':
+          $ref: '#/components/responses/History'
+        '307':
+          $ref: '#/components/responses/NotLeader'
+        '400':
+          $ref: '#/components/responses/Problem'
+        '429':
+          $ref: '#/components/responses/Busy'
+        '500':
+          $ref: '#/components/responses/Problem'
+        '503':
+          $ref: '#/components/responses/Unavailable'
+        '504':
+          $ref: '#/components/responses/Problem'
+        default:
+          $ref: '#/components/responses/Problem'
+    put:
+      operationId: configureHistory
+      tags: [history]
+      summary: Enable or disable history, or change its limits
+      description: |
+        History starts at the revision at which it is enabled. Disabling it discards all old versions. Fails with 501 while a
+        member runs a version that does not support history. Requires the cluster permission `operate`.
+      parameters:
+        - $ref: '#/components/parameters/timeout'
+        - $ref: '#/components/parameters/forward'
+        - $ref: '#/components/parameters/raftForward'
+      requestBody:
+        required: true
+        content:
+          '*/*':
+            schema:
+              $ref: '#/components/schemas/HistorySettings'
+      responses:
+        '200':
+          $ref: '#/components/responses/HistoryChanged'
+        '307':
+          $ref: '#/components/responses/NotLeader'
+        '400':
+          $ref: '#/components/responses/Problem'
+        '413':
+          $ref: '#/components/responses/Problem'
+        '429':
+          $ref: '#/components/responses/Busy'
+        '500':
+          $ref: '#/components/responses/Problem'
+        '501':
+          $ref: '#/components/responses/Problem'
+        '503':
+          $ref: '#/components/responses/Unavailable'
+        '504':
+          $ref: '#/components/responses/Problem'
+        default:
+          $ref: '#/components/responses/Problem'
+  /v1/history/compact:
+    post:
+      operationId: compactHistory
+      tags: [history]
+      summary: Discard the history before a revision
+      description: |
+        Makes `revision` the oldest readable revision. A revision that is already compacted changes nothing. History limits
+        itself by size and age, so this is needed only to withdraw old values early. Requires the cluster permission `operate`.
+      parameters:
+        - $ref: '#/components/parameters/timeout'
+        - $ref: '#/components/parameters/forward'
+        - $ref: '#/components/parameters/raftForward'
+      requestBody:
+        required: true
+        content:
+          '*/*':
+            schema:
+              $ref: '#/components/schemas/Compaction'
+      responses:
+        '200':
+          $ref: '#/components/responses/HistoryChanged'
+        '307':
+          $ref: '#/components/responses/NotLeader'
+        '400':
+          $ref: '#/components/responses/Problem'
+        '409':
+          $ref: '#/components/responses/Problem'
+        '413':
+          $ref: '#/components/responses/Problem'
+        '429':
+          $ref: '#/components/responses/Busy'
+        '500':
+          $ref: '#/components/responses/Problem'
+        '501':
+          $ref: '#/components/responses/Problem'
         '503':
           $ref: '#/components/responses/Unavailable'
         '504':
@@ -1795,6 +1996,19 @@ components:
       in: query
       description: Returns the raw bytes of the value instead of JSON.
       schema: {type: string, enum: ['', 'true', 'false']}
+    revision:
+      name: revision
+      in: query
+      description: |
+        Reads the data as it was at this revision. `now` selects the current revision, so that all pages of a listing show the
+        same moment. Fails with 409 `history_off` unless history is enabled, with 410 `compacted` if the revision is too old,
+        and with 400 `future_revision` if the cluster has not reached it.
+      schema: {type: string, pattern: '^([0-9]{1,18}|now)$'}
+    versionsRevision:
+      name: revision
+      in: query
+      description: Starts with the version that was current at this revision.
+      schema: {type: string, pattern: '^([0-9]{1,18}|now)$'}
     prev:
       name: prev
       in: query
@@ -2120,6 +2334,43 @@ components:
               - $ref: '#/components/schemas/Count'
               - $ref: '#/components/schemas/KeyValue'
         application/octet-stream: {}
+    Versions:
+      description: A page of the key's versions.
+      headers:
+        Cache-Control: {$ref: '#/components/headers/No-Cache'}
+        Raft-Node: {$ref: '#/components/headers/Raft-Node'}
+        Raft-Term: {$ref: '#/components/headers/Raft-Term'}
+        Raft-Leader: {$ref: '#/components/headers/Raft-Leader'}
+        Raft-Leader-Url: {$ref: '#/components/headers/Raft-Leader-Url'}
+        Kv-Revision: {$ref: '#/components/headers/Kv-Revision'}
+        Raft-Consistency: {$ref: '#/components/headers/Raft-Consistency'}
+      content:
+        application/json:
+          schema: {$ref: '#/components/schemas/Versions'}
+    History:
+      description: The state of the history.
+      headers:
+        Cache-Control: {$ref: '#/components/headers/No-Cache'}
+        Raft-Node: {$ref: '#/components/headers/Raft-Node'}
+        Raft-Term: {$ref: '#/components/headers/Raft-Term'}
+        Raft-Leader: {$ref: '#/components/headers/Raft-Leader'}
+        Raft-Leader-Url: {$ref: '#/components/headers/Raft-Leader-Url'}
+        Kv-Revision: {$ref: '#/components/headers/Kv-Revision'}
+        Raft-Consistency: {$ref: '#/components/headers/Raft-Consistency'}
+      content:
+        application/json:
+          schema: {$ref: '#/components/schemas/History'}
+    HistoryChanged:
+      description: The state of the history after the change.
+      headers:
+        Raft-Node: {$ref: '#/components/headers/Raft-Node'}
+        Raft-Term: {$ref: '#/components/headers/Raft-Term'}
+        Raft-Leader: {$ref: '#/components/headers/Raft-Leader'}
+        Raft-Leader-Url: {$ref: '#/components/headers/Raft-Leader-Url'}
+        Kv-Revision: {$ref: '#/components/headers/Kv-Revision'}
+      content:
+        application/json:
+          schema: {$ref: '#/components/schemas/History'}
     Written:
       description: The key was written.
       headers:
@@ -2817,6 +3068,7 @@ components:
             createRevision: {$ref: '#/components/schemas/Revision'}
             modRevision: {$ref: '#/components/schemas/Revision'}
             lease: {description: The ID of the lease that the key is attached to., type: integer, minimum: 1}
+            previous: {$ref: '#/components/schemas/PreviousInEvent'}
             more: {$ref: '#/components/schemas/More'}
         - title: A key was deleted
           type: object
@@ -2827,6 +3079,7 @@ components:
             revision: {$ref: '#/components/schemas/Revision'}
             key: {type: string, minLength: 1}
             expired: {description: True if the key was deleted because its lease expired., type: boolean}
+            previous: {$ref: '#/components/schemas/PreviousInEvent'}
             more: {$ref: '#/components/schemas/More'}
         - title: A lock changed holder or is part of the initial state
           type: object
@@ -2859,6 +3112,71 @@ components:
           required: [type]
           properties:
             type: {const: no-leader}
+    PreviousInEvent:
+      description: |
+        The key before this change, or null if it did not exist. Sent with `?previous`, except for the initial state, for
+        changes that history did not record, and after the first 2 MiB of a long poll's response.
+      oneOf:
+        - $ref: '#/components/schemas/KeyValue'
+        - type: 'null'
+    Versions:
+      type: object
+      additionalProperties: false
+      required: [items, more, oldest, revision]
+      properties:
+        items:
+          type: array
+          maxItems: 1000
+          items:
+            type: object
+            additionalProperties: false
+            required: [type, revision, key]
+            properties:
+              type: {enum: [put, delete]}
+              revision: {$ref: '#/components/schemas/Revision'}
+              key: {type: string, minLength: 1}
+              value: {description: Omitted for a delete and with the parameter `keys`., type: string}
+              encoding: {description: The encoding of `value`., enum: [utf8, base64]}
+              version: {type: integer, minimum: 1}
+              createRevision: {$ref: '#/components/schemas/Revision'}
+              modRevision: {$ref: '#/components/schemas/Revision'}
+              lease: {description: The ID of the lease that the key was attached to., type: integer, minimum: 1}
+              leaseEnded: {description: True if that lease no longer exists., type: boolean}
+              expired: {description: True if the key was deleted because its lease expired., type: boolean}
+        more: {type: boolean}
+        cursor: {description: The cursor for requesting the next page. Present only if `more` is true., type: string, pattern: '^[A-Za-z0-9_-]+$'}
+        oldest: {description: The oldest readable revision., type: integer, minimum: 0}
+        revision: {$ref: '#/components/schemas/Revision'}
+    History:
+      description: While history is disabled, only `enabled` and `revision` are present.
+      type: object
+      additionalProperties: false
+      required: [enabled, revision]
+      properties:
+        enabled: {type: boolean}
+        maxBytes: {description: The size limit., type: integer, minimum: 1}
+        maxAgeMillis: {description: The age limit., type: integer, minimum: 1}
+        bytes: {description: The current size., type: integer, minimum: 0}
+        oldest: {description: The oldest readable revision., type: integer, minimum: 0}
+        oldestAgeMillis: {description: "The age of the oldest change, to about 10 seconds, or 0 if there is none.", type: integer, minimum: 0}
+        revision: {$ref: '#/components/schemas/Revision'}
+    HistorySettings:
+      type: object
+      additionalProperties: false
+      required: [enabled]
+      properties:
+        enabled: {type: boolean}
+        maxBytes: {description: "The size limit. If omitted, it is unchanged, or 256 MiB when history is first enabled.", type: integer, minimum: 1048576, maximum: 4294967296}
+        maxAge: {description: "The age limit, from `1s` to `365d`, such as `90m` or `7d`. If omitted, it is unchanged, or `24h` when history is first enabled.", type: string, pattern: '^[0-9]{1,9}(ms|s|m|h|d)$'}
+    Compaction:
+      type: object
+      additionalProperties: false
+      required: [revision]
+      properties:
+        revision:
+          oneOf:
+            - $ref: '#/components/schemas/Revision'
+            - const: now
     More: {description: More events of the same revision or of the initial state follow. Do not resume a watch from this event., const: true}
     WatchAnswer:
       type: object
@@ -3478,6 +3796,8 @@ components:
             - operator_stays
             - cross_site
             - compacted
+            - history_off
+            - future_revision
             - key_not_found
             - lease_not_found
             - lock_held
@@ -3522,5 +3842,6 @@ components:
         holder: {description: "The current holder's fencing token, or 0 if the lock is free. Returned with `lock_held` and `fence_lost`.", type: integer, minimum: 0}
         value: {description: The value that the current holder supplied. Returned with `lock_held`., type: string}
         lease: {description: The lease ID of the queue entry that is kept for this `Idempotency-Key`. Returned with `lock_held`., type: integer, minimum: 1}
-        oldest: {description: The oldest revision that a watch can start from. Returned with `compacted`., type: integer, minimum: 1}
+        oldest: {description: "The oldest revision that can be read, or that a watch can start from. Returned with `compacted`.", type: integer, minimum: 0}
+        revision: {description: The current revision. Returned with `future_revision`., type: integer, minimum: 0}
         modRevision: {$ref: '#/components/schemas/Revision'}

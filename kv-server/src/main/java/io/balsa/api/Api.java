@@ -20,6 +20,8 @@ import io.balsa.api.cluster.RemoteServers;
 import io.balsa.api.cluster.ServerJson;
 import io.balsa.api.cluster.ServersService;
 import io.balsa.api.cluster.StatusService;
+import io.balsa.api.history.HistoryService;
+import io.balsa.api.history.VersionService;
 import io.balsa.api.keys.AppendService;
 import io.balsa.api.keys.KeyService;
 import io.balsa.api.keys.RangeService;
@@ -90,6 +92,8 @@ public record Api(
         List<Service> services = List.of(
                 new KeyService(gateway),
                 new RangeService(gateway),
+                new VersionService(gateway),
+                new HistoryService(gateway, authorizer),
                 new BatchService(gateway),
                 new AppendService(gateway),
                 new TxnService(gateway),

@@ -28,7 +28,7 @@ public final class JsonBody {
     private static final int SHOWN_MAX = 64;
     private static final Object NULL = new Object();
 
-    /** Text, a Boolean, or {@link #NULL}. */
+    /** Text, a Long, a Boolean, or {@link #NULL}. */
     private final Map<String, Object> members = new HashMap<>();
 
     private final String hint;
@@ -79,6 +79,12 @@ public final class JsonBody {
     private Object value(JsonParser parser) throws IOException {
         return switch (parser.nextToken()) {
             case VALUE_STRING -> parser.getText();
+            case VALUE_NUMBER_INT -> {
+                if (parser.getNumberType() == JsonParser.NumberType.BIG_INTEGER) {
+                    throw bad();
+                }
+                yield parser.getLongValue();
+            }
             case VALUE_TRUE -> true;
             case VALUE_FALSE -> false;
             case VALUE_NULL -> NULL;
@@ -110,6 +116,23 @@ public final class JsonBody {
             throw bad();
         }
         return text;
+    }
+
+    /** Returns whether the member is exactly this text. */
+    public boolean is(String name, String text) {
+        return text.equals(members.get(name));
+    }
+
+    /** Returns an integer member, or null if it is null or absent. */
+    public @Nullable Long number(String name) {
+        Object value = members.get(name);
+        if (value == null || value == NULL) {
+            return null;
+        }
+        if (value instanceof Long number) {
+            return number;
+        }
+        throw bad();
     }
 
     /** True or false, and never null. */

@@ -91,7 +91,7 @@ public final class Metrics implements AutoCloseable {
                 Integer::doubleValue);
         meters.gauge(
                 "balsa.change.log.oldest.revision",
-                "Oldest revision that a watch can start from",
+                "Oldest revision that a watch can start from without reading the stored history",
                 null,
                 oldestRevision::getAsLong,
                 Long::doubleValue);

@@ -44,6 +44,7 @@ public final class RaftMeters {
         log(status);
         state(status);
         comparisons(status);
+        HistoryMeters.register(meters, () -> status.get().state().history());
         peers = new PeerGauges(meters.registry, status);
     }
 

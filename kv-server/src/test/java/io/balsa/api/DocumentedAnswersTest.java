@@ -41,6 +41,7 @@ class DocumentedAnswersTest {
         batchAnswers();
         txnAnswers();
         watchAnswers();
+        historyAnswers();
         leaseAnswers();
         lockAnswers();
         accessAnswers();
@@ -114,6 +115,33 @@ class DocumentedAnswersTest {
         server.shortage = new SpaceShortage(SpaceShortage.Kind.QUOTA, 100, 101);
         server.send("POST", "/v1/txn", incr);
         server.shortage = null;
+    }
+
+    private static void historyAnswers() {
+        List<String> reads = List.of("/v1/kv/every?", "/v1/kv?", "/v1/versions/every?", "/v1/versions?key=every&");
+        String compact = "/v1/history/compact";
+        byte[] now = utf8("{\"revision\":\"now\"}");
+        Runnable all = () -> {
+            reads.forEach(read -> server.get(read + "revision=now"));
+            server.get("/v1/history");
+            server.send("POST", compact, now);
+            server.put("/v1/history", "{\"enabled\":true}");
+        };
+        server.get("/v1/watch?previous");
+        all.run();
+        all.run();
+        whenTheNodeDoesNotServe(all);
+        for (String read : reads) {
+            server.get(read + "revision=0");
+            server.get(read + "revision=x");
+            server.get(read.replace("every", "k".repeat(500)));
+        }
+        server.get("/v1/history?x");
+        for (byte[] body : List.of(utf8("?"), new byte[2 << 20])) {
+            server.send("PUT", "/v1/history", body);
+            server.send("POST", compact, body);
+        }
+        server.put("/v1/history", "{\"enabled\":false}");
     }
 
     private static void leaseAnswers() {

@@ -293,6 +293,9 @@ public final class TestServer implements AutoCloseable, AfterEachCallback, After
         if (path.startsWith("/v1/tokens/")) {
             return "/v1/tokens/{id}";
         }
+        if (path.startsWith("/v1/versions/")) {
+            return "/v1/versions/{key}";
+        }
         if (path.startsWith("/ui/")) {
             return "/ui/{file}";
         }

@@ -43,7 +43,9 @@ public final class Cases {
                         leasesAndLocks(lease),
                         administration(),
                         pastTheLimits(),
-                        deletes(lease))
+                        history(),
+                        deletes(lease),
+                        List.of(Case.of("PUT /v1/history", "off", "/v1/history").withBody("{\"enabled\":false}")))
                 .flatMap(List::stream)
                 .toList();
     }
@@ -186,6 +188,16 @@ public final class Cases {
             cases.add(Case.of("GET " + path, "", path));
         }
         return cases;
+    }
+
+    /** History stays on for the deletes that follow. */
+    private static List<Case> history() {
+        return List.of(
+                Case.of("PUT /v1/history", "on", "/v1/history").withBody("{\"enabled\":true}"),
+                Case.of("GET /v1/history", "", "/v1/history"),
+                Case.of("GET /v1/versions", "no key", "/v1/versions").expecting("400 .*"),
+                Case.of("GET /v1/versions/{key}", "large values", "/v1/versions/large/0?limit=1000"),
+                Case.of("POST /v1/history/compact", "", "/v1/history/compact").withBody("{\"revision\":\"now\"}"));
     }
 
     private static List<Case> pastTheLimits() {

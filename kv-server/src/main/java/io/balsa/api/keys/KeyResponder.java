@@ -47,15 +47,8 @@ class KeyResponder extends WriteResponder {
     }
 
     private void previous(JsonBuffer json, @Nullable KeyValue previous) {
-        if (!exchange.parameters().flag(PREV)) {
-            return;
-        }
-        if (previous == null) {
-            json.nullField("prev");
-        } else {
-            json.beginObject("prev");
-            KeyJson.fields(json, previous, true);
-            json.endObject();
+        if (exchange.parameters().flag(PREV)) {
+            KeyJson.nullable(json, "prev", previous);
         }
     }
 }

@@ -3,6 +3,7 @@ package io.balsa.api.keys;
 import static io.balsa.api.keys.KeyResponder.PREV;
 import static io.balsa.api.support.CommonParameters.CONSISTENCY;
 import static io.balsa.api.support.CommonParameters.TIMEOUT;
+import static io.balsa.api.support.RevisionParameter.REVISION;
 
 import io.balsa.api.support.Conditions;
 import io.balsa.api.support.EntityTags;
@@ -11,6 +12,7 @@ import io.balsa.api.support.LeaseParameters;
 import io.balsa.api.support.NodeGateway;
 import io.balsa.api.support.Problems;
 import io.balsa.api.support.ReadResponder;
+import io.balsa.api.support.RevisionParameter;
 import io.balsa.api.support.RoutePermission;
 import io.balsa.http.Accept;
 import io.balsa.http.Exchange;
@@ -51,7 +53,7 @@ public final class KeyService implements Service {
 
     @Override
     public void register(Routes routes) {
-        routes.get(KEY, this::get).requires(RoutePermission.READ).parameters(RAW, CONSISTENCY, TIMEOUT);
+        routes.get(KEY, this::get).requires(RoutePermission.READ).parameters(RAW, REVISION, CONSISTENCY, TIMEOUT);
         routes.put(KEY, this::put)
                 .requires(RoutePermission.WRITE)
                 .parameters(PREV, TIMEOUT, LeaseParameters.TTL, LeaseParameters.LEASE)
@@ -145,7 +147,8 @@ public final class KeyService implements Service {
         Key key = key(exchange.variable());
         Conditions.check(exchange.head());
         exchange.parameters().flag(RAW);
-        gateway.read(exchange, new Query.Get(key), getting);
+        long revision = RevisionParameter.of(exchange.parameters());
+        gateway.read(exchange, RevisionParameter.at(revision, new Query.Get(key)), getting);
     }
 
     private void found(Exchange exchange, Query query, QueryResult result) {

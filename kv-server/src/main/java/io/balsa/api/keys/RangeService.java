@@ -3,10 +3,12 @@ package io.balsa.api.keys;
 import static io.balsa.api.support.CommonParameters.CONSISTENCY;
 import static io.balsa.api.support.CommonParameters.LIMIT;
 import static io.balsa.api.support.CommonParameters.TIMEOUT;
+import static io.balsa.api.support.RevisionParameter.REVISION;
 
 import io.balsa.api.support.KeyJson;
 import io.balsa.api.support.NodeGateway;
 import io.balsa.api.support.PageCursor;
+import io.balsa.api.support.RevisionParameter;
 import io.balsa.api.support.RoutePermission;
 import io.balsa.http.Exchange;
 import io.balsa.http.JsonBuffer;
@@ -59,7 +61,19 @@ public final class RangeService implements Service {
     public void register(Routes routes) {
         routes.get(RANGE, this::list)
                 .requires(RoutePermission.READ)
-                .parameters(PREFIX, START, END, LIMIT, CURSOR, KEYS, REVERSE, DELIMITER, COUNT, CONSISTENCY, TIMEOUT);
+                .parameters(
+                        PREFIX,
+                        START,
+                        END,
+                        LIMIT,
+                        CURSOR,
+                        KEYS,
+                        REVERSE,
+                        DELIMITER,
+                        COUNT,
+                        REVISION,
+                        CONSISTENCY,
+                        TIMEOUT);
         routes.delete(RANGE, this::delete)
                 .requires(RoutePermission.WRITE)
                 .parameters(PREFIX, START, END, TIMEOUT)
@@ -72,6 +86,7 @@ public final class RangeService implements Service {
         Parameters parameters = exchange.parameters();
         refuseIfMatch(exchange); // A list has no tag, so no If-None-Match names it.
         KeyRange range = range(parameters);
+        long revision = RevisionParameter.of(parameters);
         if (parameters.flag(COUNT)) {
             for (Parameter parameter : new Parameter[] {CURSOR, LIMIT, KEYS, REVERSE, DELIMITER}) {
                 if (parameters.has(parameter)) {
@@ -79,14 +94,19 @@ public final class RangeService implements Service {
                             "the parameter 'count' cannot be combined with '" + parameter.name() + "'"));
                 }
             }
-            gateway.read(exchange, new Query.Count(range, COUNT_MAX), RangeService::counted);
+            gateway.read(
+                    exchange, RevisionParameter.at(revision, new Query.Count(range, COUNT_MAX)), RangeService::counted);
             return;
         }
         boolean reverse = parameters.flag(REVERSE);
         byte[] delimiter = delimiter(parameters);
         byte[] cursor = parameters.bytes(CURSOR);
-        byte[] after =
-                cursor == null || cursor.length == 0 ? null : PageCursor.decode(cursor, range, reverse, delimiter);
+        byte[] after = null;
+        if (cursor != null && cursor.length > 0) {
+            PageCursor.Position position = PageCursor.decodePosition(cursor, range, reverse, delimiter);
+            after = position.after();
+            revision = revisionAt(position, revision);
+        }
         byte[] prefix = parameters.bytes(PREFIX);
         Query.Page page = new Query.Page(
                 range,
@@ -97,7 +117,23 @@ public final class RangeService implements Service {
                 reverse,
                 delimiter,
                 prefix == null ? 0 : prefix.length);
-        gateway.read(exchange, page, RangeService::listed);
+        boolean pinned = revision != RevisionParameter.ABSENT;
+        gateway.read(
+                exchange,
+                RevisionParameter.at(revision, page),
+                (asked, query, result) -> listed(asked, (QueryResult.Page) result, pinned));
+    }
+
+    /** A pinned cursor determines the revision, so a client may repeat its first request with the cursor added. */
+    private static long revisionAt(PageCursor.Position cursor, long requested) {
+        if (!cursor.isPinned()) {
+            return requested;
+        }
+        if (requested >= 0 && requested != cursor.revision()) {
+            throw new Refused(Problem.badRequest("the cursor belongs to a listing at revision " + cursor.revision()
+                    + ", not " + requested + "; omit 'revision', or restart the listing without a cursor"));
+        }
+        return cursor.revision();
     }
 
     private static byte @Nullable [] delimiter(Parameters parameters) {
@@ -155,16 +191,16 @@ public final class RangeService implements Service {
         exchange.response().send(200, json);
     }
 
-    private static void listed(Exchange exchange, Query query, QueryResult result) {
+    private static void listed(Exchange exchange, QueryResult.Page result, boolean pinned) {
         JsonBuffer json = exchange.response().json();
         json.beginObject();
-        page(exchange, json, (QueryResult.Page) result);
+        page(exchange, json, result, pinned);
         json.field("revision", result.revision());
         json.endObject();
         exchange.response().send(200, json);
     }
 
-    private static void page(Exchange exchange, JsonBuffer json, QueryResult.Page page) {
+    private static void page(Exchange exchange, JsonBuffer json, QueryResult.Page page, boolean pinned) {
         Parameters parameters = exchange.parameters();
         boolean withValues = !parameters.flag(KEYS);
         json.beginArray("items");
@@ -185,7 +221,9 @@ public final class RangeService implements Service {
         json.field("more", page.more());
         byte[] last = page.last();
         if (last != null) {
-            json.field("cursor", PageCursor.encode(range(parameters), parameters.flag(REVERSE), delimiter, last));
+            PageCursor.Position next =
+                    new PageCursor.Position(last, pinned ? page.revision() : RevisionParameter.ABSENT);
+            json.field("cursor", PageCursor.encode(range(parameters), parameters.flag(REVERSE), delimiter, next));
         }
     }
 

@@ -1,9 +1,11 @@
 package io.balsa.api.support;
 
 import io.balsa.http.JsonBuffer;
+import io.balsa.kv.Change;
 import io.balsa.kv.Key;
 import io.balsa.kv.KeyValue;
 import io.balsa.kv.Outcome;
+import org.jspecify.annotations.Nullable;
 
 /** Writes keys and write outcomes as JSON fields. */
 public final class KeyJson {
@@ -19,6 +21,30 @@ public final class KeyJson {
         json.field("modRevision", keyValue.modRevision());
         if (keyValue.lease() != 0) {
             json.field("lease", keyValue.lease());
+        }
+    }
+
+    /** Writes what a put stored, or the key that was deleted. */
+    public static void fields(JsonBuffer json, Change change, boolean withValue) {
+        KeyValue written = change.now();
+        if (written != null) {
+            fields(json, written, withValue);
+            return;
+        }
+        json.textField("key", change.key().toBytes());
+        if (change.expired()) {
+            json.field("expired", true);
+        }
+    }
+
+    /** Writes a key with its value as the field {@code name}, or null. */
+    public static void nullable(JsonBuffer json, String name, @Nullable KeyValue keyValue) {
+        if (keyValue == null) {
+            json.nullField(name);
+        } else {
+            json.beginObject(name);
+            fields(json, keyValue, true);
+            json.endObject();
         }
     }
 

@@ -11,8 +11,6 @@ import io.balsa.kv.Key;
 import io.balsa.kv.LeaseCommand;
 import io.balsa.kv.Outcome;
 import java.nio.charset.StandardCharsets;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 
 /**
  * Parses lock names and a key's lease: {@code ?ttl=30s} creates a dedicated lease, and {@code ?lease=57} uses an
@@ -21,8 +19,6 @@ import java.util.regex.Pattern;
 public final class LeaseParameters {
     public static final Parameter TTL = new Parameter("ttl");
     public static final Parameter LEASE = new Parameter("lease");
-
-    private static final Pattern TIME = Pattern.compile("([0-9]{1,9})(ms|s|m|h|d)");
 
     private LeaseParameters() {}
 
@@ -52,24 +48,13 @@ public final class LeaseParameters {
 
     /** Reads a time like {@code 30s} or {@code 24h}. Throws {@link Refused} for one that no lease may have. */
     public static long ttlMillis(String text) {
-        Matcher time = TIME.matcher(text);
-        long millis = time.matches() ? Long.parseLong(time.group(1)) * unitMillis(time.group(2)) : -1;
+        long millis = CommonParameters.durationMillis(text);
         if (millis < LeaseCommand.TTL_MILLIS_MIN || millis > LeaseCommand.TTL_MILLIS_MAX) {
             throw new Refused(
                     Problem.badRequest("the ttl must be a duration from 1s to 365d, such as 30s, 15m or 24h, not '"
                             + Problems.shown(text) + "'"));
         }
         return millis;
-    }
-
-    private static long unitMillis(String unit) {
-        return switch (unit) {
-            case "ms" -> 1;
-            case "s" -> 1_000;
-            case "m" -> 60_000;
-            case "h" -> 3_600_000;
-            default -> 86_400_000;
-        };
     }
 
     /** Reads the number of a lease. Throws {@link Refused}. */

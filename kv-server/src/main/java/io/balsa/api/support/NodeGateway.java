@@ -62,10 +62,13 @@ public final class NodeGateway {
     /** Submits a query with the request's consistency and timeout. {@code sink} receives its result, unless an error response was sent. */
     public void read(Exchange exchange, Query query, ReadResponder.Sink sink) {
         exchange.admit();
+        read(exchange, query, CommonParameters.consistency(exchange.parameters()), sink);
+    }
+
+    void read(Exchange exchange, Query query, Consistency consistency, ReadResponder.Sink sink) {
         long timeoutMillis = CommonParameters.timeoutMillis(exchange.parameters());
-        Consistency consistency = CommonParameters.consistency(exchange.parameters());
         exchange.delegate();
-        node(exchange).read(query, consistency, timeoutMillis, new ReadResponder(responses, exchange, query, sink));
+        node(exchange).read(query, consistency, timeoutMillis, new ReadResponder(this, exchange, query, sink));
     }
 
     /** Returns the node with the caller's permissions. It forwards to the leader if the request asks for that. */

@@ -271,6 +271,21 @@ public final class Problems {
                                     + " bytes of keys and values; nothing was changed")
                     .with("limit", answer.bytesMax());
         }
+        if (outcome instanceof Outcome.IdempotencyKeyReused) {
+            return Problem.of(
+                    IDEMPOTENCY_KEY_REUSED,
+                    "this Idempotency-Key was already used for a different request; nothing was changed");
+        }
+        if (outcome instanceof Outcome.FutureRevision) {
+            return HistoryProblems.future(outcome.revision());
+        }
+        if (outcome instanceof Outcome.Invalid invalid) {
+            return Problem.badRequest(invalid.reason());
+        }
+        return ofLeaseOrLock(outcome);
+    }
+
+    private static @Nullable Problem ofLeaseOrLock(Outcome outcome) {
         if (outcome instanceof Outcome.LeaseNotFound notFound) {
             return leaseNotFound(notFound.lease());
         }
@@ -291,14 +306,6 @@ public final class Problems {
                                             : "the cluster can have at most " + full.max() + " leases")
                                     + "; nothing was changed")
                     .with("limit", full.max());
-        }
-        if (outcome instanceof Outcome.IdempotencyKeyReused) {
-            return Problem.of(
-                    IDEMPOTENCY_KEY_REUSED,
-                    "this Idempotency-Key was already used for a different request; nothing was changed");
-        }
-        if (outcome instanceof Outcome.Invalid invalid) {
-            return Problem.badRequest(invalid.reason());
         }
         return null;
     }

@@ -3,6 +3,7 @@ package io.balsa.api.support;
 import io.balsa.http.Exchange;
 import io.balsa.kv.Query;
 import io.balsa.kv.QueryResult;
+import io.balsa.node.Consistency;
 import io.balsa.node.ReadResult;
 import java.util.Objects;
 import java.util.function.Consumer;
@@ -10,20 +11,20 @@ import org.jspecify.annotations.Nullable;
 
 /** Receives the result of a query on the Raft thread and sends the response on the request's event loop. */
 public final class ReadResponder implements Consumer<ReadResult>, Runnable {
-    /** Answers with what was found. */
+    /** Answers with what was found. Of a {@link Query.At}, it receives the inner query and result. */
     @FunctionalInterface
     public interface Sink {
         void found(Exchange exchange, Query query, QueryResult result);
     }
 
-    private final Responses responses;
+    private final NodeGateway gateway;
     private final Exchange exchange;
     private final Query query;
     private final Sink sink;
     private @Nullable ReadResult result;
 
-    ReadResponder(Responses responses, Exchange exchange, Query query, Sink sink) {
-        this.responses = responses;
+    ReadResponder(NodeGateway gateway, Exchange exchange, Query query, Sink sink) {
+        this.gateway = gateway;
         this.exchange = exchange;
         this.query = query;
         this.sink = sink;
@@ -38,16 +39,38 @@ public final class ReadResponder implements Consumer<ReadResult>, Runnable {
     @Override
     public void run() {
         ReadResult reply = Objects.requireNonNull(result);
-        if (reply instanceof ReadResult.Served served && served.result() instanceof QueryResult.Denied denied) {
+        Responses responses = gateway.responses;
+        if (reply instanceof ReadResult.Refused refused) {
+            responses.refused(exchange, refused.reason(), refused.leader(), refused.term());
+            return;
+        }
+        ReadResult.Served served = (ReadResult.Served) reply;
+        if (served.result() instanceof QueryResult.Denied denied) {
             responses.denied(exchange, denied.known());
-        } else if (reply instanceof ReadResult.Served served) {
+        } else if (mayBeLagging(served)) {
+            gateway.read(exchange, query, Consistency.LINEARIZABLE, sink);
+        } else {
             responses.raftHeaders(exchange, served.leader(), served.term());
             responses.revisionHeader(exchange, served.result().revision());
             responses.consistencyHeader(exchange, served.consistency());
-            sink.found(exchange, query, served.result());
+            respond(served.result());
+        }
+    }
+
+    /** A revision that this server has not reached may exist on the others. */
+    private static boolean mayBeLagging(ReadResult.Served served) {
+        return served.consistency() == Consistency.STALE
+                && served.result() instanceof QueryResult.NoHistory missing
+                && missing.reason() == QueryResult.NoHistory.Reason.FUTURE;
+    }
+
+    private void respond(QueryResult found) {
+        if (found instanceof QueryResult.NoHistory missing) {
+            exchange.response().send(HistoryProblems.of(missing));
+        } else if (found instanceof QueryResult.At past) {
+            sink.found(exchange, ((Query.At) query).query(), past.result());
         } else {
-            ReadResult.Refused refused = (ReadResult.Refused) reply;
-            responses.refused(exchange, refused.reason(), refused.leader(), refused.term());
+            sink.found(exchange, query, found);
         }
     }
 }

@@ -24,6 +24,14 @@ final class ResultSizes {
             return page.items().stream().mapToLong(ResultSizes::of).sum()
                     + page.folders().stream().mapToLong(Key::length).sum();
         }
+        if (result instanceof QueryResult.At past) {
+            return of(past.result());
+        }
+        if (result instanceof QueryResult.Versions versions) {
+            return versions.items().stream()
+                    .mapToLong(change -> OBJECT_BYTES + change.key().length() + of(change.now()))
+                    .sum();
+        }
         if (result instanceof QueryResult.Locks locks) {
             return locks.holders().stream().mapToLong(ResultSizes::of).sum();
         }

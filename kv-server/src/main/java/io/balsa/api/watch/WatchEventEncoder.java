@@ -23,12 +23,14 @@ final class WatchEventEncoder {
      * @param asEvent for a stream of Server-Sent Events; else a line of JSON
      * @param more see {@link io.balsa.watch.Watcher#changed}; only what has nothing behind it gets an id, so that a client which is
      *     cut off goes on with a whole revision
+     * @param previous whether to include the previous value, if it is known
      */
-    ByteBuffer change(WatchEvent told, boolean asEvent, boolean more) {
-        return told.form((asEvent ? 2 : 0) + (more ? 1 : 0), change -> change(change, asEvent, more));
+    ByteBuffer change(WatchEvent told, boolean asEvent, boolean more, boolean previous) {
+        int form = (previous ? 4 : 0) + (asEvent ? 2 : 0) + (more ? 1 : 0);
+        return told.form(form, change -> change(change, asEvent, more, previous));
     }
 
-    private ByteBuffer change(Change change, boolean asEvent, boolean more) {
+    private ByteBuffer change(Change change, boolean asEvent, boolean more, boolean previous) {
         KeyValue now = change.now();
         Change.Lock lock = change.lock();
         String type = lock != null ? LOCK : now == null ? DELETE : PUT;
@@ -38,13 +40,11 @@ final class WatchEventEncoder {
             json.textField("name", change.key().toBytes());
             json.field("fence", lock.fence());
             json.textField("value", CommonParameters.bytes(lock.value()));
-        } else if (now == null) {
-            json.textField("key", change.key().toBytes());
-            if (change.expired()) {
-                json.field("expired", true);
-            }
         } else {
-            KeyJson.fields(json, now, true);
+            KeyJson.fields(json, change, true);
+        }
+        if (previous && change.previousKnown()) {
+            KeyJson.nullable(json, "previous", change.previous());
         }
         if (more) {
             json.field("more", true);

@@ -1,5 +1,6 @@
 package io.balsa.api.watch;
 
+import io.balsa.api.support.HistoryProblems;
 import io.balsa.api.support.Responses;
 import io.balsa.http.Exchange;
 import io.balsa.http.Headers;
@@ -18,12 +19,13 @@ import org.jspecify.annotations.Nullable;
 
 /** A long-polling watch, which responds on the first matching change or on timeout. Owned by its event loop. */
 final class WatchPoll implements Watcher {
-    private static final Problem.Code COMPACTED =
-            new Problem.Code(410, "compacted", "The requested revisions have been compacted");
+    /** A response is built on the heap and contains complete revisions, so later events omit their previous values. */
+    private static final long BYTES_WITH_PREVIOUS_MAX = 2 << 20;
 
     private final Responses responses;
     private final WatchEventEncoder texts;
     private final Exchange exchange;
+    private final boolean previous;
     private final @Nullable Watch watch;
 
     private final List<ByteBuffer> events = new ArrayList<>();
@@ -31,10 +33,15 @@ final class WatchPoll implements Watcher {
 
     /** @param open see {@link WatchStream} */
     WatchPoll(
-            Responses responses, WatchEventEncoder texts, Exchange exchange, Function<Watcher, @Nullable Watch> open) {
+            Responses responses,
+            WatchEventEncoder texts,
+            Exchange exchange,
+            boolean previous,
+            Function<Watcher, @Nullable Watch> open) {
         this.responses = responses;
         this.texts = texts;
         this.exchange = exchange;
+        this.previous = previous;
         this.watch = open.apply(this);
     }
 
@@ -55,8 +62,13 @@ final class WatchPoll implements Watcher {
     }
 
     @Override
+    public boolean wantsPrevious() {
+        return previous;
+    }
+
+    @Override
     public void changed(WatchEvent change, boolean more) {
-        ByteBuffer event = texts.change(change, false, more);
+        ByteBuffer event = texts.change(change, false, more, previous && bytes < BYTES_WITH_PREVIOUS_MAX);
         events.add(event);
         bytes += event.remaining();
     }
@@ -74,12 +86,7 @@ final class WatchPoll implements Watcher {
     @Override
     public void lost(long oldest) {
         close();
-        exchange.response()
-                .send(Problem.of(
-                                COMPACTED,
-                                "some of the requested changes are no longer in the watch history; read the "
-                                        + "keys again, then watch from the returned revision plus one")
-                        .with("oldest", oldest));
+        exchange.response().send(HistoryProblems.watchCompacted(oldest));
     }
 
     @Override

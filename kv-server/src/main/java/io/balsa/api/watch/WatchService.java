@@ -2,6 +2,8 @@ package io.balsa.api.watch;
 
 import io.balsa.api.keys.KeyService;
 import io.balsa.api.support.ClusterAuthorizer;
+import io.balsa.api.support.CommonParameters;
+import io.balsa.api.support.HistoryProblems;
 import io.balsa.api.support.LeaseParameters;
 import io.balsa.api.support.Responses;
 import io.balsa.api.support.RoutePermission;
@@ -16,6 +18,10 @@ import io.balsa.http.Routes;
 import io.balsa.http.Service;
 import io.balsa.kv.Credential;
 import io.balsa.kv.Key;
+import io.balsa.kv.Query;
+import io.balsa.kv.QueryResult;
+import io.balsa.node.Consistency;
+import io.balsa.node.ReadResult;
 import io.balsa.watch.Selection;
 import io.balsa.watch.Watch;
 import io.balsa.watch.WatchLoop;
@@ -41,6 +47,7 @@ public final class WatchService implements Service {
     private static final Parameter LOCK = new Parameter("lock");
     private static final Parameter FROM = new Parameter("from");
     private static final Parameter INITIAL = new Parameter("initial");
+    private static final Parameter PREVIOUS = new Parameter("previous");
     private static final Parameter WAIT = new Parameter("wait");
 
     private static final String EVENTS = "text/event-stream";
@@ -67,19 +74,45 @@ public final class WatchService implements Service {
         routes.every(WatchLoop.TICK_MILLIS, own::tick);
         routes.get("/v1/watch", exchange -> watch(exchange, own))
                 .requires(RoutePermission.WATCH)
-                .parameters(PREFIX, KEY, LOCK, FROM, INITIAL, WAIT)
+                .parameters(PREFIX, KEY, LOCK, FROM, INITIAL, PREVIOUS, WAIT)
                 .repeats(PREFIX, KEY, LOCK);
     }
 
     private void watch(Exchange exchange, WatchLoop own) {
         Selection selection = selection(exchange.parameters(), responses.callers.credential(exchange));
-        authorizer.watches(exchange, selection::isAllowed, () -> watch(exchange, own, selection));
+        authorizer.watches(exchange, selection::isAllowed, () -> {
+            if (exchange.parameters().flag(PREVIOUS)) {
+                requireHistory(exchange, () -> watch(exchange, own, selection));
+            } else {
+                watch(exchange, own, selection);
+            }
+        });
+    }
+
+    /** Continues with {@code next} if history is on. This server may lag, so only a majority can confirm that it is off. */
+    private void requireHistory(Exchange exchange, Runnable next) {
+        exchange.delegate();
+        responses.node.read(
+                new Query.History(),
+                responses.node.status().state().history().enabled() ? Consistency.STALE : Consistency.LINEARIZABLE,
+                CommonParameters.TIMEOUT_MILLIS_DEFAULT,
+                exchange.then(result -> {
+                    if (result instanceof ReadResult.Refused refused) {
+                        responses.refused(exchange, refused.reason(), refused.leader(), refused.term());
+                    } else if (result instanceof ReadResult.Served served
+                            && ((QueryResult.History) served.result()).status().enabled()) {
+                        next.run();
+                    } else {
+                        exchange.response().send(HistoryProblems.off());
+                    }
+                }));
     }
 
     private void watch(Exchange exchange, WatchLoop own, Selection selection) {
         Parameters parameters = exchange.parameters();
         long from = from(exchange);
         boolean initial = parameters.flag(INITIAL);
+        boolean previous = parameters.flag(PREVIOUS);
         Function<Watcher, @Nullable Watch> open = watcher -> own.watch(selection, from, initial, watcher);
         if (parameters.has(WAIT)) {
             if (initial) {
@@ -88,14 +121,18 @@ public final class WatchService implements Service {
                                 + "first, then wait from the returned revision plus one"));
             }
             long millis = parameters.millis(WAIT, WAIT_MILLIS_MAX, WAIT_MILLIS_MAX);
-            WatchPoll poll = new WatchPoll(responses, texts, exchange, open);
+            WatchPoll poll = new WatchPoll(responses, texts, exchange, previous, open);
             refuseIf(poll.isRefused());
             poll.start(millis);
             return;
         }
         boolean asEvents = !Accept.prefers(exchange.head().accept(), LINES, EVENTS);
         WatchStream stream = new WatchStream(
-                texts, asEvents, () -> responses.deniedInPart(exchange, null, responses.user(exchange) != null), open);
+                texts,
+                asEvents,
+                previous,
+                () -> responses.deniedInPart(exchange, null, responses.user(exchange) != null),
+                open);
         refuseIf(stream.isRefused());
         exchange.response().mayStall(STALL_MILLIS_MAX);
         exchange.response().dependsOnAccept();

@@ -17,15 +17,21 @@ final class WatchStream implements ResponseStream.Source, Watcher {
 
     private final WatchEventEncoder texts;
     private final boolean asEvents;
+    private final boolean previous;
     private final Runnable auditDenial;
     private final @Nullable Watch watch;
     private @Nullable ResponseStream stream;
 
     /** @param open makes the watch for this watcher, as {@link WatchLoop#watch} does */
     WatchStream(
-            WatchEventEncoder texts, boolean asEvents, Runnable auditDenial, Function<Watcher, @Nullable Watch> open) {
+            WatchEventEncoder texts,
+            boolean asEvents,
+            boolean previous,
+            Runnable auditDenial,
+            Function<Watcher, @Nullable Watch> open) {
         this.texts = texts;
         this.asEvents = asEvents;
+        this.previous = previous;
         this.auditDenial = auditDenial;
         this.watch = open.apply(this);
     }
@@ -84,8 +90,13 @@ final class WatchStream implements ResponseStream.Source, Watcher {
     }
 
     @Override
+    public boolean wantsPrevious() {
+        return previous;
+    }
+
+    @Override
     public void changed(WatchEvent change, boolean more) {
-        write(texts.change(change, asEvents, more));
+        write(texts.change(change, asEvents, more, previous));
     }
 
     @Override

@@ -28,17 +28,19 @@ class AccessContractTest {
     private static final TestServer server = new TestServer();
 
     /** What routes that read a body are sent. */
-    private static final Map<String, String> BODIES = Map.of(
-            "PUT /v1/kv/{key}", "x",
-            "POST /v1/kv/{key}", "x",
-            "POST /v1/batch", "{\"operations\":[{\"op\":\"get\",\"key\":\"KEY\"}]}",
-            "POST /v1/txn", "{\"then\":[{\"get\":{\"key\":\"KEY\"}}]}",
-            "POST /v1/leases", "{\"ttl\":\"30s\"}",
-            "POST /v1/locks/{name}", "{\"ttl\":\"30s\"}",
-            "POST /v1/cluster/members", "{\"id\":\"n4\",\"raftAddress\":\"127.0.0.1:9084\"}",
-            "PUT /v1/access", "{\"enabled\":true}",
-            "PUT /v1/roles/{name}", "{}",
-            "PUT /v1/users/{name}", "{\"roles\":[]}");
+    private static final Map<String, String> BODIES = Map.ofEntries(
+            Map.entry("PUT /v1/kv/{key}", "x"),
+            Map.entry("POST /v1/kv/{key}", "x"),
+            Map.entry("POST /v1/batch", "{\"operations\":[{\"op\":\"get\",\"key\":\"KEY\"}]}"),
+            Map.entry("POST /v1/txn", "{\"then\":[{\"get\":{\"key\":\"KEY\"}}]}"),
+            Map.entry("POST /v1/leases", "{\"ttl\":\"30s\"}"),
+            Map.entry("POST /v1/locks/{name}", "{\"ttl\":\"30s\"}"),
+            Map.entry("POST /v1/cluster/members", "{\"id\":\"n4\",\"raftAddress\":\"127.0.0.1:9084\"}"),
+            Map.entry("PUT /v1/access", "{\"enabled\":true}"),
+            Map.entry("PUT /v1/history", "{\"enabled\":false}"),
+            Map.entry("POST /v1/history/compact", "{\"revision\":1}"),
+            Map.entry("PUT /v1/roles/{name}", "{}"),
+            Map.entry("PUT /v1/users/{name}", "{\"roles\":[]}"));
 
     private final Map<String, String> tokens = new TreeMap<>();
 
@@ -121,7 +123,7 @@ class AccessContractTest {
             boolean isForViewers = isOpen || entry.getValue() == RoutePermission.VIEW;
             // Anybody may have a lease, or look for one that is not there.
             boolean isForUsers = isOpen || entry.getValue() == RoutePermission.USER || route.contains("/v1/leases");
-            boolean isForApps = isForUsers || route.matches("\\w+ /v1/(kv|batch|txn|watch|locks).*");
+            boolean isForApps = isForUsers || route.matches("\\w+ /v1/(kv|versions|batch|txn|watch|locks).*");
             assertThat(isDenied(ask("stranger", route, "app/1")))
                     .as("%s, a stranger", route)
                     .isEqualTo(!isOpen);

@@ -26,6 +26,10 @@ class AuditTest {
             server.send("POST", "/v1/cluster/members", utf8("{\"id\":\"n4\",\"raftAddress\":\"10.0.0.4:9081\"}"));
             server.delete("/v1/cluster/members/n9");
             server.send("POST", "/v1/cluster/leader", utf8("{\"target\":\"n2\"}"));
+            server.put("/v1/history", "{\"enabled\":true,\"maxAge\":\"1m\"}");
+            server.get("/v1/history");
+            server.put("/v1/history", "{\"enabled\":false}");
+            server.send("POST", "/v1/history/compact", utf8("{\"revision\":1}"));
             try (Wire wire = new Wire(server.port)) {
                 wire.send("POST /v1/kv/queue/ HTTP/1.1\r\nHost: h\r\nOrigin: https://evil.example\r\n"
                                 + "Content-Length: 11\r\n\r\n" + SECRET)
@@ -46,6 +50,9 @@ class AuditTest {
                         "POST /v1/cluster/members n4=10.0.0.4:9081 201 null",
                         "DELETE /v1/cluster/members/{id} n9 200 null",
                         "POST /v1/cluster/leader n2 400 bad_request",
+                        "PUT /v1/history on, maxAge 60000ms 200 null",
+                        "PUT /v1/history off 200 null",
+                        "POST /v1/history/compact revision 1 409 history_off",
                         "POST /v1/kv/{key} queue/ 403 cross_site");
     }
 }

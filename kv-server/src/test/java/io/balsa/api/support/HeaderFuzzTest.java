@@ -25,7 +25,8 @@ final class HeaderFuzzTest implements FuzzTest {
                         "job%2F1=57",
                         "365d",
                         "123456789012345678",
-                        PageCursor.encode(RANGE, false, null, new byte[] {'a', 'b'}))
+                        PageCursor.encode(RANGE, false, null, new byte[] {'a', 'b'}),
+                        PageCursor.encode(RANGE, false, null, new PageCursor.Position(new byte[] {'a'}, 57)))
                 .map(text -> text.getBytes(StandardCharsets.ISO_8859_1))
                 .toList();
     }
@@ -55,13 +56,14 @@ final class HeaderFuzzTest implements FuzzTest {
                 .isBetween(LeaseCommand.TTL_MILLIS_MIN, LeaseCommand.TTL_MILLIS_MAX));
         orRefused(() -> assertThat(LeaseParameters.id(input)).isPositive());
         orRefused(() -> {
-            byte[] after = PageCursor.decode(input, RANGE, false, null);
-            assertThat(PageCursor.decode(
-                            PageCursor.encode(RANGE, false, null, after).getBytes(StandardCharsets.US_ASCII),
+            PageCursor.Position position = PageCursor.decodePosition(input, RANGE, false, null);
+            assertThat(PageCursor.decodePosition(
+                            PageCursor.encode(RANGE, false, null, position).getBytes(StandardCharsets.US_ASCII),
                             RANGE,
                             false,
                             null))
-                    .isEqualTo(after);
+                    .usingRecursiveComparison()
+                    .isEqualTo(position);
         });
     }
 

@@ -1,0 +1,175 @@
+package io.balsa.api.history;
+
+import static io.balsa.api.support.CommonParameters.CONSISTENCY;
+import static io.balsa.api.support.CommonParameters.TIMEOUT;
+
+import io.balsa.api.support.ClusterAuthorizer;
+import io.balsa.api.support.CommonParameters;
+import io.balsa.api.support.HistoryProblems;
+import io.balsa.api.support.NodeGateway;
+import io.balsa.api.support.Problems;
+import io.balsa.api.support.RoutePermission;
+import io.balsa.http.Exchange;
+import io.balsa.http.JsonBody;
+import io.balsa.http.JsonBuffer;
+import io.balsa.http.Limits;
+import io.balsa.http.Problem;
+import io.balsa.http.Refused;
+import io.balsa.http.Routes;
+import io.balsa.http.Service;
+import io.balsa.kv.HistoryCommand;
+import io.balsa.kv.HistoryStatus;
+import io.balsa.kv.Outcome;
+import io.balsa.kv.Query;
+import io.balsa.kv.QueryResult;
+import java.nio.ByteBuffer;
+
+/** {@code /v1/history}: shows, enables, disables and compacts history. */
+public final class HistoryService implements Service {
+    /** A smaller size limit is almost certainly meant in another unit. */
+    private static final long BYTES_MIN = 1 << 20;
+
+    private static final String HISTORY = "/v1/history";
+
+    private final NodeGateway gateway;
+    private final ClusterAuthorizer authorizer;
+
+    public HistoryService(NodeGateway gateway, ClusterAuthorizer authorizer) {
+        this.gateway = gateway;
+        this.authorizer = authorizer;
+    }
+
+    @Override
+    public void register(Routes routes) {
+        routes.get(HISTORY, this::show).requires(RoutePermission.USER).parameters(CONSISTENCY, TIMEOUT);
+        routes.put(HISTORY, this::configure)
+                .requires(RoutePermission.OPERATE)
+                .parameters(TIMEOUT)
+                .takesBody()
+                .audited()
+                .redirectsEarly(gateway::redirects);
+        routes.post(HISTORY + "/compact", this::compact)
+                .requires(RoutePermission.OPERATE)
+                .parameters(TIMEOUT)
+                .takesBody()
+                .audited()
+                .redirectsEarly(gateway::redirects);
+    }
+
+    private void show(Exchange exchange) {
+        gateway.read(
+                exchange,
+                new Query.History(),
+                (asked, query, result) -> send(exchange, ((QueryResult.History) result).status(), result.revision()));
+    }
+
+    private void configure(Exchange exchange) {
+        exchange.readBody(Limits.REQUEST_BYTES_MAX, "the request body", body -> write(exchange, settings(body)));
+    }
+
+    private static HistoryCommand settings(ByteBuffer body) {
+        JsonBody json = JsonBody.read(
+                body,
+                "a JSON object such as {\"enabled\":true,\"maxBytes\":268435456,\"maxAge\":\"24h\"}",
+                "enabled",
+                "maxBytes",
+                "maxAge");
+        if (!json.has("enabled")) {
+            throw json.bad();
+        }
+        if (json.flag("enabled", false)) {
+            return new HistoryCommand.Enable(bytesMax(json), ageMillisMax(json));
+        }
+        if (json.has("maxBytes") || json.has("maxAge")) {
+            throw new Refused(Problem.badRequest("'maxBytes' and 'maxAge' require \"enabled\":true"));
+        }
+        return new HistoryCommand.Disable();
+    }
+
+    /** Returns 0 if the limit is to stay as it is. */
+    private static long bytesMax(JsonBody json) {
+        Long bytes = json.number("maxBytes");
+        if (bytes != null && (bytes < BYTES_MIN || bytes > HistoryCommand.Enable.BYTES_MAX)) {
+            throw new Refused(Problem.badRequest("'maxBytes' must be from " + BYTES_MIN + " (1 MiB) to "
+                    + HistoryCommand.Enable.BYTES_MAX + " (4 GiB), not " + bytes));
+        }
+        return bytes == null ? 0 : bytes;
+    }
+
+    /** Returns 0 if the limit is to stay as it is. */
+    private static long ageMillisMax(JsonBody json) {
+        String age = json.text("maxAge");
+        if (age == null) {
+            return 0;
+        }
+        long millis = CommonParameters.durationMillis(age);
+        if (millis < HistoryCommand.Enable.AGE_MILLIS_MIN || millis > HistoryCommand.Enable.AGE_MILLIS_MAX) {
+            throw new Refused(
+                    Problem.badRequest("'maxAge' must be a duration from 1s to 365d, such as 90m or 24h, not '"
+                            + Problems.shown(age) + "'"));
+        }
+        return millis;
+    }
+
+    private void compact(Exchange exchange) {
+        exchange.readBody(Limits.REQUEST_BYTES_MAX, "the request body", body -> write(exchange, compaction(body)));
+    }
+
+    private static HistoryCommand compaction(ByteBuffer body) {
+        JsonBody json =
+                JsonBody.read(body, "a JSON object such as {\"revision\":57} or {\"revision\":\"now\"}", "revision");
+        if (json.is("revision", "now")) {
+            return new HistoryCommand.Compact(Query.At.NOW);
+        }
+        Long revision = json.number("revision");
+        if (revision == null || revision < 0) {
+            throw json.bad();
+        }
+        return new HistoryCommand.Compact(revision);
+    }
+
+    private void write(Exchange exchange, HistoryCommand command) {
+        exchange.concerns(auditTarget(command));
+        if (exchange.head().idempotencyKey() != null) {
+            throw new Refused(
+                    Problem.badRequest("Idempotency-Key is supported only for writes to keys, leases and locks"));
+        }
+        authorizer.operates(
+                exchange,
+                () -> gateway.write(exchange, command, outcome -> {
+                    HistoryStatus status = ((Outcome.HistoryChanged) outcome).status();
+                    if (command instanceof HistoryCommand.Compact && !status.enabled()) {
+                        exchange.response().send(HistoryProblems.off());
+                    } else {
+                        send(exchange, status, outcome.revision());
+                    }
+                }));
+    }
+
+    private static String auditTarget(HistoryCommand command) {
+        if (command instanceof HistoryCommand.Enable enable) {
+            return "on" + (enable.bytesMax() == 0 ? "" : ", maxBytes " + enable.bytesMax())
+                    + (enable.ageMillisMax() == 0 ? "" : ", maxAge " + enable.ageMillisMax() + "ms");
+        }
+        if (command instanceof HistoryCommand.Compact compact) {
+            return "revision " + (compact.revision() == Query.At.NOW ? "now" : Long.toString(compact.revision()));
+        }
+        return "off";
+    }
+
+    private static void send(Exchange exchange, HistoryStatus status, long revision) {
+        JsonBuffer json = exchange.response().json();
+        json.beginObject();
+        json.field("enabled", status.enabled());
+        if (status.enabled()) {
+            json.field("maxBytes", status.bytesMax());
+            json.field("maxAgeMillis", status.ageMillisMax());
+            json.field("bytes", status.bytes());
+            json.field("oldest", status.oldestRevision());
+            json.field("oldestAgeMillis", status.oldestAgeMillis());
+        }
+        json.field("revision", revision);
+        json.endObject();
+        exchange.response().send(200, json);
+    }
+}

@@ -1,0 +1,116 @@
+package io.balsa.api.history;
+
+import static io.balsa.api.support.CommonParameters.CONSISTENCY;
+import static io.balsa.api.support.CommonParameters.LIMIT;
+import static io.balsa.api.support.CommonParameters.TIMEOUT;
+import static io.balsa.api.support.RevisionParameter.REVISION;
+
+import io.balsa.api.keys.KeyService;
+import io.balsa.api.keys.RangeService;
+import io.balsa.api.support.KeyJson;
+import io.balsa.api.support.NodeGateway;
+import io.balsa.api.support.PageCursor;
+import io.balsa.api.support.RevisionParameter;
+import io.balsa.api.support.RoutePermission;
+import io.balsa.http.Exchange;
+import io.balsa.http.JsonBuffer;
+import io.balsa.http.Parameter;
+import io.balsa.http.Parameters;
+import io.balsa.http.Problem;
+import io.balsa.http.Refused;
+import io.balsa.http.Routes;
+import io.balsa.http.Service;
+import io.balsa.kv.Change;
+import io.balsa.kv.Key;
+import io.balsa.kv.KeyRange;
+import io.balsa.kv.KeyValue;
+import io.balsa.kv.Query;
+import io.balsa.kv.QueryResult;
+import java.util.Set;
+
+/** {@code /v1/versions/{key}}: the puts and deletes of one key, newest first, a page at a time. */
+public final class VersionService implements Service {
+    private static final String VERSIONS = "/v1/versions/{key}";
+    private static final Parameter CURSOR = new Parameter("cursor");
+    private static final Parameter KEYS = new Parameter("keys");
+
+    /** Takes the place of the delimiter in a cursor's checksum. No listing has an empty delimiter. */
+    private static final byte[] OF_VERSIONS = {};
+
+    private final NodeGateway gateway;
+
+    public VersionService(NodeGateway gateway) {
+        this.gateway = gateway;
+    }
+
+    @Override
+    public void register(Routes routes) {
+        routes.get(VERSIONS, this::list)
+                .requires(RoutePermission.READ)
+                .parameters(REVISION, LIMIT, CURSOR, KEYS, CONSISTENCY, TIMEOUT);
+        routes.get("/v1/versions", VersionService::rejectWithoutKey)
+                .requires(RoutePermission.USER)
+                .parameters(REVISION, LIMIT, CURSOR, KEYS, CONSISTENCY, TIMEOUT);
+        routes.nameInQueryToo(VERSIONS);
+    }
+
+    private static void rejectWithoutKey(Exchange exchange) {
+        throw new Refused(Problem.badRequest("missing key: use /v1/versions/KEY or /v1/versions?key=KEY"));
+    }
+
+    private void list(Exchange exchange) {
+        byte[] name = exchange.variable();
+        if (name.length == 0) {
+            rejectWithoutKey(exchange);
+        }
+        Key key = KeyService.key(name);
+        Parameters parameters = exchange.parameters();
+        long revision = RevisionParameter.of(parameters);
+        byte[] cursor = parameters.bytes(CURSOR);
+        if (cursor != null && cursor.length > 0) {
+            revision = PageCursor.decodePosition(cursor, KeyRange.of(key), true, OF_VERSIONS)
+                    .revision();
+        }
+        Query query = new Query.Versions(
+                key,
+                revision == RevisionParameter.ABSENT ? Query.At.NOW : revision,
+                parameters.positive(LIMIT, RangeService.PAGE_ITEMS_DEFAULT, RangeService.PAGE_ITEMS_MAX),
+                RangeService.PAGE_BYTES_MAX,
+                parameters.flag(KEYS));
+        gateway.read(exchange, query, VersionService::listed);
+    }
+
+    private static void listed(Exchange exchange, Query query, QueryResult result) {
+        Query.Versions asked = (Query.Versions) query;
+        QueryResult.Versions page = (QueryResult.Versions) result;
+        Set<Long> endedLeases = Set.copyOf(page.endedLeases());
+        JsonBuffer json = exchange.response().json();
+        json.beginObject();
+        json.beginArray("items");
+        for (Change change : page.items()) {
+            version(json, change, !asked.keysOnly(), endedLeases);
+        }
+        json.endArray();
+        json.field("more", page.next() != 0);
+        if (page.next() != 0) {
+            PageCursor.Position next = new PageCursor.Position(asked.key().toBytes(), page.next());
+            json.field("cursor", PageCursor.encode(KeyRange.of(asked.key()), true, OF_VERSIONS, next));
+        }
+        json.field("oldest", page.oldestRevision());
+        json.field("revision", page.revision());
+        json.endObject();
+        exchange.response().send(200, json);
+    }
+
+    private static void version(JsonBuffer json, Change change, boolean withValue, Set<Long> endedLeases) {
+        json.beginObject();
+        json.field("type", change.now() == null ? "delete" : "put");
+        json.field("revision", change.revision());
+        KeyJson.fields(json, change, withValue);
+        KeyValue written = change.now();
+        if (written != null && endedLeases.contains(written.lease())) {
+            json.field("leaseEnded", true);
+        }
+        json.endObject();
+    }
+}
