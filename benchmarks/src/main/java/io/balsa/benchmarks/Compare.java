@@ -3,6 +3,7 @@ package io.balsa.benchmarks;
 import io.balsa.benchmarks.FailOvers.Fault;
 import io.balsa.benchmarks.MeasuredSystem.Tool;
 import io.balsa.benchmarks.cluster.BalsaServers;
+import io.balsa.benchmarks.cluster.BalsaServers.Feature;
 import io.balsa.benchmarks.cluster.EtcdServers;
 import io.balsa.benchmarks.cluster.KafkaServers;
 import io.balsa.benchmarks.cluster.MongoServers;
@@ -52,7 +53,8 @@ public final class Compare implements Callable<Integer> {
                     + " plain HTTP/1.1; balsa-wrk, etcd-wrk, etcd-h2load-apart: puts from C load generators;"
                     + " balsa-pipelined, etcd-pipelined, etcd-h2load: the same, with several requests in"
                     + " flight per connection; balsa-tls, etcd-tls: Java clients with TLS; balsa-other: see"
-                    + " --other-balsa-jar; balsa-follower: writes forwarded by one follower; redis-alone:"
+                    + " --other-balsa-jar; balsa-history: with history on; balsa-etcd: etcd's Java client on Balsa's"
+                    + " etcd port; balsa-follower: writes forwarded by one follower; redis-alone:"
                     + " one unreplicated server that flushes each write; kafka (controllers), redis (with"
                     + " Sentinel), mongodb: only with --fail-over.")
     private List<String> systemNames = List.of();
@@ -324,7 +326,22 @@ public final class Compare implements Callable<Integer> {
             case "balsa" -> new MeasuredSystem(name, balsa, DriverKind.BALSA_CLIENT, null);
             case "balsa-tls" ->
                 new MeasuredSystem(
-                        name, balsa(name, balsaJar, balsaJavaOptions).encrypted(), DriverKind.BALSA_CLIENT_TLS, null);
+                        name,
+                        balsa(name, balsaJar, balsaJavaOptions).with(Feature.TLS),
+                        DriverKind.BALSA_CLIENT_TLS,
+                        null);
+            case "balsa-history" ->
+                new MeasuredSystem(
+                        name,
+                        balsa(name, balsaJar, balsaJavaOptions).with(Feature.HISTORY),
+                        DriverKind.BALSA_CLIENT,
+                        null);
+            case "balsa-etcd" ->
+                new MeasuredSystem(
+                        name,
+                        balsa(name, balsaJar, balsaJavaOptions).with(Feature.ETCD_PORT),
+                        DriverKind.JETCD_ON_BALSA,
+                        null);
             case "balsa-other" -> new MeasuredSystem(name, otherBalsa(name), DriverKind.BALSA_CLIENT, null);
             case "balsa-follower" ->
                 new MeasuredSystem(name, balsa(name, balsaJar, balsaJavaOptions), DriverKind.BALSA_FOLLOWER, null);

@@ -27,6 +27,7 @@ record MeasuredSystem(
                     BALSA_FOLLOWER,
                     BALSA_HTTP,
                     JETCD,
+                    JETCD_ON_BALSA,
                     JETCD_TLS,
                     ETCD_HTTP,
                     LETTUCE,

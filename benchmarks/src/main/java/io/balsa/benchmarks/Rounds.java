@@ -186,7 +186,8 @@ final class Rounds {
             return false;
         }
         Duration warmUp = settings.warmUp().plus(settle);
-        Load load = new Load(workload, clients, keys, warmUp, settings.measured(), Settings.OPERATION_TIMEOUT);
+        Load load = new Load(
+                workload, clients, workload.keysOf(keys), warmUp, settings.measured(), Settings.OPERATION_TIMEOUT);
         int valueBytes = workload.valueBytesOr(settings.valueBytes());
         Probe probe = new Probe(cluster);
         LoadResult result;
@@ -221,7 +222,7 @@ final class Rounds {
                 workload.name(),
                 clients,
                 cluster.addresses().size(),
-                keys,
+                workload.keysOf(keys),
                 valueBytes,
                 rate,
                 result,

@@ -4,6 +4,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -20,7 +21,17 @@ public final class BalsaServers implements ServerKind {
     private final String java;
     private final List<String> javaOptions;
     private final List<String> arguments;
-    private final boolean encrypted;
+    private final Set<Feature> features;
+
+    /** What is off by default. */
+    public enum Feature {
+        /** TLS on both ports. Status requests may still use plain text. */
+        TLS,
+        /** History with its default limits. */
+        HISTORY,
+        /** The etcd port, at {@link #etcdUrl}. It turns history on. */
+        ETCD_PORT
+    }
 
     /**
      * @param name one version of several has its own
@@ -29,22 +40,32 @@ public final class BalsaServers implements ServerKind {
      * @param arguments for the server, behind those that every member needs
      */
     public BalsaServers(String name, Path jar, String java, List<String> javaOptions, List<String> arguments) {
-        this(name, jar, java, javaOptions, arguments, false);
+        this(name, jar, java, javaOptions, arguments, Set.of());
     }
 
     private BalsaServers(
-            String name, Path jar, String java, List<String> javaOptions, List<String> arguments, boolean encrypted) {
+            String name,
+            Path jar,
+            String java,
+            List<String> javaOptions,
+            List<String> arguments,
+            Set<Feature> features) {
         this.name = name;
         this.jar = jar.toAbsolutePath();
         this.java = java;
         this.javaOptions = List.copyOf(javaOptions);
         this.arguments = List.copyOf(arguments);
-        this.encrypted = encrypted;
+        this.features = features;
     }
 
-    /** The same with TLS on both ports. Whoever only asks how they are may do so in plain text. */
-    public BalsaServers encrypted() {
-        return new BalsaServers(name, jar, java, javaOptions, arguments, true);
+    /** The same servers with this one feature on. */
+    public BalsaServers with(Feature feature) {
+        return new BalsaServers(name, jar, java, javaOptions, arguments, Set.of(feature));
+    }
+
+    /** Where etcd's clients find a server that has {@link Feature#ETCD_PORT}. */
+    public static String etcdUrl(Address member) {
+        return "http://" + member.electionHostAndPort();
     }
 
     @Override
@@ -88,10 +109,20 @@ public final class BalsaServers implements ServerKind {
         command.add("--peers");
         command.add(all.stream().map(peer -> peer.id() + "=" + raft(peer)).collect(Collectors.joining(",")));
         command.addAll(extra(tuning));
-        if (encrypted) {
+        if (features.contains(Feature.TLS)) {
             command.addAll(encryption(self, all));
         }
+        if (features.contains(Feature.ETCD_PORT)) {
+            command.add("--etcd-port=" + self.electionPort());
+        }
         return command;
+    }
+
+    @Override
+    public boolean unite(List<Address> all, Tuning tuning) {
+        return !features.contains(Feature.HISTORY)
+                || !Http.put(all.get(0).clientUrl() + "/v1/history", "{\"enabled\":true}")
+                        .isEmpty();
     }
 
     Certificates certificates() {
@@ -132,6 +163,8 @@ public final class BalsaServers implements ServerKind {
 
     @Override
     public boolean write(Address member) {
-        return !Http.put(member.clientUrl() + "/v1/kv/first", "1").isEmpty();
+        return features.contains(Feature.ETCD_PORT)
+                ? EtcdServers.write(etcdUrl(member))
+                : !Http.put(member.clientUrl() + "/v1/kv/first", "1").isEmpty();
     }
 }

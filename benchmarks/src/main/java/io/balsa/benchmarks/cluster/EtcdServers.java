@@ -133,6 +133,11 @@ public final class EtcdServers implements ServerKind {
 
     @Override
     public boolean write(Address member) {
-        return !Http.post(member.clientUrl() + "/v3/kv/put", FIRST_WRITE).isEmpty();
+        return write(member.clientUrl());
+    }
+
+    /** Tries one write through the JSON gateway at this URL. */
+    static boolean write(String url) {
+        return !Http.post(url + "/v3/kv/put", FIRST_WRITE).isEmpty();
     }
 }

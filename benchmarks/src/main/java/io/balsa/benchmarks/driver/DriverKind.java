@@ -1,12 +1,12 @@
 package io.balsa.benchmarks.driver;
 
 import io.balsa.benchmarks.cluster.Address;
+import io.balsa.benchmarks.cluster.BalsaServers;
 import io.balsa.benchmarks.cluster.Certificates;
 import io.balsa.benchmarks.cluster.EtcdServers;
 import io.balsa.benchmarks.load.Driver;
 import io.balsa.benchmarks.load.Values;
 import io.balsa.client.BalsaClient;
-import io.balsa.http.Route;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
@@ -78,6 +78,17 @@ public enum DriverKind {
         @Override
         public Reader openReader(Route route) {
             return new EtcdDriver(urls(route.preferred()), null, NOTHING);
+        }
+    },
+    JETCD_ON_BALSA {
+        @Override
+        public Driver open(Route route, int clients, Values values) {
+            return etcdOnBalsa(route, values);
+        }
+
+        @Override
+        public Reader openReader(Route route) {
+            return etcdOnBalsa(route, NOTHING);
         }
     },
     JETCD_TLS {
@@ -208,6 +219,11 @@ public enum DriverKind {
                 .toList();
         Path authority = Certificates.authority(route.all().get(0));
         return new BalsaDriver(urls, authority, Duration.ofMillis(route.operationTimeoutMillis()), values);
+    }
+
+    private static EtcdDriver etcdOnBalsa(Route route, Values values) {
+        return new EtcdDriver(
+                route.preferred().stream().map(BalsaServers::etcdUrl).toList(), null, values);
     }
 
     private static EtcdDriver encryptedEtcd(Route route, Values values) {

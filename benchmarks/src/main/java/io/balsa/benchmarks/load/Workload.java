@@ -25,7 +25,13 @@ public record Workload(String name, List<Kind> kinds, int valueBytes) {
             new Workload("txn", List.of(Kind.TXN), 0),
             new Workload("range", List.of(Kind.RANGE), 0),
             new Workload("put-1k", List.of(Kind.PUT), KIB),
-            new Workload("put-16k", List.of(Kind.PUT), 16 * KIB));
+            new Workload("put-4k", List.of(Kind.PUT), 4 * KIB),
+            new Workload("put-16k", List.of(Kind.PUT), 16 * KIB),
+            new Workload("put-256k", List.of(Kind.PUT), 256 * KIB),
+            new Workload("put-1m", List.of(Kind.PUT), 1024 * KIB));
+
+    /** Of all keys together, so that large values stay within every system's default quota and heap. */
+    private static final long LIVE_BYTES_MAX = 256L * KIB * KIB;
 
     private static final Set<Kind> ANY_SERVER = Set.of(Kind.STALE_GET, Kind.RANGE);
 
@@ -45,6 +51,11 @@ public record Workload(String name, List<Kind> kinds, int valueBytes) {
     /** The length of values when the run's own is {@code given}. */
     public int valueBytesOr(int given) {
         return valueBytes == 0 ? given : valueBytes;
+    }
+
+    /** The number of keys when the run's own is {@code given}. */
+    public long keysOf(long given) {
+        return valueBytes == 0 ? given : Math.min(given, LIVE_BYTES_MAX / valueBytes);
     }
 
     /** Whether clients should be spread over all servers, since none of the operations concerns the leader. */
