@@ -1,5 +1,6 @@
 package io.balsa.storage.state;
 
+import java.io.File;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -23,6 +24,15 @@ final class CheckpointWriter {
     /** So many times what the changes take may be cleaned by one checkpoint: more than they leave behind, lest garbage grow. */
     private static final int CLEANED_TIMES_MAX = 4;
 
+    /** From this average size of a change, disk bandwidth limits throughput, so copying fewer live records is worth space. */
+    private static final int LARGE_CHANGE_BYTES = 2 << 10;
+
+    /** The most additional garbage that large changes may leave, in tables. */
+    private static final int DEFERRED_TABLES_MAX = 32;
+
+    /** Compaction is deferred at a segment of which more than one part in so many had to be copied. */
+    private static final int COSTLY_SEGMENT_DIVISOR = 8;
+
     /** Where they are larger, some are read more than once. */
     private static final int SYSTEM_PAGE_BYTES_MIN = 4 << 10;
 
@@ -32,6 +42,7 @@ final class CheckpointWriter {
     private final KeyIndex index;
     private final Segment old;
     private final long tableBytes;
+    private final File file;
     private final ByteBuffer buffer = SegmentWriter.newBuffer();
     private ByteBuffer oldBytes = SegmentWriter.newBuffer();
 
@@ -41,6 +52,9 @@ final class CheckpointWriter {
     /** Keeps the compiler from leaving out reads that nobody needs. */
     @SuppressWarnings("UnusedVariable")
     private int touched;
+
+    /** Garbage beyond the usual amount that the last checkpoint was allowed to leave. */
+    private long deferredBytesMax;
 
     private Extent extent;
     private Extent written;
@@ -54,6 +68,7 @@ final class CheckpointWriter {
         this.index = contents.index();
         this.old = new Segment(tables.file());
         this.tableBytes = tableBytes;
+        this.file = tables.file().toFile();
         this.extent = new Extent(contents.first(), contents.first(), contents.next(), contents.bytes());
         this.written = extent;
     }
@@ -61,6 +76,7 @@ final class CheckpointWriter {
     /** Writes all of the table, and cleans. Call {@link #committed} after the commit, or this again if that failed. */
     void write(Txn<ByteBuffer> txn, MemTable table) {
         changes = new IndexChanges();
+        deferredBytesMax = deferrableBytes(table);
         for (long number = extent.first(); number < extent.used(); number++) {
             dbi.delete(txn, tables.segmentKey(number));
         }
@@ -72,18 +88,32 @@ final class CheckpointWriter {
         long least = usedBytes - CLEANED_TIMES_MAX * table.bytes() - tableBytes;
         while (isTooMuch(usedBytes + writer.bytes()) && usedBytes > least && used < extent.next()) {
             long writtenBytes = writer.bytes();
-            usedBytes -= clean(txn, writer, used);
+            int segmentBytes = clean(txn, writer, used);
+            usedBytes -= segmentBytes;
             // Nothing in it was named by the index, and nothing older is left that its removals speak of.
             if (first == used && writer.bytes() == writtenBytes) {
                 dbi.delete(txn, tables.segmentKey(used));
                 first++;
             }
             used++;
+            boolean wasCostly = writer.bytes() - writtenBytes > segmentBytes / COSTLY_SEGMENT_DIVISOR;
+            if (wasCostly && !isTooMuch(usedBytes + writer.bytes() - deferredBytesMax)) {
+                break; // The next segments are about as full. Waiting lets more of their records become obsolete.
+            }
         }
         put(txn, writer, finder, table.changes());
         writer.end();
         changes.countSegments(writer.number() - first);
         written = new Extent(first, used, writer.number(), usedBytes + writer.bytes());
+    }
+
+    private long deferrableBytes(MemTable table) {
+        if (table.bytes() <= (long) LARGE_CHANGE_BYTES * table.changes().size()) {
+            return 0;
+        }
+        long bytes = Math.min(liveBytes() / 2 * 3, DEFERRED_TABLES_MAX * tableBytes);
+        // DiskSpace counts garbage as room, so a nearly full disk must not collect more of it.
+        return file.getUsableSpace() > 4 * bytes ? bytes : 0;
     }
 
     /** Half as much as what counts, and a little: pages that were written stay in memory. */
@@ -185,6 +215,6 @@ final class CheckpointWriter {
 
     /** Whether another checkpoint should follow though nothing changes: this one has left more than the changes of the next will. */
     boolean isBehind() {
-        return isTooMuch(extent.usedBytes() - tableBytes);
+        return isTooMuch(extent.usedBytes() - tableBytes - deferredBytesMax);
     }
 }

@@ -70,6 +70,34 @@ final class CleaningTest {
     }
 
     @Test
+    void largeChangesDeferCompactionWithinABoundUntilSmallOnesFollow() {
+        int keys = 500;
+        int valueBytes = 16 << 10;
+        long live = (long) keys * valueBytes;
+        Random random = new Random(1);
+        try (LmdbState state =
+                LmdbState.open(directory, MAP_BYTES, 1 << 20, System::nanoTime, CheckpointObserver.NONE)) {
+            int index = 0;
+            while (index < 8 * keys) {
+                state.put(bytes("key " + (index < keys ? index : random.nextInt(keys))), new byte[valueBytes]);
+                state.applied(++index);
+                if (index % 50 == 0) {
+                    state.checkpoint();
+                }
+            }
+            assertThat(snapshotBytes(state)).isBetween(2 * live, 7 * live / 2);
+
+            state.put(bytes("small"), new byte[1]);
+            state.applied(++index);
+            state.checkpoint();
+            await().atMost(60, TimeUnit.SECONDS).until(() -> {
+                state.hasRoom();
+                return snapshotBytes(state) < 7 * live / 4;
+            });
+        }
+    }
+
+    @Test
     void whatManyRemovalsLeaveIsCleanedThoughNothingFollows() {
         try (LmdbState state = open(directory)) {
             for (int index = 1; index <= 4_000; index++) {
