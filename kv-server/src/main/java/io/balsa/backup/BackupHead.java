@@ -20,11 +20,19 @@ import java.util.Map;
  * @param cluster whose state it is
  * @param index the last entry of the log that is in it
  * @param time of the server that gave it out
+ * @param hasHistory whether history has ever been on. Such a backup has its own format number, so that releases without history
+ *     refuse it: they would keep the records but stop maintaining them
  */
-public record BackupHead(String cluster, long index, Instant time) {
+public record BackupHead(String cluster, long index, Instant time, boolean hasHistory) {
     private static final int FORMAT = 1;
+    private static final int FORMAT_WITH_HISTORY = 2;
     private static final int BYTES_MAX = 4_096;
     private static final JsonFactory JSON = new JsonFactory();
+
+    /** Creates the head of a backup without history. */
+    public BackupHead(String cluster, long index, Instant time) {
+        this(cluster, index, time, false);
+    }
 
     /** With its end. */
     public ByteBuffer line() {
@@ -32,7 +40,7 @@ public record BackupHead(String cluster, long index, Instant time) {
         try (JsonGenerator json = JSON.createGenerator(line)) {
             json.writeStartObject();
             json.writeStringField("balsa", "backup");
-            json.writeNumberField("format", FORMAT);
+            json.writeNumberField("format", hasHistory ? FORMAT_WITH_HISTORY : FORMAT);
             json.writeStringField("cluster", cluster);
             json.writeNumberField("index", index);
             json.writeStringField("time", time.truncatedTo(ChronoUnit.SECONDS).toString());
@@ -66,14 +74,16 @@ public record BackupHead(String cluster, long index, Instant time) {
             if (!"backup".equals(fields.get("balsa"))) {
                 throw new IOException("not a Balsa backup");
             }
-            if (!Integer.toString(FORMAT).equals(fields.get("format"))) {
+            boolean hasHistory = Integer.toString(FORMAT_WITH_HISTORY).equals(fields.get("format"));
+            if (!hasHistory && !Integer.toString(FORMAT).equals(fields.get("format"))) {
                 throw new IOException("unsupported backup format " + fields.get("format") + " (expected " + FORMAT
-                        + "); use the Balsa version that created it, or a newer one");
+                        + " or " + FORMAT_WITH_HISTORY + "); use the Balsa version that created it, or a newer one");
             }
             return new BackupHead(
                     fields.getOrDefault("cluster", ""),
                     Long.parseLong(fields.getOrDefault("index", "")),
-                    Instant.parse(fields.getOrDefault("time", "")));
+                    Instant.parse(fields.getOrDefault("time", "")),
+                    hasHistory);
         } catch (NumberFormatException | DateTimeParseException | com.fasterxml.jackson.core.JacksonException odd) {
             throw new IOException("the backup header is corrupt", odd);
         }

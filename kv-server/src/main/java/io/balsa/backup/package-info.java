@@ -7,6 +7,8 @@
  *   0:4
  * </pre>
  *
+ * <p>The format is 2 if history has ever been on, and otherwise the same.
+ *
  * <p>The first line is readable with {@code head -1}. Each chunk's checksum also covers all earlier chunks, the last
  * chunk counts the records, and the final zero marks the end, so truncation and corruption are detected.
  */

@@ -29,6 +29,20 @@ public interface ChangeListener {
     }
 
     /**
+     * Replaces {@link #changed} and {@link #expired} for a change that history has recorded.
+     *
+     * @param previous the key's record before the change; null if it did not exist
+     */
+    default void changedFrom(
+            long revision, byte[] keyRecord, byte @Nullable [] previous, byte @Nullable [] record, boolean expired) {
+        if (expired) {
+            expired(revision, keyRecord);
+        } else {
+            changed(revision, keyRecord, record);
+        }
+    }
+
+    /**
      * A lock has another holder.
      *
      * @param lockRecord where the state keeps the lock; never changed afterwards

@@ -11,6 +11,7 @@ package io.balsa.kv;
  * @param changesAfter the smallest {@link Query.Changes#after}: {@code oldestRevision}, or one less after a compaction
  * @param oldestAgeMillis the age of the oldest retained change, to about 10 seconds, not counting time without a leader;
  *     0 if there is none
+ * @param compactedRevision the highest revision passed to {@link HistoryCommand.Compact}; 0 if none, or while history is off
  */
 public record HistoryStatus(
         boolean enabled,
@@ -19,8 +20,9 @@ public record HistoryStatus(
         long bytes,
         long oldestRevision,
         long changesAfter,
-        long oldestAgeMillis) {
+        long oldestAgeMillis,
+        long compactedRevision) {
     /** The status of a store whose history has never been on. */
     public static final HistoryStatus NEVER_ENABLED = new HistoryStatus(
-            false, HistoryCommand.Enable.BYTES_DEFAULT, HistoryCommand.Enable.AGE_MILLIS_DEFAULT, 0, 0, 0, 0);
+            false, HistoryCommand.Enable.BYTES_DEFAULT, HistoryCommand.Enable.AGE_MILLIS_DEFAULT, 0, 0, 0, 0, 0);
 }

@@ -1,6 +1,7 @@
 package io.balsa.launch;
 
 import io.balsa.kv.Access;
+import io.balsa.kv.HistoryCommand;
 import io.balsa.kv.Outcome;
 import io.balsa.kv.codec.CommandCodec;
 import io.balsa.kv.machine.KvStateMachine;
@@ -69,9 +70,12 @@ record SingleNodeCluster(String id, String raft) {
      */
     void begin(Store store, KvStateMachine machine, long firstRevision, long term) {
         long index = machine.lastApplied() + 1;
-        LogEntry membership = membership(store.directory(), index + 1, term);
+        // Requiring a newer version than the data needs would rule out a downgrade.
+        int version =
+                machine.hasEverHadHistory() ? HistoryCommand.VERSION : CommandCodec.FIRST_VERSION_WITH_CORRECTED_RULES;
+        LogEntry membership = membership(store.directory(), index + 1, term, version);
         machine.beginAnew(index, firstRevision);
-        Outcome unused = machine.applyMembership(membership.index(), membership.command(), CommandCodec.VERSION);
+        Outcome unused = machine.applyMembership(membership.index(), membership.command(), version);
         store.checkpoint();
         store.log().write(new HardState(term, null), List.of());
         store.log().reset(new EntryId(index, term));
@@ -80,9 +84,9 @@ record SingleNodeCluster(String id, String raft) {
     }
 
     /** The entry by which the directory's server is the only one. */
-    private LogEntry membership(DataDirectory directory, long index, long term) {
+    private LogEntry membership(DataDirectory directory, long index, long term, int commandVersion) {
         Member self = new Member(directory.node(), Member.Standing.VOTER, directory.id(), raft);
-        Membership alone = new Membership(0, id, CommandCodec.VERSION, List.of(self));
+        Membership alone = new Membership(0, id, commandVersion, List.of(self));
         return new LogEntry(index, term, LogEntry.Kind.MEMBERSHIP, MembershipCodec.encode(alone));
     }
 

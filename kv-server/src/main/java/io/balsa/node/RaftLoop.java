@@ -46,6 +46,7 @@ public final class RaftLoop {
     private final int reconnectTicks;
     final int heartbeatTicks;
     private final LeaseClock time;
+    private final HistoryTrimmer trimmer;
     private final Proposals proposals;
     private final PendingWrites writes;
     private final WriteAdmission admission;
@@ -98,6 +99,7 @@ public final class RaftLoop {
         this.reconnectTicks = timeouts.electionMillisFloor() / Timeouts.TICK_MILLIS;
         this.heartbeatTicks = timeouts.heartbeatMillis() / Timeouts.TICK_MILLIS;
         this.time = new LeaseClock(raft, stateMachine);
+        this.trimmer = new HistoryTrimmer(raft, stateMachine);
         this.proposals = new Proposals(raft, transport, time, stateMachine);
         this.writes = new PendingWrites(observer);
         this.admission = new WriteAdmission(raft, proposals, writes, observer, nanoClock, timeouts, budget);
@@ -202,7 +204,9 @@ public final class RaftLoop {
 
     private void applyAndServe(Ready ready) {
         applier.apply(ready.committed());
-        observer.stateAdvanced(stateMachine.revision());
+        if (!stateMachine.hasUnreportedChanges()) {
+            observer.stateAdvanced(stateMachine.revision());
+        }
         for (Ready.ReadState read : ready.reads()) {
             reads.confirmed(read.id(), read.readIndex());
         }
@@ -265,6 +269,7 @@ public final class RaftLoop {
         tick++;
         admission.tick();
         raft.tick();
+        trimmer.tick();
         if (tick % EXPIRE_TICKS == 0) {
             admission.expire();
             reads.expire(tick);

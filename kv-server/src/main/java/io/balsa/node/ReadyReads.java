@@ -28,6 +28,9 @@ final class ReadyReads {
     private final Lane points = new Lane();
     private final Lane scans = new Lane();
 
+    /** Unlike a scan, a read of history that spans turns does not delay entries. */
+    private final Lane history = new Lane();
+
     /** Sampled once per turn, so that neither lane starves the other. */
     private boolean hasMemory = true;
 
@@ -45,13 +48,13 @@ final class ReadyReads {
     }
 
     int size() {
-        return points.queue.size() + scans.queue.size();
+        return points.queue.size() + scans.queue.size() + history.queue.size();
     }
 
     /** Whether another turn would serve more. */
     boolean hasWork() {
         boolean hasScan = !scans.queue.isEmpty() && stateMachine.lastApplied() >= delayedIndex;
-        return scanning || ((hasScan || !points.queue.isEmpty()) && budget.allowsReads());
+        return scanning || ((hasScan || !points.queue.isEmpty() || !history.queue.isEmpty()) && budget.allowsReads());
     }
 
     /** Whether a scan spans turns now. Applying an entry would restart it. */
@@ -62,12 +65,13 @@ final class ReadyReads {
     void beginTurn() {
         points.turnWork = 0;
         scans.turnWork = 0;
+        history.turnWork = 0;
         hasMemory = budget.allowsReads();
     }
 
     /** Serves the read now if the budget allows, and otherwise in a later turn. */
     void add(WaitingReads.Read read, Consistency consistency, long nowNanos) {
-        Lane lane = read.query().isScan() ? scans : points;
+        Lane lane = read.query().readsHistory() ? history : read.query().isScan() ? scans : points;
         if (!lane.queue.isEmpty() || !isOpen(lane) || !execute(lane, read, consistency, nowNanos)) {
             lane.queue.add(new Queued(read, consistency));
         }
@@ -76,6 +80,7 @@ final class ReadyReads {
     void serveQueued(long nowNanos) {
         serveQueued(points, nowNanos);
         serveQueued(scans, nowNanos);
+        serveQueued(history, nowNanos);
     }
 
     private void serveQueued(Lane lane, long nowNanos) {
@@ -83,7 +88,7 @@ final class ReadyReads {
             Queued next = lane.queue.remove();
             if (!execute(lane, next.read(), next.consistency(), nowNanos)) {
                 lane.queue.addFirst(next);
-                scanning = true;
+                scanning |= lane == scans;
                 return;
             }
             if (scanning && lane == scans) {
@@ -95,7 +100,7 @@ final class ReadyReads {
 
     private boolean isOpen(Lane lane) {
         boolean mayRun =
-                lane == points ? hasMemory : scanning || (hasMemory && stateMachine.lastApplied() >= delayedIndex);
+                lane != scans ? hasMemory : scanning || (hasMemory && stateMachine.lastApplied() >= delayedIndex);
         return mayRun && lane.turnWork < budget.work() && !stateMachine.isApplying();
     }
 
@@ -118,9 +123,13 @@ final class ReadyReads {
 
     void removeIf(Predicate<WaitingReads.Read> refused) {
         Queued first = scans.queue.peek();
-        for (Lane lane : List.of(points, scans)) {
+        Queued firstOfHistory = history.queue.peek();
+        for (Lane lane : List.of(points, scans, history)) {
             lane.queue.removeIf(queued -> refused.test(queued.read()));
         }
         scanning &= first != null && first.equals(scans.queue.peek());
+        if (firstOfHistory != null && !firstOfHistory.equals(history.queue.peek())) {
+            stateMachine.abandonHistoryQuery();
+        }
     }
 }

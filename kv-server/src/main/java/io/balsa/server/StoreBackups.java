@@ -27,6 +27,11 @@ final class StoreBackups implements Backups {
         }
 
         @Override
+        public boolean hasHistory() {
+            return backup.hasHistory();
+        }
+
+        @Override
         public @Nullable ByteBuffer next() {
             return backup.next();
         }

@@ -29,7 +29,7 @@ public final class DiskSpace implements SpaceStatus {
     /**
      * What is measured, in bytes.
      *
-     * @param stateBytes pages of the state that are in use
+     * @param stateBytes pages of the state that are in use, without history
      * @param reusableBytes pages of state and log that are free in their files
      * @param freeBytes on the file system
      */
@@ -79,7 +79,7 @@ public final class DiskSpace implements SpaceStatus {
 
     /** Returns the size of the state as it counts against the quota. */
     public long quotaUsedBytes() {
-        return state.liveBytes();
+        return state.quotaBytes();
     }
 
     /** Looks at the disk. On one thread. */
@@ -97,7 +97,7 @@ public final class DiskSpace implements SpaceStatus {
         long reusable =
                 Math.max(0, state.usedBytes() - state.liveBytes()) + Math.max(0, log.usedBytes() - log.liveBytes());
         roomBytes = free + reusable;
-        shortage = judge(new Measure(state.liveBytes(), reusable, free), limits, shortage);
+        shortage = judge(new Measure(quotaUsedBytes(), reusable, free), limits, shortage);
     }
 
     static @Nullable SpaceShortage judge(Measure measure, Limits limits, @Nullable SpaceShortage before) {

@@ -29,6 +29,11 @@ final class TestBackups implements Backups {
         private int records;
 
         @Override
+        public boolean hasHistory() {
+            return false;
+        }
+
+        @Override
         public byte @Nullable [] nextKey() {
             records++;
             return records > RECORDS

@@ -222,7 +222,7 @@ final class ForwardingNodeTest {
                 Outcome.AccessChanged.Result.class,
                 Outcome.AccessChanged.Result.CREATED,
                 HistoryStatus.class,
-                new HistoryStatus(true, 1, 2, 3, 4, 5, 6));
+                new HistoryStatus(true, 1, 2, 3, 4, 5, 6, 7));
         for (Class<?> kind : Outcome.class.getPermittedSubclasses()) {
             if (kind != Outcome.MembershipRecorded.class) { // Not the outcome of a command.
                 Constructor<?> constructor = kind.getConstructors()[0];

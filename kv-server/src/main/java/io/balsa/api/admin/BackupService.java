@@ -125,7 +125,8 @@ public final class BackupService implements Service {
         public void proceed(ResponseStream stream) {
             if (!begun) {
                 begun = true;
-                stream.write(new BackupHead(clusterId.get(), reading.index(), Instant.now()).line());
+                stream.write(
+                        new BackupHead(clusterId.get(), reading.index(), Instant.now(), reading.hasHistory()).line());
             }
             if (!reads) {
                 reads = true;

@@ -14,6 +14,9 @@ public interface Backups {
         /** The last entry that the state has applied. */
         long index();
 
+        /** Returns whether history has ever been on in this state. */
+        boolean hasHistory();
+
         /** The next chunk, null behind the last. Blocks. Throws IllegalStateException when it took too long, or the state is another one now. */
         @Nullable
         ByteBuffer next();

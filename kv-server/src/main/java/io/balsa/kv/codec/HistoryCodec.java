@@ -49,11 +49,18 @@ final class HistoryCodec {
     static void writeStatus(HistoryStatus status, ByteBuffer out) {
         out.put((byte) (status.enabled() ? 1 : 0)).putLong(status.bytesMax()).putLong(status.ageMillisMax());
         out.putLong(status.bytes()).putLong(status.oldestRevision());
-        out.putLong(status.changesAfter()).putLong(status.oldestAgeMillis());
+        out.putLong(status.changesAfter()).putLong(status.oldestAgeMillis()).putLong(status.compactedRevision());
     }
 
     static HistoryStatus readStatus(ByteBuffer in) {
         return new HistoryStatus(
-                in.get() == 1, in.getLong(), in.getLong(), in.getLong(), in.getLong(), in.getLong(), in.getLong());
+                in.get() == 1,
+                in.getLong(),
+                in.getLong(),
+                in.getLong(),
+                in.getLong(),
+                in.getLong(),
+                in.getLong(),
+                in.getLong());
     }
 }

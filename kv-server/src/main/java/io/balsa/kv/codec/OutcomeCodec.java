@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  *              kind 8  NotANumber            overflows:1 | key, to the end
  *              kind 9  AnswerTooLarge        bytesMax:4
  *              kind 10 to 16                 of leases and locks (LeaseOutcomeCodec)
- *              kind 17 HistoryChanged        enabled:1 | the six numbers of HistoryStatus, 8 each
+ *              kind 17 HistoryChanged        enabled:1 | the seven numbers of HistoryStatus, 8 each
  *              kind 18 FutureRevision
  *
  *   previous   0:1, or
@@ -79,7 +79,7 @@ public final class OutcomeCodec {
             return HEADER_BYTES + 4;
         }
         if (outcome instanceof Outcome.HistoryChanged) {
-            return HEADER_BYTES + 1 + 6 * Long.BYTES;
+            return HEADER_BYTES + 1 + 7 * Long.BYTES;
         }
         return HEADER_BYTES + LeaseOutcomeCodec.bytes(outcome);
     }

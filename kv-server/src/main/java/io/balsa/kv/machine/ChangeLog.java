@@ -17,6 +17,7 @@ import org.jspecify.annotations.Nullable;
  *   change    length of key and record:4 | length of key:2 | kind:1 | revision:8 | key | record, as the state has it
  *   kind      0: the key is gone, there is no record    1: it was put
  *             2: it is gone as its lease ran out        3: key is the name of a lock, record: fence:8 | value
+ *             plus 4: previousLength:4 | previous record (empty: there was none) come between key and record
  * </pre>
  */
 public final class ChangeLog implements ChangeListener {
@@ -29,6 +30,7 @@ public final class ChangeLog implements ChangeListener {
     static final byte PUT = 1;
     static final byte EXPIRED = 2;
     static final byte LOCK = 3;
+    static final byte WITH_PREVIOUS = 4;
 
     private static final long NONE = -1;
 
@@ -116,15 +118,42 @@ public final class ChangeLog implements ChangeListener {
 
     @Override
     public void lockChanged(long ofRevision, byte[] lockRecord, long fence, ByteBuffer value) {
-        ByteBuffer record = ByteBuffer.allocate(8 + value.remaining());
-        append(
-                LOCK,
+        append(LOCK, ofRevision, lockRecord, holderRecord(fence, value));
+    }
+
+    @Override
+    public void changedFrom(
+            long ofRevision, byte[] keyRecord, byte @Nullable [] previous, byte @Nullable [] record, boolean expired) {
+        int previousBytes = previous == null ? 0 : previous.length;
+        int recordBytes = record == null ? 0 : record.length;
+        beginChange(
+                (byte) (kind(record, expired) | WITH_PREVIOUS),
                 ofRevision,
-                lockRecord,
-                record.putLong(fence).put(value.duplicate()).array());
+                keyRecord,
+                Integer.BYTES + previousBytes + recordBytes);
+        write(header.putInt(0, previousBytes).array(), 0, Integer.BYTES);
+        write(previous);
+        write(record);
+    }
+
+    static byte kind(byte @Nullable [] record, boolean expired) {
+        return expired ? EXPIRED : record == null ? REMOVED : PUT;
+    }
+
+    static byte[] holderRecord(long fence, ByteBuffer value) {
+        return ByteBuffer.allocate(8 + value.remaining())
+                .putLong(fence)
+                .put(value.duplicate())
+                .array();
     }
 
     private void append(byte kind, long ofRevision, byte[] keyRecord, byte @Nullable [] record) {
+        beginChange(kind, ofRevision, keyRecord, record == null ? 0 : record.length);
+        write(record);
+    }
+
+    /** Writes the header and the key of a change. */
+    private void beginChange(byte kind, long ofRevision, byte[] keyRecord, int recordBytes) {
         lastRevision = ofRevision;
         isNews = true;
         Block first = block();
@@ -133,7 +162,6 @@ public final class ChangeLog implements ChangeListener {
             first.firstAt = written;
         }
         int keyBytes = keyRecord.length - 1; // Without the byte that names the table.
-        int recordBytes = record == null ? 0 : record.length;
         header.clear()
                 .putInt(keyBytes + recordBytes)
                 .putShort((short) keyBytes)
@@ -141,8 +169,11 @@ public final class ChangeLog implements ChangeListener {
                 .putLong(ofRevision);
         write(header.array(), 0, HEADER_BYTES);
         write(keyRecord, 1, keyBytes);
+    }
+
+    private void write(byte @Nullable [] record) {
         if (record != null) {
-            write(record, 0, recordBytes);
+            write(record, 0, record.length);
         }
     }
 

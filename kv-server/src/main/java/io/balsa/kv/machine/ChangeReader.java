@@ -2,8 +2,10 @@ package io.balsa.kv.machine;
 
 import io.balsa.kv.Change;
 import io.balsa.kv.Key;
+import io.balsa.kv.KeyValue;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Reads a {@link ChangeLog} sequentially from any position. Owned by one thread, which need not be the state machine's.
@@ -155,15 +157,31 @@ public final class ChangeReader {
     public Change change() {
         int keyTo = keyFrom() + keyBytes();
         Key key = Key.owning(Arrays.copyOfRange(bytes, keyFrom(), keyTo));
-        byte kind = bytes[at + KIND_AT];
-        if (kind == ChangeLog.REMOVED || kind == ChangeLog.EXPIRED) {
-            return new Change(revision(), key, null, kind == ChangeLog.EXPIRED, null);
-        }
-        byte[] record = Arrays.copyOfRange(bytes, keyTo, (int) (following - position) + at);
+        int kind = bytes[at + KIND_AT] & ~ChangeLog.WITH_PREVIOUS;
+        boolean previousKnown = kind != bytes[at + KIND_AT];
+        int recordFrom = previousKnown ? keyTo + Integer.BYTES + numbers.getInt(keyTo) : keyTo;
+        int recordTo = (int) (following - position) + at;
         if (kind == ChangeLog.LOCK) {
-            ByteBuffer value = ByteBuffer.wrap(record, 8, record.length - 8).slice();
-            return Change.ofLock(revision(), key, Tables.number(record, 0), value.asReadOnlyBuffer());
+            return lockChange(revision(), key, Arrays.copyOfRange(bytes, recordFrom, recordTo));
         }
-        return new Change(revision(), key, Tables.keyValue(key, record, true));
+        KeyValue previous = previousKnown ? keyValue(key, keyTo + Integer.BYTES, recordFrom) : null;
+        return new Change(
+                revision(),
+                key,
+                keyValue(key, recordFrom, recordTo),
+                kind == ChangeLog.EXPIRED,
+                null,
+                previous,
+                previousKnown);
+    }
+
+    private @Nullable KeyValue keyValue(Key key, int from, int to) {
+        return from == to ? null : Tables.keyValue(key, Arrays.copyOfRange(bytes, from, to), true);
+    }
+
+    /** Decodes a {@link ChangeLog#holderRecord}. */
+    static Change lockChange(long revision, Key name, byte[] record) {
+        ByteBuffer value = ByteBuffer.wrap(record, 8, record.length - 8).slice();
+        return Change.ofLock(revision, name, Tables.number(record, 0), value.asReadOnlyBuffer());
     }
 }

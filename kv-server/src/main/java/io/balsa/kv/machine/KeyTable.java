@@ -1,6 +1,5 @@
 package io.balsa.kv.machine;
 
-import io.balsa.kv.ChangeListener;
 import io.balsa.kv.Command;
 import io.balsa.kv.Key;
 import io.balsa.kv.KeyValue;
@@ -24,7 +23,7 @@ final class KeyTable {
     private final Revision revision;
     private final Queries queries;
     private final LeaseTable leases;
-    private final ChangeListener changes;
+    private final ChangeRecorder changes;
     private final VersionRules rules;
 
     /**
@@ -41,7 +40,7 @@ final class KeyTable {
             Revision revision,
             Queries queries,
             LeaseTable leases,
-            ChangeListener changes,
+            ChangeRecorder changes,
             VersionRules rules) {
         this.records = records;
         this.revision = revision;
@@ -71,7 +70,7 @@ final class KeyTable {
         long attached = ttlMillis == 0 ? lease : modRevision;
         byte[] next = Tables.keyValueRecord(createRevision, modRevision, version, attached, put.value());
         records.put(record, previous, next);
-        changes.changed(modRevision, record, next);
+        changes.changed(modRevision, record, previous, next);
         if (ttlMillis != 0) {
             leases.add(StoredLease.of(put.key(), modRevision, leases.deadline(ttlMillis), ttlMillis));
             moveLease(put.key(), lease(previous), 0);
@@ -93,7 +92,7 @@ final class KeyTable {
         }
         long deletedAt = revision.ofChange();
         records.remove(record, previous);
-        changes.changed(deletedAt, record, null);
+        changes.changed(deletedAt, record, previous, null);
         moveLease(delete.key(), lease(previous), 0);
         return new Outcome.Deleted(deletedAt, 1, previous(delete.key(), previous, delete.returnPrevious()));
     }
@@ -113,7 +112,7 @@ final class KeyTable {
         long deletedAt = revision.ofChange();
         for (byte[] record : found) {
             removals.add(new Removal(record, true));
-            changes.changed(deletedAt, record, null);
+            changes.willRemove(deletedAt, record, false);
         }
         return new Outcome.Deleted(deletedAt, found.size(), null);
     }
@@ -247,11 +246,7 @@ final class KeyTable {
         byte[] record = Tables.keyRecord(key);
         long endedAt = revision.ofChange();
         removals.add(new Removal(record, false));
-        if (ranOut) {
-            changes.expired(endedAt, record);
-        } else {
-            changes.changed(endedAt, record, null);
-        }
+        changes.willRemove(endedAt, record, ranOut);
     }
 
     boolean hasPendingRemovals() {
@@ -263,6 +258,7 @@ final class KeyTable {
         Removal next = removals.remove();
         byte[] before = records.get(next.record());
         records.remove(next.record(), before);
+        changes.removed(next.record(), before);
         if (next.detachesFromLease() && lease(before) != 0) {
             leases.detach(lease(before), Tables.key(next.record()));
         }
@@ -272,7 +268,7 @@ final class KeyTable {
     private byte @Nullable [] replace(Key key, @Nullable KeyValue next) {
         long changedAt = revision.ofChange();
         byte[] record = Tables.keyRecord(key);
-        byte[] before = records.getHead(record);
+        byte[] before = changes.needsPrevious() ? records.get(record) : records.getHead(record);
         byte[] keyValue = next == null
                 ? null
                 : Tables.keyValueRecord(next.createRevision(), changedAt, next.version(), next.lease(), next.value());
@@ -281,7 +277,7 @@ final class KeyTable {
         } else {
             records.put(record, before, keyValue);
         }
-        changes.changed(changedAt, record, keyValue);
+        changes.changed(changedAt, record, before, keyValue);
         return before;
     }
 

@@ -49,6 +49,9 @@ public final class KvStateMachine {
     private final TxnReadAhead readAhead;
     private final IdempotencyTable idempotency;
     private final AccessTable access;
+    private final History history;
+    private final HistoryQueries historyQueries;
+    private final ChangeRecorder recorder;
     private final ChangeListener changes;
     private long fencesRefused;
 
@@ -70,22 +73,42 @@ public final class KvStateMachine {
     }
 
     KvStateMachine(
-            State stored,
+            State state,
             ChangeListener changes,
             int idempotencyRecordsMax,
             long idempotencyBytesMax,
             LeaseLimits leaseLimits) {
+        this(state, changes, idempotencyRecordsMax, idempotencyBytesMax, leaseLimits, History.ENTRY_BYTES_MAX);
+    }
+
+    KvStateMachine(
+            State stored,
+            ChangeListener changes,
+            int idempotencyRecordsMax,
+            long idempotencyBytesMax,
+            LeaseLimits leaseLimits,
+            long historyEntryBytesMax) {
         this.state = new MeteredState(stored);
         this.changes = changes;
         this.records = new Records(state);
         this.revision = new Revision(records);
         this.rules = new VersionRules(records);
         this.leaseTable = new LeaseTable(records, state, leaseLimits);
-        this.locks = new LockTable(records, leaseTable, changes);
+        this.history = new History(records, state, revision, historyEntryBytesMax);
+        this.historyQueries = new HistoryQueries(state, history, revision, leaseTable);
+        this.recorder = new ChangeRecorder(changes, history);
+        this.locks = new LockTable(records, leaseTable, recorder);
         this.access = new AccessTable(records, state, revision, rules);
         this.queries = new Queries(
-                state, revision, leaseTable, locks, access, rules, query -> precedent(query.command(), query.since()));
-        this.keys = new KeyTable(records, revision, queries, leaseTable, changes, rules);
+                state,
+                revision,
+                leaseTable,
+                locks,
+                access,
+                rules,
+                historyQueries,
+                query -> precedent(query.command(), query.since()));
+        this.keys = new KeyTable(records, revision, queries, leaseTable, recorder, rules);
         this.leases = new Leases(leaseTable, locks, keys, revision);
         this.transactions = new Transactions(keys, revision);
         this.readAhead = new TxnReadAhead(state, records);
@@ -106,6 +129,7 @@ public final class KvStateMachine {
         idempotency.reload();
         leaseTable.reload();
         access.reload();
+        history.reload();
         changes.replaced(revision.last());
     }
 
@@ -125,11 +149,12 @@ public final class KvStateMachine {
 
     /**
      * Like {@link #apply}, but leaves the removal of deleted ranges and of the keys of ended leases to {@link #continueApply}. The
-     * outcome, the revision, the locks and the reported changes are final on return.
+     * outcome, the revision, the locks and, unless {@link #hasUnreportedChanges}, the reported changes are final on return.
      */
     public Outcome beginApply(long index, ByteBuffer command) {
         checkNext(index);
         revision.nextEntry();
+        history.beginEntry();
         Outcome outcome;
         try {
             Command decoded = CommandCodec.decode(command);
@@ -159,6 +184,11 @@ public final class KvStateMachine {
         return keys.hasPendingRemovals();
     }
 
+    /** Returns whether the listener has yet to hear of some changes up to {@link #revision}: only while history is on. */
+    public boolean hasUnreportedChanges() {
+        return recorder.hasDeferred();
+    }
+
     /** Continues the entry that {@link #isApplying}: by at least one key, and until about {@code workMax} is done. */
     public void continueApply(long workMax) {
         long before = work();
@@ -177,7 +207,9 @@ public final class KvStateMachine {
 
     /** What leaders write on their own account: that time passes, and that somebody waits for a lock. */
     private static boolean isOfServers(Command command) {
-        return command instanceof LeaseCommand.Elapsed || command instanceof LeaseCommand.KeepAlive;
+        return command instanceof LeaseCommand.Elapsed
+                || command instanceof LeaseCommand.KeepAlive
+                || command instanceof HistoryCommand.Trim;
     }
 
     /** Why a caller's command changes nothing; null: he may do that. */
@@ -236,7 +268,7 @@ public final class KvStateMachine {
 
     /**
      * Turns a restored or recovered state into that of a new cluster, as log entry {@code index}. Removes all leases, locks and leased
-     * keys: their holders may have been replaced in the history that was lost.
+     * keys: their holders may have been replaced in the history that was lost. Clears the recorded history, which would not show these removals.
      *
      * @param firstRevision greater than any revision that the old cluster can have issued
      */
@@ -253,6 +285,7 @@ public final class KvStateMachine {
         over.forEach(records::remove);
         records.put(Tables.LEASE_TIME, Tables.numbers(leaseTable.now(), 0));
         revision.leap(firstRevision - revision.last());
+        history.clear();
         records.applied(index);
         reload();
     }
@@ -268,9 +301,17 @@ public final class KvStateMachine {
         return query.giveTo(queries);
     }
 
-    /** Like {@link #query}, but a count returns null after {@code workMax}. The next call continues it if nothing was applied in between. */
+    /**
+     * Like {@link #query}, but a count or a query of history returns null after {@code workMax}. The next call continues a count if
+     * nothing was applied in between, and a query of history if it passes the same object.
+     */
     public @Nullable QueryResult querySlice(Query query, long workMax) {
         return queries.slice(query, workMax);
+    }
+
+    /** Discards the progress of a query of history that will not be continued. */
+    public void abandonHistoryQuery() {
+        historyQueries.abandon();
     }
 
     /**
@@ -305,7 +346,22 @@ public final class KvStateMachine {
 
     /** Returns the settings and extent of history. */
     public HistoryStatus history() {
-        return HistoryStatus.NEVER_ENABLED;
+        return history.status();
+    }
+
+    /** Returns whether the state has records that only a release with history can maintain. */
+    public boolean hasEverHadHistory() {
+        return history.wasEverEnabled();
+    }
+
+    /** Returns how often the leader must propose {@link HistoryCommand.Trim}; {@link Long#MAX_VALUE} while history is empty. */
+    public long millisBetweenTrims() {
+        return history.millisBetweenTrims();
+    }
+
+    /** Returns whether a {@link HistoryCommand.Trim} would remove something now. */
+    public boolean hasHistoryToDrop() {
+        return history.hasBlockToDrop();
     }
 
     /** How many there are. */
@@ -446,7 +502,7 @@ public final class KvStateMachine {
 
         @Override
         public Outcome onHistory(HistoryCommand command) {
-            return new Outcome.HistoryChanged(revision.last(), history());
+            return history.apply(command);
         }
     }
 }

@@ -1,6 +1,5 @@
 package io.balsa.kv.machine;
 
-import io.balsa.kv.ChangeListener;
 import io.balsa.kv.Holder;
 import io.balsa.kv.Key;
 import io.balsa.kv.LockListener;
@@ -21,10 +20,10 @@ final class LockTable {
 
     private final Records records;
     private final LeaseTable leases;
-    private final ChangeListener changes;
+    private final ChangeRecorder changes;
     private LockListener listener = LockListener.NONE;
 
-    LockTable(Records records, LeaseTable leases, ChangeListener changes) {
+    LockTable(Records records, LeaseTable leases, ChangeRecorder changes) {
         this.records = records;
         this.leases = leases;
         this.changes = changes;

@@ -58,10 +58,35 @@ final class PageReader {
             scanAgain = false;
             Queries.scan(state, start, end, query.reverse(), headBytes, this::visit);
         } while (scanAgain);
+        return result(revision);
+    }
+
+    QueryResult.Page result(long revision) {
         return new QueryResult.Page(revision, items, folders, more ? lastAnswered : null);
     }
 
-    private boolean visit(byte[] record, byte[] head) {
+    /** Starts a scan of the past that takes the place of one in {@link #read}. */
+    PastRange remainingRange(MeteredState metered, PastReader reader) {
+        scanAgain = false;
+        return new PastRange(metered, reader, start, end, query.reverse());
+    }
+
+    /** Returns whether the last scan stopped at a folder. */
+    boolean needsAnotherScan() {
+        return scanAgain;
+    }
+
+    boolean isInFolder(byte[] record) {
+        return delimiter != null && folderBytes(record, 1, delimiter) > 0;
+    }
+
+    /** Ends the page before its limit, unless it is empty. */
+    boolean endEarly() {
+        more = lastAnswered != null;
+        return more;
+    }
+
+    boolean visit(byte[] record, byte[] head) {
         int folderBytes = delimiter == null ? 0 : folderBytes(record, 1, delimiter);
         if (folderBytes == 0) {
             byte[] value = head.length > 0 ? head : Objects.requireNonNull(state.get(record));

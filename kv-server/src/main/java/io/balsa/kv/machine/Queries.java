@@ -1,7 +1,6 @@
 package io.balsa.kv.machine;
 
 import io.balsa.kv.Access;
-import io.balsa.kv.HistoryStatus;
 import io.balsa.kv.Holder;
 import io.balsa.kv.IdempotencyLookup;
 import io.balsa.kv.Key;
@@ -12,12 +11,16 @@ import io.balsa.kv.State;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** Answers queries from a {@link State} without changing it. Owned by the state machine's thread. */
 final class Queries implements Query.Handler<QueryResult> {
+    /** Stands for the result of a history query that needs another slice. */
+    private static final QueryResult UNFINISHED = new QueryResult.Allowed(-1);
+
     private final MeteredState state;
     private final Revision revision;
     private final LeaseTable leases;
@@ -25,6 +28,7 @@ final class Queries implements Query.Handler<QueryResult> {
     private final AccessTable access;
     private final VersionRules rules;
     private final Function<Query.EarlierAttempt, IdempotencyLookup> precedents;
+    private final HistoryQueries history;
     private final KeyCounter counter;
     private long sliceWork = Long.MAX_VALUE;
 
@@ -35,6 +39,7 @@ final class Queries implements Query.Handler<QueryResult> {
             LockTable locks,
             AccessTable access,
             VersionRules rules,
+            HistoryQueries history,
             Function<Query.EarlierAttempt, IdempotencyLookup> precedents) {
         this.state = state;
         this.revision = revision;
@@ -43,6 +48,7 @@ final class Queries implements Query.Handler<QueryResult> {
         this.access = access;
         this.rules = rules;
         this.precedents = precedents;
+        this.history = history;
         this.counter = new KeyCounter(state);
     }
 
@@ -52,6 +58,12 @@ final class Queries implements Query.Handler<QueryResult> {
         sliceWork = workMax;
         QueryResult result = query.giveTo(this);
         sliceWork = Long.MAX_VALUE;
+        if (result.equals(UNFINISHED)) {
+            return null;
+        }
+        if (query.readsHistory()) {
+            history.abandon(); // Permission may have been revoked since the previous slice.
+        }
         return result instanceof QueryResult.Count && query.isScan() && counter.isUnfinished() ? null : result;
     }
 
@@ -74,22 +86,26 @@ final class Queries implements Query.Handler<QueryResult> {
 
     @Override
     public QueryResult onAt(Query.At query) {
-        return new QueryResult.NoHistory(revision.last(), QueryResult.NoHistory.Reason.DISABLED, 0);
+        return Objects.requireNonNullElse(history.at(query, workEnd()), UNFINISHED);
     }
 
     @Override
     public QueryResult onVersions(Query.Versions query) {
-        return new QueryResult.NoHistory(revision.last(), QueryResult.NoHistory.Reason.DISABLED, 0);
+        return Objects.requireNonNullElse(history.versions(query, workEnd()), UNFINISHED);
     }
 
     @Override
     public QueryResult onChanges(Query.Changes query) {
-        return new QueryResult.NoHistory(revision.last(), QueryResult.NoHistory.Reason.DISABLED, 0);
+        return history.changes(query, workEnd());
     }
 
     @Override
     public QueryResult onHistory(Query.History query) {
-        return new QueryResult.History(revision.last(), HistoryStatus.NEVER_ENABLED);
+        return history.status();
+    }
+
+    private long workEnd() {
+        return state.work() + Math.min(sliceWork, Long.MAX_VALUE - state.work());
     }
 
     @Override

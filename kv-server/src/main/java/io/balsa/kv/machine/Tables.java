@@ -29,6 +29,8 @@ import org.jspecify.annotations.Nullable;
  *                      04 | 06                   empty; there while access is limited
  *                      04 | 07                   empty; there once the rules of command version 5 apply
  *                      04 | 08                   empty; there while authentication is explicitly turned off
+ *                      04 | 09                   history, once it was on: enabled:8 | bytesMax:8 | ageMillisMax:8 | compacted:8 | clock:8
+ *                      04 | 0a                   history, likewise: dropped revision:8 | number of the open block:8
  *   leases             05 | lease:8              StoredLease
  *   keys of a lease    06 | lease:8 | key        empty
  *   locks              07 | name, 1 to 255       first lease of the queue, which holds it:8 | last:8
@@ -36,6 +38,9 @@ import org.jspecify.annotations.Nullable;
  *                      08 | 02 | name            a user's roles: names (AccessCodec)
  *                      08 | 03 | SHA-256:32      a token: its user [ | 00 | details (AccessCodec) ]
  *   revoked tokens     09 | SHA-256:32           empty; a deleted token of the user operator
+ *   history blocks     0a | number:8 | last revision:8 | clock:8 | length:8      changes (RecordedChange), in order
+ *   history slots      0b | slot:1               number of the block:8 | one change
+ *   tombstones         0c | key                  revision of the key's delete:8 | position of that change:8
  * </pre>
  */
 public final class Tables {
@@ -51,6 +56,8 @@ public final class Tables {
     static final byte[] ACCESS_ON = {4, 6};
     static final byte[] CORRECTED_RULES = {4, 7};
     static final byte[] ACCESS_TURNED_OFF = {4, 8};
+    static final byte[] HISTORY_SETTINGS = {4, 9};
+    static final byte[] HISTORY_EXTENT = {4, 10};
 
     static final byte ROLE = 1;
     static final byte USER = 2;
@@ -64,6 +71,9 @@ public final class Tables {
     private static final byte LOCKS = 7;
     private static final byte ACCESS = 8;
     private static final byte REVOKED_TOKENS = 9;
+    private static final byte HISTORY_BLOCKS = 10;
+    private static final byte HISTORY_SLOTS = 11;
+    private static final byte TOMBSTONES = 12;
 
     /** Occurs in no UTF-8 text. */
     private static final byte USER_SEPARATOR = (byte) 0xff;
@@ -232,6 +242,40 @@ public final class Tables {
 
     static byte[] revokedTokenRecord(Credential token) {
         return prefixed(REVOKED_TOKENS, token.shared(), Credential.HASH_BYTES);
+    }
+
+    static byte[] historyBlockRecord(long number, long lastRevision, long clock, int length) {
+        return prefixed(HISTORY_BLOCKS, numbers(number, lastRevision, clock, length), 4 * Long.BYTES);
+    }
+
+    static byte[] historySlotRecord(int slot) {
+        return new byte[] {HISTORY_SLOTS, (byte) slot};
+    }
+
+    /** Returns the tombstone for a key's record, or the bound of a scan of tombstones for that of a scan of keys. */
+    static byte[] tombstoneOf(byte[] keyRecord) {
+        byte[] tombstone = keyRecord.clone();
+        tombstone[0] = (byte) (keyRecord[0] - KEYS + TOMBSTONES);
+        return tombstone;
+    }
+
+    /** Returns where a scan of the history blocks, or of all three history tables, begins. */
+    static byte[] historyBlocksFrom() {
+        return new byte[] {HISTORY_BLOCKS};
+    }
+
+    static byte[] historyTo() {
+        return new byte[] {TOMBSTONES + 1};
+    }
+
+    /** Returns whether a record with this key holds recorded history. Only the first byte is examined. */
+    public static boolean isHistory(byte[] key) {
+        return key[0] >= HISTORY_BLOCKS && key[0] <= TOMBSTONES;
+    }
+
+    /** Returns the key of a record that exists if and only if history has ever been on. */
+    public static byte[] historyMarker() {
+        return HISTORY_SETTINGS.clone();
     }
 
     static byte[] numbers(long... numbers) {

@@ -56,6 +56,11 @@ final class CheckpointWriter {
     /** Garbage beyond the usual amount that the last checkpoint was allowed to leave. */
     private long deferredBytesMax;
 
+    /** See {@link HistoryFootprint}; as of the last commit, and including what was written last. */
+    private long historyBytes;
+
+    private long writtenHistoryBytes;
+
     private Extent extent;
     private Extent written;
     private IndexChanges changes = new IndexChanges();
@@ -71,12 +76,15 @@ final class CheckpointWriter {
         this.file = tables.file().toFile();
         this.extent = new Extent(contents.first(), contents.first(), contents.next(), contents.bytes());
         this.written = extent;
+        this.historyBytes = contents.historyBytes();
+        this.writtenHistoryBytes = historyBytes;
     }
 
     /** Writes all of the table, and cleans. Call {@link #committed} after the commit, or this again if that failed. */
     void write(Txn<ByteBuffer> txn, MemTable table) {
         changes = new IndexChanges();
         deferredBytesMax = deferrableBytes(table);
+        writtenHistoryBytes = historyBytes;
         for (long number = extent.first(); number < extent.used(); number++) {
             dbi.delete(txn, tables.segmentKey(number));
         }
@@ -169,6 +177,7 @@ final class CheckpointWriter {
         byte[] key = change.key();
         byte[] value = change.value();
         boolean isKnown = slot != KeyIndex.NONE;
+        writtenHistoryBytes -= isKnown ? HistoryFootprint.of(key, key.length, index.bytesAt(slot)) : 0;
         if (value == MemTable.REMOVED) {
             if (isKnown) {
                 writer.put(key, value);
@@ -180,6 +189,7 @@ final class CheckpointWriter {
         }
         long place = writer.put(key, value);
         int bytes = Segment.sizeOf(key, value);
+        writtenHistoryBytes += HistoryFootprint.of(key, key.length, KeyIndex.rounded(bytes));
         if (isKnown) {
             changes.move(slot, place, bytes);
             changes.grow(KeyIndex.rounded(bytes) - index.bytesAt(slot));
@@ -205,12 +215,18 @@ final class CheckpointWriter {
     /** What was written last is durable; returns what the index must be told. */
     IndexChanges committed() {
         extent = written;
+        historyBytes = writtenHistoryBytes;
         return changes;
     }
 
     /** What the records that count take, with what was written last. */
     long liveBytes() {
         return index.recordBytes() + changes.moreBytes();
+    }
+
+    /** Returns the size of history, including what was written last. */
+    long historyBytes() {
+        return writtenHistoryBytes;
     }
 
     /** Whether another checkpoint should follow though nothing changes: this one has left more than the changes of the next will. */

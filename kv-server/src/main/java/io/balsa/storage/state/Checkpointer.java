@@ -36,6 +36,7 @@ final class Checkpointer {
     private volatile long checkpointedIndex;
     private volatile long usedBytes;
     private volatile long liveBytes;
+    private volatile long quotaBytes;
     private volatile boolean behind;
     private volatile boolean impatient;
 
@@ -56,6 +57,7 @@ final class Checkpointer {
         try (Txn<ByteBuffer> txn = env.txnRead()) {
             this.liveBytes = writer.liveBytes() + Environments.treeBytes(dbi, txn);
         }
+        this.quotaBytes = withoutHistory(liveBytes);
         this.fill = PagePreallocator.open(file, usedBytes);
     }
 
@@ -112,8 +114,13 @@ final class Checkpointer {
         observer.committed(System.nanoTime() - start);
         usedBytes = Environments.usedBytes(env);
         liveBytes = live;
+        quotaBytes = withoutHistory(live);
         checkpointedIndex = index;
         return null;
+    }
+
+    private long withoutHistory(long live) {
+        return Math.max(0, live - writer.historyBytes());
     }
 
     private StorageException fullOrThrow(long index, LmdbException failure) {
@@ -142,6 +149,11 @@ final class Checkpointer {
     /** What the records that count and the pages of keys take. Thread-safe. */
     long liveBytes() {
         return liveBytes;
+    }
+
+    /** Returns {@link #liveBytes} without history. Thread-safe. */
+    long quotaBytes() {
+        return quotaBytes;
     }
 
     /** What the pages take on disk. Thread-safe. */

@@ -233,6 +233,11 @@ public final class LmdbSnapshots implements Snapshots, AutoCloseable {
             return reader.index();
         }
 
+        /** Returns whether history has ever been on in this state. */
+        public boolean hasHistory() {
+            return reader.hasHistory();
+        }
+
         /** The next chunk; null behind the last. Throws IllegalStateException when it was ended from elsewhere, with the reason. */
         public @Nullable ByteBuffer next() {
             synchronized (readers) {

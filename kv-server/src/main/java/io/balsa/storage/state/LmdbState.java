@@ -367,6 +367,11 @@ public final class LmdbState implements State, AutoCloseable {
         return disk.liveBytes();
     }
 
+    /** Returns {@link #liveBytes} without history, so that deleting keys always frees quota. Thread-safe. */
+    public long quotaBytes() {
+        return disk.quotaBytes();
+    }
+
     /** What the state's pages take on disk, free ones included. Thread-safe. */
     public long usedBytes() {
         return disk.usedBytes();

@@ -15,8 +15,9 @@ final class Segments {
      * @param first the number of the first segment that is there
      * @param next the number of the one that will follow
      * @param bytes of all segments
+     * @param historyBytes see {@link HistoryFootprint}
      */
-    record Contents(KeyIndex index, long first, long next, long bytes) {}
+    record Contents(KeyIndex index, long first, long next, long bytes, long historyBytes) {}
 
     private final Dbi<ByteBuffer> dbi;
     private final StateLayout tables;
@@ -50,6 +51,7 @@ final class Segments {
         long next = 1;
         long bytes = 0;
         long segments = 0;
+        long[] historyBytes = {0};
         try (Cursor<ByteBuffer> cursor = dbi.openCursor(txn)) {
             boolean more = cursor.get(tables.segmentKey(0), GetOp.MDB_SET_RANGE);
             for (; more; more = cursor.next()) {
@@ -63,7 +65,7 @@ final class Segments {
                 mapped.expect(segments);
                 bytes += cursor.val().remaining();
                 segment.open(number, cursor.val());
-                segment.forEach(index, hash -> add(finder, index, segment, hash));
+                segment.forEach(index, hash -> historyBytes[0] += add(finder, index, segment, hash));
             }
         }
         long keys = dbi.stat(txn).entries - segments;
@@ -73,11 +75,17 @@ final class Segments {
             throw Corruption.found(
                     tables.file(), "the state", "it lists " + keys + " keys but has records for " + index.keys());
         }
-        return new Contents(index, first, next, bytes);
+        return new Contents(index, first, next, bytes, historyBytes[0]);
     }
 
-    private static void add(RecordFinder finder, KeyIndex index, Segment record, long hash) {
+    /** Returns by how much the record changes the size of history. */
+    private static long add(RecordFinder finder, KeyIndex index, Segment record, long hash) {
         long known = finder.slotOf(record.key(), record.keyBytes(), hash);
+        long before =
+                known == KeyIndex.NONE ? 0 : HistoryFootprint.of(record.key(), record.keyBytes(), index.bytesAt(known));
+        long after = record.isRemoval()
+                ? 0
+                : HistoryFootprint.of(record.key(), record.keyBytes(), KeyIndex.rounded(record.recordBytes()));
         if (record.isRemoval()) {
             if (known != KeyIndex.NONE) {
                 index.remove(known);
@@ -87,5 +95,6 @@ final class Segments {
         } else {
             index.add(hash, record.place(), record.recordBytes());
         }
+        return after - before;
     }
 }

@@ -1,5 +1,6 @@
 package io.balsa.storage.state;
 
+import io.balsa.kv.machine.Tables;
 import io.balsa.node.SnapshotEncoder;
 import io.balsa.raft.SnapshotChunk;
 import io.balsa.raft.SnapshotTransferId;
@@ -26,6 +27,7 @@ final class SnapshotReader implements AutoCloseable {
     private final Cursor<ByteBuffer> cursor;
     private final SnapshotEncoder encoder;
     private final long index;
+    private final boolean hasHistory;
     private final long openedNanos;
     private long lastReadNanos;
     private long bytes;
@@ -40,6 +42,7 @@ final class SnapshotReader implements AutoCloseable {
         this.cursor = dbi.openCursor(txn);
         ByteBuffer applied = dbi.get(txn, tables.appliedKey());
         this.index = applied == null ? 0 : tables.readApplied(applied);
+        this.hasHistory = dbi.get(txn, tables.key(Tables.historyMarker())) != null;
         this.encoder = new SnapshotEncoder(new Records(), index, CHUNK_BYTES);
     }
 
@@ -59,6 +62,11 @@ final class SnapshotReader implements AutoCloseable {
     /** The last entry in it. */
     long index() {
         return index;
+    }
+
+    /** Returns whether history has ever been on in this state. */
+    boolean hasHistory() {
+        return hasHistory;
     }
 
     /** Read so far. */

@@ -185,6 +185,11 @@ public final class StoredState {
         return checkpointer.liveBytes();
     }
 
+    /** Returns {@link #liveBytes} without history. Thread-safe. */
+    long quotaBytes() {
+        return checkpointer.quotaBytes();
+    }
+
     /** What the pages take on disk. Thread-safe. */
     long usedBytes() {
         return checkpointer.usedBytes();

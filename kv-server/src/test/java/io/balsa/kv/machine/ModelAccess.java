@@ -3,6 +3,7 @@ package io.balsa.kv.machine;
 import io.balsa.kv.AccessCommand;
 import io.balsa.kv.Command;
 import io.balsa.kv.Credential;
+import io.balsa.kv.HistoryCommand;
 import io.balsa.kv.Key;
 import io.balsa.kv.KeyRange;
 import io.balsa.kv.LeaseCommand;
@@ -87,7 +88,9 @@ final class ModelAccess {
         if (command instanceof Command.Once once) {
             return may(user, once.command(), existing);
         }
-        if (command instanceof AccessCommand || command instanceof LeaseCommand.Elapsed) {
+        if (command instanceof AccessCommand
+                || command instanceof HistoryCommand
+                || command instanceof LeaseCommand.Elapsed) {
             return isOperator(user);
         }
         List<Need> needs = new ArrayList<>();

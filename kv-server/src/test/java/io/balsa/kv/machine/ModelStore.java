@@ -2,6 +2,7 @@ package io.balsa.kv.machine;
 
 import io.balsa.kv.AccessCommand;
 import io.balsa.kv.Command;
+import io.balsa.kv.HistoryCommand;
 import io.balsa.kv.IdempotencyKey;
 import io.balsa.kv.Key;
 import io.balsa.kv.KeyRange;
@@ -36,6 +37,7 @@ final class ModelStore {
     private final LinkedHashMap<Id, Attempt> attempts = new LinkedHashMap<>();
     private final ModelLeases leases = new ModelLeases(keys);
     private final ModelAccess access = new ModelAccess();
+    final ModelHistory history = new ModelHistory();
     private final int attemptsMax;
     private final LeaseLimits limits;
     private long revision;
@@ -92,7 +94,9 @@ final class ModelStore {
             }
             return outcome;
         }
-        boolean isOfServers = command instanceof LeaseCommand.Elapsed || command instanceof LeaseCommand.KeepAlive;
+        boolean isOfServers = command instanceof LeaseCommand.Elapsed
+                || command instanceof LeaseCommand.KeepAlive
+                || command instanceof HistoryCommand.Trim;
         if (access.isOn() && !isOfServers) {
             return new Outcome.Denied(revision, false);
         }
@@ -102,6 +106,9 @@ final class ModelStore {
     }
 
     private Outcome applyAllowed(Command command, boolean hasCaller, @Nullable String user) {
+        if (command instanceof HistoryCommand aboutHistory) {
+            return history.apply(aboutHistory, revision);
+        }
         if (command instanceof Command.Once once) {
             Id id = new Id(access.isVersion5() ? user : null, once.id());
             Attempt first = attempts.getOrDefault(id, attempts.get(new Id(null, once.id())));
@@ -301,6 +308,18 @@ final class ModelStore {
     @Nullable
     KeyValue get(Key key) {
         return keys.get(key);
+    }
+
+    /** Returns a copy of the keys that answers queries as of the given revision. */
+    ModelStore copyOfKeys(long atRevision) {
+        ModelStore copy = new ModelStore(attemptsMax);
+        copy.keys.putAll(keys);
+        copy.revision = atRevision;
+        return copy;
+    }
+
+    Map<Key, KeyValue> keys() {
+        return keys;
     }
 
     private List<Key> keysIn(KeyRange range) {

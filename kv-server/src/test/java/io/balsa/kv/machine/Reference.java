@@ -1,6 +1,7 @@
 package io.balsa.kv.machine;
 
 import io.balsa.kv.ChangeListener;
+import io.balsa.kv.HistoryStatus;
 import io.balsa.kv.Key;
 import io.balsa.kv.KeyValue;
 import io.balsa.kv.MalformedCommandException;
@@ -40,6 +41,16 @@ public final class Reference {
     /** From here on the cluster requires this command version. */
     public void require(int version) {
         model.require(version);
+    }
+
+    /** Returns the settings of history, and its extent if neither limit had ever been reached. */
+    public HistoryStatus history() {
+        return model.history.status();
+    }
+
+    /** Returns an outcome without the details that the model does not predict: the extent of history. */
+    public static Outcome predictable(Outcome outcome) {
+        return ModelHistory.predictable(outcome);
     }
 
     public boolean hasLease(long lease) {

@@ -1,0 +1,101 @@
+package io.balsa.kv.machine;
+
+import io.balsa.kv.ChangeListener;
+import java.nio.ByteBuffer;
+import java.util.ArrayDeque;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Passes each change to the {@link ChangeListener} and, while history is on, to {@link History}. Both see the same order.
+ *
+ * <p>History needs the previous value of a deleted key. A range delete or the end of a lease reads those values only later, in
+ * slices. Its changes, and the lock changes between them, are therefore deferred until then. Owned by the state machine's thread.
+ */
+final class ChangeRecorder {
+    private final ChangeListener listener;
+    private final History history;
+
+    /** The first element is always a removal. */
+    private final ArrayDeque<Deferred> deferred = new ArrayDeque<>();
+
+    private sealed interface Deferred {}
+
+    private record Removal(long revision, boolean expired) implements Deferred {}
+
+    @SuppressWarnings("ArrayRecordComponent") // Never compared.
+    private record LockChange(long revision, byte[] lockRecord, long fence, ByteBuffer value) implements Deferred {}
+
+    ChangeRecorder(ChangeListener listener, History history) {
+        this.listener = listener;
+        this.history = history;
+    }
+
+    /** Returns whether {@link #changed} needs the whole previous record. */
+    boolean needsPrevious() {
+        return history.isRecording();
+    }
+
+    boolean hasDeferred() {
+        return !deferred.isEmpty();
+    }
+
+    /** Reports that a key's record was replaced. A null record means that the key did not exist, or no longer does. */
+    void changed(long revision, byte[] keyRecord, byte @Nullable [] before, byte @Nullable [] after) {
+        report(revision, keyRecord, before, after, false);
+    }
+
+    /** Reports a delete whose record is removed later. {@link #removed} must follow, in the same order. */
+    void willRemove(long revision, byte[] keyRecord, boolean expired) {
+        if (history.isEnabled()) {
+            deferred.add(new Removal(revision, expired));
+        } else {
+            report(revision, keyRecord, null, null, expired);
+        }
+    }
+
+    void removed(byte[] keyRecord, byte @Nullable [] before) {
+        if (deferred.poll() instanceof Removal removal) {
+            report(removal.revision(), keyRecord, before, null, removal.expired());
+            while (deferred.peek() instanceof LockChange lock) {
+                deferred.remove();
+                report(lock);
+            }
+        }
+    }
+
+    /** See {@link ChangeListener#lockChanged}. */
+    void lockChanged(long revision, byte[] lockRecord, long fence, ByteBuffer value) {
+        LockChange change = new LockChange(revision, lockRecord, fence, value);
+        if (deferred.isEmpty()) {
+            report(change);
+        } else {
+            deferred.add(change);
+        }
+    }
+
+    private void report(
+            long revision, byte[] keyRecord, byte @Nullable [] before, byte @Nullable [] after, boolean expired) {
+        if (history.isEnabled()
+                && history.record(
+                        revision, ChangeLog.kind(after, expired), keyRecord, orEmpty(after), orEmpty(before))) {
+            listener.changedFrom(revision, keyRecord, before, after, expired);
+        } else if (expired) {
+            listener.expired(revision, keyRecord);
+        } else {
+            listener.changed(revision, keyRecord, after);
+        }
+    }
+
+    private void report(LockChange lock) {
+        if (history.isEnabled()) {
+            byte[] holder = ChangeLog.holderRecord(lock.fence(), lock.value());
+            boolean unused = history.record(
+                    lock.revision(), ChangeLog.LOCK, lock.lockRecord(), holder, RecordedChange.NO_VERSION);
+        }
+        listener.lockChanged(lock.revision(), lock.lockRecord(), lock.fence(), lock.value());
+    }
+
+    private static byte[] orEmpty(byte @Nullable [] record) {
+        return record == null ? RecordedChange.NO_VERSION : record;
+    }
+}

@@ -1,0 +1,194 @@
+package io.balsa.kv.machine;
+
+import io.balsa.kv.HistoryCommand;
+import io.balsa.kv.HistoryStatus;
+import io.balsa.kv.Outcome;
+import io.balsa.kv.Query;
+import io.balsa.kv.State;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * Decides what history retains: applies the history commands, and enforces the size and age limits (ADR 32). It writes nothing
+ * until history is first turned on. Call {@link #reload} first. Owned by the state machine's thread.
+ */
+final class History {
+    /** The most that one log entry records. All of it must fit in memory until the entry is complete. */
+    static final long ENTRY_BYTES_MAX = 16 << 20;
+
+    private static final long TRIM_INTERVAL_MILLIS_MAX = 10_000;
+    private static final int TRIMS_PER_AGE_LIMIT = 10;
+    private static final int TRIM_BLOCKS_MAX = 64;
+    private static final long TRIM_BYTES_MAX = 1 << 20;
+
+    final HistoryBlocks blocks;
+
+    private final Records records;
+    private final State state;
+    private final Revision revision;
+    private final long entryBytesMax;
+
+    private boolean everEnabled;
+    private boolean enabled;
+    private long bytesMax;
+    private long ageMillisMax;
+    private long compacted;
+
+    /** The sum of the milliseconds of all trims. */
+    private long clock;
+
+    private long entryBytes;
+
+    /** The size that the current entry must not exceed. After the limit was lowered, trims remove the excess. */
+    private long entryCeiling;
+
+    History(Records records, State state, Revision revision, long entryBytesMax) {
+        this.records = records;
+        this.state = state;
+        this.revision = revision;
+        this.entryBytesMax = entryBytesMax;
+        this.blocks = new HistoryBlocks(records, state);
+    }
+
+    void reload() {
+        byte[] stored = records.get(Tables.HISTORY_SETTINGS);
+        everEnabled = stored != null;
+        byte[] settings = stored != null
+                ? stored
+                : Tables.numbers(
+                        0, HistoryCommand.Enable.BYTES_DEFAULT, HistoryCommand.Enable.AGE_MILLIS_DEFAULT, 0, 0);
+        enabled = Tables.number(settings, 0) != 0;
+        bytesMax = Tables.number(settings, 8);
+        ageMillisMax = Tables.number(settings, 16);
+        compacted = Tables.number(settings, 24);
+        clock = Tables.number(settings, 32);
+        blocks.reload();
+    }
+
+    private void writeSettings() {
+        records.put(Tables.HISTORY_SETTINGS, Tables.numbers(enabled ? 1 : 0, bytesMax, ageMillisMax, compacted, clock));
+    }
+
+    boolean wasEverEnabled() {
+        return everEnabled;
+    }
+
+    boolean isEnabled() {
+        return enabled;
+    }
+
+    long oldestRevision() {
+        return Math.max(blocks.dropped(), compacted);
+    }
+
+    /** The changes of the compacted revision itself are kept, so that a watch can start at the oldest revision. */
+    long changesAfter() {
+        return Math.max(blocks.dropped(), compacted - 1);
+    }
+
+    HistoryStatus status() {
+        if (!enabled) {
+            return everEnabled
+                    ? new HistoryStatus(false, bytesMax, ageMillisMax, blocks.bytes(), 0, 0, 0, 0)
+                    : HistoryStatus.NEVER_ENABLED;
+        }
+        HistoryBlocks.Block oldest = blocks.oldestBlock();
+        long age = oldest == null ? 0 : clock - oldest.time();
+        return new HistoryStatus(
+                true, bytesMax, ageMillisMax, blocks.bytes(), oldestRevision(), changesAfter(), age, compacted);
+    }
+
+    void beginEntry() {
+        entryBytes = 0;
+        entryCeiling = Math.max(bytesMax, blocks.bytes());
+    }
+
+    /** Returns whether the next change will be recorded, size permitting. */
+    boolean isRecording() {
+        return enabled && entryBytes <= entryBytesMax;
+    }
+
+    /** Records a change while history is on. Beyond the entry's limit it discards all history instead, and returns false. */
+    boolean record(long changedAt, byte kind, byte[] keyRecord, byte[] after, byte[] before) {
+        entryBytes += RecordedChange.size(keyRecord, after, before);
+        if (!isRecording()) {
+            if (changedAt > blocks.dropped()) {
+                blocks.discardThrough(changedAt);
+            }
+            return false;
+        }
+        blocks.append(changedAt, kind, keyRecord, after, before, clock);
+        while (blocks.bytes() > entryCeiling && blocks.oldestBlock() != null) {
+            blocks.dropOldest();
+        }
+        return true;
+    }
+
+    Outcome apply(HistoryCommand command) {
+        if (command instanceof HistoryCommand.Enable enable) {
+            enable(enable);
+        } else if (command instanceof HistoryCommand.Trim trim && everEnabled) {
+            trim(trim.elapsedMillis());
+        } else if (command instanceof HistoryCommand.Disable && enabled) {
+            enabled = false;
+            blocks.discardThrough(revision.last());
+            trim(0);
+        } else if (command instanceof HistoryCommand.Compact compact && enabled) {
+            if (compact.revision() > revision.last()) {
+                return new Outcome.FutureRevision(revision.last());
+            }
+            compacted = Math.max(compacted, compact.revision() == Query.At.NOW ? revision.last() : compact.revision());
+            trim(0);
+        }
+        return new Outcome.HistoryChanged(revision.last(), status());
+    }
+
+    private void enable(HistoryCommand.Enable enable) {
+        if (!enabled) {
+            blocks.discardThrough(revision.last());
+        }
+        everEnabled = true;
+        enabled = true;
+        bytesMax = enable.bytesMax() == 0 ? bytesMax : enable.bytesMax();
+        ageMillisMax = enable.ageMillisMax() == 0 ? ageMillisMax : enable.ageMillisMax();
+        writeSettings();
+    }
+
+    private void trim(int elapsedMillis) {
+        blocks.closeAndClearSlots(clock);
+        clock += elapsedMillis;
+        writeSettings();
+        long bytesMin = blocks.bytes() - TRIM_BYTES_MAX;
+        for (int i = 0; i < TRIM_BLOCKS_MAX && blocks.bytes() > bytesMin && hasBlockToDrop(); i++) {
+            blocks.dropOldest();
+        }
+    }
+
+    boolean hasBlockToDrop() {
+        HistoryBlocks.Block oldest = blocks.oldestBlock();
+        // A change may have been made up to one interval after its block's time.
+        return oldest != null
+                && (oldest.lastRevision() <= changesAfter()
+                        || blocks.bytes() > bytesMax
+                        || clock - oldest.time() >= ageMillisMax + trimIntervalMillis());
+    }
+
+    private long trimIntervalMillis() {
+        return Math.min(TRIM_INTERVAL_MILLIS_MAX, ageMillisMax / TRIMS_PER_AGE_LIMIT);
+    }
+
+    /** See {@link KvStateMachine#millisBetweenTrims}. */
+    long millisBetweenTrims() {
+        return blocks.isEmpty() ? Long.MAX_VALUE : trimIntervalMillis();
+    }
+
+    /** Removes all history and keeps the settings. Call {@link #reload} afterwards. */
+    void clear() {
+        if (everEnabled) {
+            List<byte[]> keys = new ArrayList<>();
+            state.scanHeads(Tables.historyBlocksFrom(), Tables.historyTo(), false, 0, (key, none) -> keys.add(key));
+            keys.forEach(records::remove);
+            blocks.discardThrough(revision.last());
+        }
+    }
+}

@@ -1,0 +1,173 @@
+package io.balsa.kv.machine;
+
+import io.balsa.kv.Change;
+import io.balsa.kv.Key;
+import io.balsa.kv.KeyRange;
+import io.balsa.kv.KeyValue;
+import io.balsa.kv.Query;
+import io.balsa.kv.QueryResult;
+import io.balsa.kv.QueryResult.NoHistory.Reason;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Answers the queries that read history. A method returns null if its query needs another slice; the progress of one such query is
+ * kept. The past does not change, so entries may be applied between slices. Owned by the state machine's thread.
+ */
+final class HistoryQueries {
+    /** The work of comparing a key with one range. */
+    private static final int MATCH_WORK = 16;
+
+    private record Unfinished(Query query, long revision, PastRead read) {}
+
+    private final MeteredState state;
+    private final History history;
+    private final Revision revision;
+    private final LeaseTable leases;
+    private @Nullable Unfinished unfinished;
+
+    HistoryQueries(MeteredState state, History history, Revision revision, LeaseTable leases) {
+        this.state = state;
+        this.history = history;
+        this.revision = revision;
+        this.leases = leases;
+    }
+
+    void abandon() {
+        unfinished = null;
+    }
+
+    QueryResult status() {
+        return new QueryResult.History(revision.last(), history.status());
+    }
+
+    @Nullable
+    QueryResult at(Query.At query, long workEnd) {
+        QueryResult result =
+                slice(query, query.revision(), reader -> PastRead.of(query.query(), state, reader), workEnd);
+        return result == null || result instanceof QueryResult.NoHistory
+                ? result
+                : new QueryResult.At(revision.last(), result);
+    }
+
+    @Nullable
+    QueryResult versions(Query.Versions query, long workEnd) {
+        return slice(query, query.revision(), reader -> startVersions(query, reader), workEnd);
+    }
+
+    @SuppressWarnings("ReferenceEquality") // An equal query of another client may mean another revision by "now".
+    private @Nullable QueryResult slice(
+            Query query, long requested, Function<PastReader, PastRead> start, long workEnd) {
+        Unfinished resumed = unfinished != null && unfinished.query() == query ? unfinished : null;
+        unfinished = null;
+        long at = resumed != null ? resumed.revision() : requested == Query.At.NOW ? revision.last() : requested;
+        if (!history.isEnabled()) {
+            return new QueryResult.NoHistory(revision.last(), Reason.DISABLED, 0);
+        }
+        if (at < history.oldestRevision() || at > revision.last()) {
+            Reason reason = at > revision.last() ? Reason.FUTURE : Reason.COMPACTED;
+            return new QueryResult.NoHistory(revision.last(), reason, history.oldestRevision());
+        }
+        PastRead read = resumed != null ? resumed.read() : start.apply(new PastReader(state, history.blocks, at));
+        try {
+            QueryResult result = read.proceed(workEnd);
+            if (result == null) {
+                unfinished = new Unfinished(query, at, read);
+            }
+            return result;
+        } catch (PastReader.BrokenChainException diverged) {
+            return new QueryResult.NoHistory(revision.last(), Reason.COMPACTED, revision.last());
+        }
+    }
+
+    private PastRead startVersions(Query.Versions query, PastReader reader) {
+        // A later page starts at one of the key's own changes, and need not walk there from the newest version.
+        RecordedChange exact = query.revision() == Query.At.NOW ? null : reader.changeAt(query.key(), reader.revision);
+        return workEnd -> {
+            byte[] first =
+                    exact != null ? exact.after() : reader.find(query.key(), null, PastReader.Need.VALUE, workEnd);
+            return first == null ? null : listVersions(query, reader, first, workEnd);
+        };
+    }
+
+    private QueryResult listVersions(Query.Versions query, PastReader reader, byte[] first, long workEnd) {
+        Key key = query.key();
+        long oldest = history.oldestRevision();
+        List<Change> items = new ArrayList<>();
+        long bytes = 0;
+        long next = 0;
+        byte[] version = first;
+        while (RecordedChange.isRecord(version) || RecordedChange.revisionOf(version) > history.changesAfter()) {
+            long changedAt = RecordedChange.revisionOf(version);
+            KeyValue value = RecordedChange.isRecord(version) ? Tables.keyValue(key, version, !query.keysOnly()) : null;
+            bytes += key.length() + (value == null ? 0 : value.value().remaining());
+            if (!items.isEmpty()
+                    && (items.size() >= query.limit() || bytes > query.bytesMax() || state.work() >= workEnd)) {
+                next = Math.max(changedAt, oldest);
+                break;
+            }
+            items.add(value == null ? reader.changeOf(key, version).decode(false) : new Change(changedAt, key, value));
+            version = changedAt > oldest ? reader.changeOf(key, version).before() : RecordedChange.NO_VERSION;
+            state.addWork(version.length);
+        }
+        return new QueryResult.Versions(revision.last(), items, next, oldest, endedLeases(items));
+    }
+
+    private List<Long> endedLeases(List<Change> versions) {
+        return versions.stream()
+                .map(Change::now)
+                .filter(Objects::nonNull)
+                .map(KeyValue::lease)
+                .distinct()
+                .filter(lease -> lease != 0 && leases.findAlive(lease) == null)
+                .toList();
+    }
+
+    /** Takes a single slice: the result says where to continue. */
+    QueryResult changes(Query.Changes query, long workEnd) {
+        if (!history.isEnabled()) {
+            return new QueryResult.NoHistory(revision.last(), Reason.DISABLED, 0);
+        }
+        if (query.after() < history.changesAfter()) {
+            return new QueryResult.NoHistory(revision.last(), Reason.COMPACTED, history.changesAfter());
+        }
+        HistoryBlocks blocks = history.blocks;
+        List<Change> items = new ArrayList<>();
+        long bytes = 0;
+        boolean advanced = false;
+        long first = blocks.firstBlockReaching(Math.min(query.after(), revision.last()) + 1);
+        for (long number = Math.max(first, HistoryBlocks.blockOf(query.position()));
+                number <= blocks.openNumber();
+                number++) {
+            for (RecordedChange change : blocks.read(number)) {
+                if (change.revision() <= query.after() || change.position() < query.position()) {
+                    continue;
+                }
+                boolean wanted = isIn(change, change.isOfLock() ? query.locks() : query.keys());
+                bytes += wanted ? change.decodedBytes(query.withPrevious()) : 0;
+                if ((advanced && state.work() >= workEnd) || (!items.isEmpty() && bytes > query.bytesMax())) {
+                    return new QueryResult.Changes(revision.last(), items, change.revision() - 1, change.position());
+                }
+                if (wanted) {
+                    items.add(change.decode(query.withPrevious()));
+                }
+                advanced = true;
+            }
+        }
+        return new QueryResult.Changes(
+                revision.last(), items, Math.max(query.after(), revision.last()), query.position());
+    }
+
+    private boolean isIn(RecordedChange change, List<KeyRange> ranges) {
+        state.addWork((long) MATCH_WORK * ranges.size());
+        for (KeyRange range : ranges) {
+            if (change.isIn(range)) {
+                return true;
+            }
+        }
+        return false;
+    }
+}

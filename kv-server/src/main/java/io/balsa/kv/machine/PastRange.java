@@ -1,0 +1,94 @@
+package io.balsa.kv.machine;
+
+import io.balsa.kv.State;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.Function;
+
+/**
+ * Scans the keys of a range as of a {@link PastReader}'s revision, in slices. A key that existed then has a record or a tombstone
+ * now, so the two tables are merged, one batch at a time. Owned by the state machine's thread.
+ */
+final class PastRange {
+    /** Batches start small, because a listing with folders needs only the first key of each scan. */
+    private static final int BATCH_MIN = 4;
+
+    private static final int BATCH_MAX = 256;
+
+    private final MeteredState state;
+    private final PastReader reader;
+    private final boolean reverse;
+
+    /** The record heads and tombstones of the next keys, by the key's record. */
+    private final TreeMap<byte[], byte[]> batch;
+
+    private int batchSize = BATCH_MIN;
+    private byte[] start;
+    private byte[] end;
+
+    /** Creates a scan between two bounds in the table of keys. */
+    PastRange(MeteredState state, PastReader reader, byte[] start, byte[] end, boolean reverse) {
+        this.state = state;
+        this.reader = reader;
+        this.start = start;
+        this.end = end;
+        this.reverse = reverse;
+        Comparator<byte[]> ascending = Arrays::compareUnsigned;
+        this.batch = new TreeMap<>(reverse ? ascending.reversed() : ascending);
+    }
+
+    /**
+     * Passes the records of the keys that existed to the visitor, until it returns false.
+     *
+     * @param needs what the visitor needs of a key
+     * @param workEnd the {@link MeteredState#work} at which to pause, after some progress
+     * @return false if it paused, and must be called again
+     */
+    boolean proceed(Function<byte[], PastReader.Need> needs, State.Visitor visitor, long workEnd) {
+        do {
+            if (batch.isEmpty() && !fill()) {
+                return true;
+            }
+            Map.Entry<byte[], byte[]> next = batch.firstEntry();
+            byte[] record = next.getKey();
+            byte[] version = reader.find(Tables.key(record), next.getValue(), needs.apply(record), workEnd);
+            if (version == null) {
+                return false;
+            }
+            batch.pollFirstEntry();
+            if (RecordedChange.isRecord(version) && !visitor.visit(record, version)) {
+                return true;
+            }
+        } while (state.work() < workEnd);
+        return false;
+    }
+
+    private boolean fill() {
+        collect(Tables.tombstoneOf(start), Tables.tombstoneOf(end));
+        collect(start, end); // Second, so that a record replaces a stale tombstone.
+        while (batch.size() > batchSize) {
+            batch.pollLastEntry(); // One of the two scans may have stopped before this key.
+        }
+        if (batch.isEmpty()) {
+            return false;
+        }
+        byte[] last = batch.lastKey();
+        if (reverse) {
+            end = last;
+        } else {
+            start = Arrays.copyOf(last, last.length + 1);
+        }
+        batchSize = Math.min(BATCH_MAX, 2 * batchSize);
+        return true;
+    }
+
+    private void collect(byte[] from, byte[] to) {
+        int[] found = {0};
+        Queries.scan(state, from, to, reverse, Tables.KEY_METADATA_BYTES, (key, head) -> {
+            batch.put(Tables.keyRecord(Tables.key(key)), head);
+            return ++found[0] < batchSize;
+        });
+    }
+}

@@ -1,0 +1,141 @@
+package io.balsa.kv.machine;
+
+import io.balsa.kv.Key;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Finds what keys held at one revision by following their version chains (see {@link RecordedChange}).
+ *
+ * <p>A reader serves one request. Its work depends only on the state, so a command can use it with a fixed limit and get the same
+ * result on every server. Entries may be applied between calls, but the caller must then check that the revision is still
+ * retained. Owned by the state machine's thread.
+ */
+final class PastReader {
+    /** How much of a key's past version the caller needs. Less can be found with less work. */
+    enum Need {
+        EXISTENCE,
+        METADATA,
+        VALUE
+    }
+
+    /** A change that should be retained is missing. This server's state has diverged, which the state comparison will detect. */
+    static final class BrokenChainException extends RuntimeException {
+        private static final long serialVersionUID = 1;
+    }
+
+    private static final int CACHED_BLOCKS = 4;
+    private static final int STEP_WORK = 512;
+
+    final long revision;
+
+    private final MeteredState state;
+    private final HistoryBlocks blocks;
+
+    /** Closed blocks, at their number modulo the size. */
+    private final List<List<RecordedChange>> cache = new ArrayList<>(Collections.nCopies(CACHED_BLOCKS, List.of()));
+
+    /** The version at which an unfinished {@link #find} continues. */
+    private byte @Nullable [] reached;
+
+    PastReader(MeteredState state, HistoryBlocks blocks, long revision) {
+        this.state = state;
+        this.blocks = blocks;
+        this.revision = revision;
+    }
+
+    /**
+     * Returns the key's version at the revision: a record if it existed, otherwise a tombstone or {@link RecordedChange#NO_VERSION}.
+     * For {@link Need#EXISTENCE}, only {@link RecordedChange#isRecord} of the result is meaningful.
+     *
+     * @param latest the key's record head or tombstone as of the revision or later; null to look it up
+     * @param workEnd the {@link MeteredState#work} at which to pause, after at least one step
+     * @return null if it paused; the next call must be for the same key
+     */
+    byte @Nullable [] find(Key key, byte @Nullable [] latest, Need need, long workEnd) {
+        byte[] version = reached != null ? reached : start(key, latest, need);
+        reached = null;
+        boolean stepped = false;
+        while (RecordedChange.revisionOf(version) > revision) {
+            boolean isRecord = RecordedChange.isRecord(version);
+            long created = isRecord ? Tables.createRevision(version) : 0;
+            if (isRecord && created <= revision && need == Need.EXISTENCE) {
+                break;
+            }
+            if (stepped && state.work() >= workEnd) {
+                reached = version;
+                return null;
+            }
+            // If the key was created after the revision, its updates since then are irrelevant.
+            version = (created > revision ? required(changeAt(key, created)) : changeOf(key, version)).before();
+            state.addWork(STEP_WORK + version.length);
+            stepped = true;
+        }
+        return version;
+    }
+
+    private byte[] start(Key key, byte @Nullable [] latest, Need need) {
+        if (latest != null
+                && (need != Need.VALUE || !RecordedChange.isRecord(latest) || Tables.modRevision(latest) > revision)) {
+            return latest;
+        }
+        byte[] keyRecord = Tables.keyRecord(key);
+        byte[] record = state.get(keyRecord);
+        // A record takes precedence: a key that was created while history was off may have a stale tombstone.
+        byte[] version = record != null ? record : state.get(Tables.tombstoneOf(keyRecord));
+        return version != null ? version : RecordedChange.NO_VERSION;
+    }
+
+    /** Returns the change that wrote a version, which must be retained. */
+    RecordedChange changeOf(Key key, byte[] version) {
+        if (RecordedChange.isRecord(version)) {
+            return required(changeAt(key, Tables.modRevision(version)));
+        }
+        // One revision can have thousands of deletes, so a tombstone has the exact position.
+        long position = RecordedChange.positionOf(version);
+        long number = HistoryBlocks.blockOf(position);
+        for (RecordedChange change : block(number)) {
+            if (change.position() == position && change.revision() == RecordedChange.revisionOf(version)) {
+                return change;
+            }
+        }
+        throw new BrokenChainException();
+    }
+
+    /** Returns the key's change at exactly this revision, if one is recorded. */
+    @Nullable
+    RecordedChange changeAt(Key key, long changedAt) {
+        for (long number = blocks.firstBlockReaching(changedAt); number <= blocks.openNumber(); number++) {
+            for (RecordedChange change : block(number)) {
+                if (change.revision() > changedAt) {
+                    return null;
+                }
+                if (change.revision() == changedAt && change.isOf(key)) {
+                    return change;
+                }
+            }
+        }
+        return null;
+    }
+
+    private static RecordedChange required(@Nullable RecordedChange change) {
+        if (change == null) {
+            throw new BrokenChainException();
+        }
+        return change;
+    }
+
+    private List<RecordedChange> block(long number) {
+        if (number == blocks.openNumber()) {
+            return blocks.read(number);
+        }
+        int at = (int) (number % CACHED_BLOCKS);
+        List<RecordedChange> cached = cache.get(at);
+        if (cached.isEmpty() || HistoryBlocks.blockOf(cached.get(0).position()) != number) {
+            cache.set(at, blocks.read(number));
+        }
+        return cache.get(at);
+    }
+}

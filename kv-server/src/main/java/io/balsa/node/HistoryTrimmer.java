@@ -1,0 +1,47 @@
+package io.balsa.node;
+
+import io.balsa.kv.HistoryCommand;
+import io.balsa.kv.codec.CommandCodec;
+import io.balsa.kv.machine.KvStateMachine;
+import io.balsa.raft.Proposal;
+import io.balsa.raft.Raft;
+
+/**
+ * Proposes {@link HistoryCommand.Trim} while this server is the leader and history is not empty. Time that no leader counts is
+ * lost, which only keeps history longer. Owned by the Raft thread.
+ */
+final class HistoryTrimmer {
+    private final Raft raft;
+    private final KvStateMachine stateMachine;
+    private int elapsedMillis;
+
+    /** The index of the last trim. Only one is in flight, so that removing a large history does not delay writes. */
+    private long proposedIndex;
+
+    HistoryTrimmer(Raft raft, KvStateMachine stateMachine) {
+        this.raft = raft;
+        this.stateMachine = stateMachine;
+    }
+
+    void tick() {
+        if (!raft.isLeader()) {
+            elapsedMillis = 0;
+            proposedIndex = 0;
+            return;
+        }
+        long interval = stateMachine.millisBetweenTrims();
+        if (interval == Long.MAX_VALUE) {
+            elapsedMillis = 0;
+            return;
+        }
+        // A trim reports at most one interval, or changes made just before it would expire early.
+        elapsedMillis = (int) Math.min(elapsedMillis + Timeouts.TICK_MILLIS, interval);
+        if ((elapsedMillis >= interval || stateMachine.hasHistoryToDrop())
+                && stateMachine.lastApplied() >= proposedIndex
+                && raft.propose(CommandCodec.encode(new HistoryCommand.Trim(elapsedMillis)))
+                        instanceof Proposal.Accepted trim) {
+            elapsedMillis = 0;
+            proposedIndex = trim.id().index();
+        }
+    }
+}

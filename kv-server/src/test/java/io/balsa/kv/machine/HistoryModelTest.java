@@ -1,0 +1,341 @@
+package io.balsa.kv.machine;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.balsa.kv.Change;
+import io.balsa.kv.Command;
+import io.balsa.kv.HistoryCommand;
+import io.balsa.kv.HistoryStatus;
+import io.balsa.kv.Key;
+import io.balsa.kv.KeyRange;
+import io.balsa.kv.KeyValue;
+import io.balsa.kv.MemoryState;
+import io.balsa.kv.Outcome;
+import io.balsa.kv.Precondition;
+import io.balsa.kv.Query;
+import io.balsa.kv.QueryResult;
+import io.balsa.kv.QueryResult.NoHistory.Reason;
+import io.balsa.kv.RandomCommands;
+import io.balsa.kv.codec.CommandCodec;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.Random;
+import java.util.Set;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+
+/**
+ * Checks history against a model that keeps a full copy of the keys at every revision. Commands are random, limits are tiny,
+ * the machine is reloaded after random entries, and further entries are applied between the slices of a query.
+ */
+class HistoryModelTest {
+    private static final int ROUNDS = Integer.getInteger("balsa.rounds", 24);
+    private static final int ATTEMPTS_MAX = 5;
+    private static final List<KeyRange> EVERYTHING = List.of(KeyRange.ofPrefix(new byte[0]));
+
+    private final Set<Object> seen = new HashSet<>();
+
+    @Test
+    void historyAgreesWithFullCopies() {
+        long seed = RandomCommands.seed("HistoryModelTest");
+        for (int round = 0; round < ROUNDS; round++) {
+            new Round(new Random(seed + round), round % 2 == 0).run();
+        }
+        assertThat(seen).contains((Object[]) Reason.values()).contains("sliced", "expiry", "lock", "within a revision");
+    }
+
+    private final class Round {
+        private final Random random;
+        private final RandomCommands commands;
+
+        /** Whether the limits are out of reach, so that the model predicts the oldest revision exactly. */
+        private final boolean roomy;
+
+        private final ModelStore model = new ModelStore(ATTEMPTS_MAX);
+        private final List<ModelStore> copies = new ArrayList<>(List.of(model.copyOfKeys(0)));
+        private final MemoryState state = new MemoryState();
+        private final KvStateMachine machine;
+
+        /** Applies the same entries in one piece, and is never reloaded. */
+        private final KvStateMachine steady;
+
+        private final ChangeLog ring = new ChangeLog(1 << 20);
+        private final ChangeReader ringReader = new ChangeReader(ring);
+        private final List<Change> reported = new ArrayList<>();
+
+        Round(Random random, boolean roomy) {
+            this.random = random;
+            this.commands = new RandomCommands(random);
+            this.roomy = roomy;
+            long entryBytesMax = roomy ? History.ENTRY_BYTES_MAX : random.nextBoolean() ? 4_000 : 60_000;
+            machine = new KvStateMachine(state, ring, ATTEMPTS_MAX, Long.MAX_VALUE, LeaseLimits.DEFAULT, entryBytesMax);
+            steady = new KvStateMachine(
+                    new MemoryState(),
+                    new ChangeLog(1 << 10),
+                    ATTEMPTS_MAX,
+                    Long.MAX_VALUE,
+                    LeaseLimits.DEFAULT,
+                    entryBytesMax);
+            model.revisionEnds = this::keepCopy;
+        }
+
+        void run() {
+            for (int i = 0; i < 400; i++) {
+                apply(nextCommand());
+                if (random.nextInt(8) == 0) {
+                    machine.reload();
+                    ringReader.moveTo(ring.end());
+                }
+                checkPastRead();
+                if (i % 4 == 0) {
+                    checkVersions();
+                }
+                if (i % 16 == 0) {
+                    checkChanges();
+                }
+            }
+            apply(new HistoryCommand.Disable());
+            while (machine.millisBetweenTrims() != Long.MAX_VALUE) {
+                apply(new HistoryCommand.Trim(0));
+            }
+            state.scan(new byte[1], null, false, (key, value) -> {
+                assertThat(Tables.isHistory(key))
+                        .as("a record of table %d is left", key[0])
+                        .isFalse();
+                return true;
+            });
+            assertThat(machine.stateHash()).isEqualTo(StateHash.of(state));
+        }
+
+        private Command nextCommand() {
+            int kind = random.nextInt(200);
+            if (kind < (machine.history().enabled() ? 2 : 20)) {
+                return roomy
+                        ? new HistoryCommand.Enable(0, 0)
+                        : new HistoryCommand.Enable(1L << random.nextInt(8, 17), random.nextInt(3) * 1_000L);
+            }
+            Key hot = Key.of("n" + random.nextInt(4));
+            return switch (kind) {
+                case 20 -> new HistoryCommand.Disable();
+                case 21 ->
+                    new HistoryCommand.Compact(Math.max(Query.At.NOW, model.revision() + 3 - random.nextInt(60)));
+                case 22, 23, 24, 25 -> new HistoryCommand.Trim(random.nextInt(600));
+                case 26 -> new Command.Put(hot, ByteBuffer.allocate(random.nextInt(40_000)), Precondition.NONE, false);
+                default -> {
+                    if (kind < 50) {
+                        yield new Command.Delete(hot, Precondition.NONE, false);
+                    }
+                    yield kind < 100 ? commands.crowding(model.revision()) : commands.next(model.revision());
+                }
+            };
+        }
+
+        private void keepCopy() {
+            copies.add(model.copyOfKeys(copies.size()));
+        }
+
+        private void apply(Command command) {
+            ByteBuffer bytes = CommandCodec.encode(command);
+            long index = machine.lastApplied() + 1;
+            long bytesBefore = machine.history().bytes();
+            while (!machine.prepare(bytes, 1)) {
+                seen.add("read ahead");
+            }
+            Outcome outcome = machine.beginApply(index, bytes);
+            while (machine.isApplying()) {
+                machine.continueApply(1);
+            }
+            assertThat(Reference.predictable(outcome)).as("%s", command).isEqualTo(model.apply(command));
+            assertThat(steady.apply(index, bytes)).isEqualTo(outcome);
+            assertThat(machine.stateHash()).as("after %s", command).isEqualTo(steady.stateHash());
+            if (copies.size() == model.revision()) {
+                keepCopy();
+            }
+            if (ring.publish(machine.revision())) {
+                while (ringReader.next(ring.end())) {
+                    reported.add(ringReader.change());
+                }
+                assertThat(ringReader.isLost()).isFalse();
+            }
+            checkStatus(bytesBefore);
+        }
+
+        private void checkStatus(long bytesBefore) {
+            HistoryStatus status = machine.history();
+            HistoryStatus expected = model.history.status();
+            assertThat(status.oldestRevision()).isBetween(expected.oldestRevision(), model.revision());
+            // Only the open block can exceed the limit.
+            assertThat(status.bytes())
+                    .isLessThanOrEqualTo(Math.max(Math.max(status.bytesMax(), bytesBefore), 32 << 10));
+            if (roomy) {
+                assertThat(status.oldestRevision()).isEqualTo(expected.oldestRevision());
+                assertThat(status.changesAfter()).isEqualTo(expected.changesAfter());
+            }
+        }
+
+        /** Prefers the edges of history. */
+        private long someRevision() {
+            long oldest = machine.history().oldestRevision();
+            return switch (random.nextInt(8)) {
+                case 0 -> Math.max(0, oldest - 1);
+                case 1, 2 -> oldest;
+                case 3 -> model.revision() + random.nextInt(2);
+                default -> random.nextLong(oldest, model.revision() + 1);
+            };
+        }
+
+        private Key someKey() {
+            return random.nextInt(4) == 0 ? commands.key() : Key.of("n" + random.nextInt(6));
+        }
+
+        /** Returns null if the revision is unavailable, after checking that the query said so. */
+        private @Nullable QueryResult read(Query query, long revision) {
+            long workMax = 1L << random.nextInt(20);
+            QueryResult result = machine.querySlice(query, workMax);
+            while (result == null) {
+                seen.add("sliced");
+                if (random.nextInt(16) == 0) {
+                    apply(nextCommand());
+                }
+                result = machine.querySlice(query, workMax);
+            }
+            HistoryStatus status = machine.history();
+            long oldest = query instanceof Query.Changes ? status.changesAfter() : status.oldestRevision();
+            boolean isFuture = revision > model.revision() && !(query instanceof Query.Changes);
+            if (status.enabled() && revision >= oldest && !isFuture) {
+                assertThat(result).isNotInstanceOf(QueryResult.NoHistory.class);
+                assertThat(result.revision()).isEqualTo(model.revision());
+                return result;
+            }
+            Reason reason = !status.enabled() ? Reason.DISABLED : isFuture ? Reason.FUTURE : Reason.COMPACTED;
+            assertThat(result).isEqualTo(new QueryResult.NoHistory(model.revision(), reason, oldest));
+            seen.add(reason);
+            return null;
+        }
+
+        private void checkPastRead() {
+            long revision = someRevision();
+            long requested = revision == model.revision() ? Query.At.NOW : revision;
+            Query query = switch (random.nextInt(4)) {
+                case 0 -> new Query.Get(someKey());
+                case 1 -> new Query.Count(commands.range(), random.nextInt(40));
+                default -> commands.page();
+            };
+            if (!(read(new Query.At(requested, query), revision) instanceof QueryResult.At at)) {
+                return;
+            }
+            ModelStore then = copies.get((int) revision);
+            if (query instanceof Query.Get get) {
+                assertThat(at.result()).isEqualTo(new QueryResult.One(revision, then.get(get.key())));
+            } else if (query instanceof Query.Count count) {
+                assertThat(at.result()).isEqualTo(then.count(count));
+            } else {
+                QueryResult.Page expected = then.page((Query.Page) query);
+                QueryResult.Page page = (QueryResult.Page) at.result();
+                assertThat(page.revision()).isEqualTo(revision);
+                assertThat(page.items()).isEqualTo(expected.items());
+                assertThat(page.folders()).isEqualTo(expected.folders());
+                assertThat(page.last()).isEqualTo(expected.last());
+            }
+        }
+
+        private void checkVersions() {
+            Key key = someKey();
+            long revision = someRevision();
+            while (read(new Query.Versions(key, revision, 1 + random.nextInt(6), random.nextInt(200), false), revision)
+                    instanceof QueryResult.Versions page) {
+                List<Change> expected = versions(key, revision);
+                int count = page.items().size();
+                assertThat(page.next() == 0).as("the last page").isEqualTo(count == expected.size());
+                assertThat(page.items()).isEqualTo(expected.subList(0, count));
+                for (Change version : page.items()) {
+                    KeyValue value = version.now();
+                    if (value != null && value.lease() != 0 && !model.hasLease(value.lease())) {
+                        assertThat(page.endedLeases()).contains(value.lease());
+                    }
+                }
+                if (page.next() == 0) {
+                    return;
+                }
+                assertThat(versions(key, page.next())).isEqualTo(expected.subList(count, expected.size()));
+                revision = page.next();
+            }
+        }
+
+        private List<Change> versions(Key key, long newest) {
+            HistoryStatus status = machine.history();
+            List<Change> versions = new ArrayList<>();
+            for (long revision = newest; revision >= status.oldestRevision(); revision--) {
+                KeyValue now = valueAt(key, revision);
+                boolean changed = revision > 0 && !Objects.equals(now, valueAt(key, revision - 1));
+                if (now != null && (changed || revision == status.oldestRevision())) {
+                    versions.add(new Change(now.modRevision(), key, now));
+                } else if (changed && revision > status.changesAfter()) {
+                    versions.add(new Change(revision, key, null, isExpiry(key, revision), null));
+                }
+            }
+            return versions;
+        }
+
+        private boolean isExpiry(Key key, long revision) {
+            return reported.stream()
+                    .anyMatch(change ->
+                            change.revision() == revision && change.key().equals(key) && change.expired());
+        }
+
+        private @Nullable KeyValue valueAt(Key key, long revision) {
+            return copies.get((int) revision).get(key);
+        }
+
+        /** History must replay exactly what the change log reported, and that must be the difference between the copies. */
+        private void checkChanges() {
+            long first = Math.min(someRevision(), model.revision());
+            List<KeyRange> keys = random.nextBoolean() ? EVERYTHING : List.of(commands.range(), KeyRange.of(someKey()));
+            List<KeyRange> locks = random.nextBoolean() ? EVERYTHING : List.of();
+            List<Change> replayed = new ArrayList<>();
+            QueryResult.Changes page = new QueryResult.Changes(Long.MAX_VALUE, List.of(), first, 0);
+            while (!page.isCaughtUp()) {
+                Query query =
+                        new Query.Changes(page.through(), page.position(), keys, locks, random.nextInt(500), true);
+                if (!(read(query, page.through()) instanceof QueryResult.Changes next)) {
+                    return;
+                }
+                page = next;
+                replayed.addAll(next.items());
+                next.items()
+                        .forEach(change -> seen.add(
+                                change.revision() > next.through()
+                                        ? "within a revision"
+                                        : change.expired() ? "expiry" : change.lock() != null ? "lock" : "key"));
+            }
+            assertThat(replayed)
+                    .isEqualTo(reported.stream()
+                            .filter(change -> change.revision() > first)
+                            .filter(change -> (change.lock() == null ? keys : locks)
+                                    .stream().anyMatch(range -> range.contains(KeyRange.of(change.key()))))
+                            .toList());
+            for (long revision = first + 1; revision <= model.revision() && keys.equals(EVERYTHING); revision++) {
+                checkDifference(revision, replayed);
+            }
+        }
+
+        private void checkDifference(long revision, List<Change> replayed) {
+            Set<Key> changed = new TreeSet<>(copies.get((int) revision).keys().keySet());
+            changed.addAll(copies.get((int) revision - 1).keys().keySet());
+            changed.removeIf(key -> Objects.equals(valueAt(key, revision), valueAt(key, revision - 1)));
+            for (Change change : replayed) {
+                if (change.revision() == revision && change.lock() == null) {
+                    assertThat(changed.remove(change.key())).isTrue();
+                    assertThat(change.now()).isEqualTo(valueAt(change.key(), revision));
+                    assertThat(change.previous()).isEqualTo(valueAt(change.key(), revision - 1));
+                    assertThat(change.previousKnown()).isTrue();
+                }
+            }
+            assertThat(changed).isEmpty();
+        }
+    }
+}
