@@ -1,6 +1,7 @@
 package io.balsa.backup;
 
 import io.balsa.node.SnapshotDecoder;
+import io.balsa.storage.state.SnapshotChanges;
 import java.io.BufferedInputStream;
 import java.io.DataInputStream;
 import java.io.EOFException;
@@ -11,6 +12,7 @@ import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /** Reads a backup, chunk by chunk. Whatever is wrong with it is an IOException that says what. Used by one thread. */
@@ -96,8 +98,26 @@ public final class BackupReader implements AutoCloseable {
 
     /** The same, from the beginning. */
     long check() throws IOException {
+        return readRecords((key, value) -> {});
+    }
+
+    /**
+     * Reads and verifies a backup, and reports the changes that produce its state.
+     *
+     * @param file the backup
+     * @param visitor receives each state key with its new value, or with null if it was removed; the last change of a
+     *     key determines its state
+     * @throws IOException if the backup is unreadable, corrupt or truncated, possibly after some changes were reported
+     */
+    public static void replay(Path file, BiConsumer<byte[], byte @Nullable []> visitor) throws IOException {
+        try (BackupReader reader = open(file)) {
+            reader.readRecords(new SnapshotChanges(file, visitor));
+        }
+    }
+
+    private long readRecords(SnapshotDecoder.Sink sink) throws IOException {
         try {
-            SnapshotDecoder decoder = new SnapshotDecoder(head.index(), (key, value) -> {});
+            SnapshotDecoder decoder = new SnapshotDecoder(head.index(), sink);
             for (ByteBuffer chunk = next(); chunk != null; chunk = next()) {
                 decoder.add(chunk);
             }

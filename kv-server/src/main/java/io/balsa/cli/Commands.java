@@ -20,6 +20,8 @@ import io.balsa.cli.keys.WatchCommand;
 import io.balsa.cli.lease.ElectCommand;
 import io.balsa.cli.lease.LeaseCommand;
 import io.balsa.cli.lease.LockCommand;
+import io.balsa.cli.transfer.ExportCommand;
+import io.balsa.cli.transfer.ImportCommand;
 import io.balsa.cli.verify.VerifyCommand;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -54,6 +56,8 @@ final class Commands {
         byName.put("user", UserCommand.class);
         byName.put("token", TokenCommand.class);
         byName.put("backup", BackupCommand.class);
+        byName.put("export", ExportCommand.class);
+        byName.put("import", ImportCommand.class);
         byName.put("cert", CertCommand.class);
         byName.put("bench", BenchCommand.class);
         byName.put("verify", VerifyCommand.class);

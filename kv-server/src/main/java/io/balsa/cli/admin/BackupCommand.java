@@ -1,6 +1,7 @@
 package io.balsa.cli.admin;
 
 import io.balsa.backup.BackupReader;
+import io.balsa.cli.support.AtomicFile;
 import io.balsa.cli.support.ClientCommand;
 import io.balsa.cli.support.ExitCodes;
 import io.balsa.cli.support.RawArguments;
@@ -8,15 +9,9 @@ import io.balsa.client.BalsaClient;
 import java.io.FilterOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
-import java.nio.channels.Channels;
-import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Instant;
-import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -81,32 +76,16 @@ public final class BackupCommand extends ClientCommand {
 
     private int write(BalsaClient client, Path file, String shown, TidyUp tidyUp)
             throws IOException, InterruptedException {
-        if (Files.exists(file) && !force) {
-            throw new IllegalArgumentException(shown + " already exists; use --force to overwrite it");
-        }
-        Path part = file.resolveSibling(file.getFileName() + ".part");
-        Files.deleteIfExists(part);
-        long bytes;
-        long records;
-        try {
-            try (FileChannel channel = FileChannel.open(
-                    part,
-                    Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE),
-                    PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")))) {
-                bytes = client.backup(new Progress(Channels.newOutputStream(channel)));
-                channel.force(true);
-            }
-            records = check(part);
-            Files.move(part, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
-        } finally {
-            Files.deleteIfExists(part);
-        }
+        record Written(long bytes, long records) {}
+        Written written = AtomicFile.write(
+                file, shown, force, (out, part) -> new Written(client.backup(new Progress(out)), check(part)));
+        long bytes = written.bytes();
         int deleted = tidyUp.run();
         String older = deleted == 0 ? "" : "; older backups deleted: " + deleted;
         print(shown + ": wrote and verified " + bytes + " bytes" + older, json -> {
             json.writeStringField("file", shown);
             json.writeNumberField("bytes", bytes);
-            json.writeNumberField("records", records);
+            json.writeNumberField("records", written.records());
             json.writeNumberField("deleted", deleted);
         });
         return ExitCodes.OK;

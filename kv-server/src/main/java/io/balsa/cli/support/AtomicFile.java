@@ -1,0 +1,83 @@
+package io.balsa.cli.support;
+
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.channels.Channels;
+import java.nio.channels.FileChannel;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.Set;
+
+/** Writes a file that only its owner can read, and that gets its name only when it is complete and durable. */
+public final class AtomicFile {
+    private AtomicFile() {}
+
+    /**
+     * Produces the content of a file.
+     *
+     * @param <T> the result
+     */
+    public interface Content<T> {
+        /**
+         * Writes the content.
+         *
+         * @param out an unbuffered stream, which must stay open
+         * @param part the temporary file behind the stream, for verifying the content
+         * @return the result of {@link AtomicFile#write}
+         * @throws IOException to discard the file
+         * @throws InterruptedException to discard the file
+         */
+        T write(OutputStream out, Path part) throws IOException, InterruptedException;
+    }
+
+    /**
+     * Writes {@code FILE.part} and renames it to {@code FILE}.
+     *
+     * @param <T> the result
+     * @param file the file to create
+     * @param shown its name in messages
+     * @param force whether to replace an existing file
+     * @param content writes the content
+     * @return the result of {@code content}
+     * @throws IllegalArgumentException if the file exists and {@code force} is false
+     * @throws IOException if the file cannot be written
+     * @throws InterruptedException if {@code content} is interrupted
+     */
+    public static <T> T write(Path file, String shown, boolean force, Content<T> content)
+            throws IOException, InterruptedException {
+        if (Files.exists(file) && !force) {
+            throw new IllegalArgumentException(shown + " already exists; use --force to overwrite it");
+        }
+        Path part = file.resolveSibling(file.getFileName() + ".part");
+        Files.deleteIfExists(part);
+        try {
+            T result;
+            try (FileChannel channel = create(part, shown)) {
+                result = content.write(Channels.newOutputStream(channel), part);
+                channel.force(true);
+            }
+            Files.move(part, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+            return result;
+        } finally {
+            Files.deleteIfExists(part);
+        }
+    }
+
+    private static FileChannel create(Path part, String shown) throws IOException {
+        try {
+            return FileChannel.open(
+                    part,
+                    Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE),
+                    PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
+        } catch (NoSuchFileException missing) {
+            throw new IOException("cannot create " + shown + ": its directory does not exist", missing);
+        } catch (AccessDeniedException denied) {
+            throw new IOException("cannot create " + shown + ": permission denied", denied);
+        }
+    }
+}

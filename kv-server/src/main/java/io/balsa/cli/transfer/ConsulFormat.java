@@ -1,0 +1,75 @@
+package io.balsa.cli.transfer;
+
+import com.fasterxml.jackson.core.JsonToken;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+
+/**
+ * Reads the output of {@code consul kv export}: an array of keys with base64 values. It also reads the response to
+ * Consul's {@code GET /v1/kv/?recurse}, which has capitalized field names and, unlike the export, names the sessions.
+ */
+final class ConsulFormat {
+    /** The flags with which Consul's client library marks the keys of its locks and semaphores. */
+    private static final Set<String> LOCK_FLAGS = Set.of("3304740253564472344", "16210313421097356768");
+
+    private final JsonInput in;
+    private final Entry.Sink sink;
+    private long flagged;
+    private boolean omitsSessions;
+
+    ConsulFormat(JsonInput in, Entry.Sink sink) {
+        this.in = in;
+        this.sink = sink;
+    }
+
+    /** Reads the file from its opening bracket, and returns warnings about information that is lost. */
+    List<String> read() throws IOException {
+        do {
+            in.expect(JsonToken.START_ARRAY, "a JSON array");
+            while (in.next() != JsonToken.END_ARRAY) {
+                readEntry();
+            }
+        } while (in.next() != null);
+        List<String> warnings = new ArrayList<>();
+        if (flagged > 0) {
+            warnings.add("Balsa does not store Consul's flags; the file has them on " + Progress.keys(flagged));
+        }
+        if (omitsSessions) {
+            warnings.add("consul kv export omits sessions, so keys that a session held become permanent, except those"
+                    + " of Consul's own locks and semaphores; to detect them, import the response to"
+                    + " Consul's GET /v1/kv/?recurse instead");
+        }
+        return warnings;
+    }
+
+    private void readEntry() throws IOException {
+        in.expect(JsonToken.START_OBJECT, "an object with \"key\", \"flags\" and \"value\"");
+        Entry.Position position = in.newEntry(in.line());
+        byte[] key = null;
+        byte[] value = null;
+        String flags = null;
+        boolean hasSession = false;
+        for (String name = in.nextField(); name != null; name = in.nextField()) {
+            omitsSessions |= name.equals("flags");
+            switch (name) {
+                case "key", "Key" -> key = in.utf8();
+                case "value", "Value" -> value = in.base64();
+                case "flags", "Flags" -> flags = in.integer();
+                case "Session" -> hasSession = !in.string().isEmpty();
+                default -> in.skipValue();
+            }
+        }
+        if (key == null || value == null) {
+            throw new InvalidFileException(position + ": \"" + (key == null ? "key" : "value") + "\" is missing");
+        }
+        if (flags == null) { // Plain text such as "blue" can be valid base64, so do not guess.
+            throw new InvalidFileException(position + ": \"flags\" is missing, so this is not a Consul export; add"
+                    + " \"flags\":0 if the values are base64, or write one object per line if they are plain text");
+        }
+        boolean isLock = LOCK_FLAGS.contains(flags);
+        flagged += isLock || flags.equals("0") ? 0 : 1;
+        sink.accept(new Entry(position, key, value, hasSession || isLock));
+    }
+}

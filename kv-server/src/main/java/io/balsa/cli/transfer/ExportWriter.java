@@ -1,0 +1,78 @@
+package io.balsa.cli.transfer;
+
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonFactoryBuilder;
+import com.fasterxml.jackson.core.JsonGenerator;
+import io.balsa.client.internal.support.Utf8;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.io.OutputStreamWriter;
+import java.nio.charset.StandardCharsets;
+import java.util.Base64;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Writes the export format: a header, one line per key, and an end record that proves the file complete. It contains no
+ * timestamp and no revisions of keys, so a diff of two exports shows only changed data.
+ */
+final class ExportWriter {
+    static final int FORMAT = 1;
+    static final String HEADER = "export";
+    static final String END = "end";
+
+    private static final JsonFactory JSON =
+            new JsonFactoryBuilder().rootValueSeparator("").build();
+
+    private final JsonGenerator json;
+    private final Progress progress;
+    private long keys;
+    private long leased;
+
+    ExportWriter(OutputStream out, String prefix, Progress progress) throws IOException {
+        this.json = JSON.createGenerator(new OutputStreamWriter(out, StandardCharsets.UTF_8));
+        this.progress = progress;
+        json.writeStartObject();
+        json.writeStringField("balsa", HEADER);
+        json.writeNumberField("format", FORMAT);
+        json.writeStringField("prefix", prefix);
+        endLine();
+    }
+
+    /** @param lease 0 if the key has none */
+    void write(byte[] key, byte[] value, long lease) throws IOException {
+        json.writeStartObject();
+        json.writeStringField("key", new String(key, StandardCharsets.UTF_8));
+        if (Utf8.isValid(value)) {
+            json.writeStringField("value", new String(value, StandardCharsets.UTF_8));
+        } else {
+            json.writeStringField("value", Base64.getEncoder().encodeToString(value));
+            json.writeStringField("encoding", "base64");
+        }
+        if (lease != 0) {
+            json.writeNumberField("lease", lease);
+            leased++;
+        }
+        endLine();
+        progress.update("keys exported", ++keys);
+    }
+
+    /** @param revision the revision that all keys were read at, or null if they were read at different ones */
+    Summary finish(@Nullable Long revision) throws IOException {
+        json.writeStartObject();
+        json.writeStringField("balsa", END);
+        json.writeNumberField("keys", keys);
+        if (revision != null) {
+            json.writeNumberField("revision", revision);
+        }
+        endLine();
+        json.flush();
+        return new Summary(keys, leased, revision);
+    }
+
+    private void endLine() throws IOException {
+        json.writeEndObject();
+        json.writeRaw('\n');
+    }
+
+    record Summary(long keys, long leased, @Nullable Long revision) {}
+}

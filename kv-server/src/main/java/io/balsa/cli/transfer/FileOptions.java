@@ -1,0 +1,32 @@
+package io.balsa.cli.transfer;
+
+import picocli.CommandLine.Option;
+
+/** The options of {@code balsa import} that select and convert the entries of a file. Filled by picocli. */
+final class FileOptions {
+    @Option(names = "--prefix", paramLabel = "PREFIX", description = "Import only keys with this prefix.")
+    String prefix = "";
+
+    @Option(
+            names = "--leased",
+            paramLabel = "skip|permanent|TTL",
+            converter = LeasePolicy.Converter.class,
+            description = "How to import keys that had a lease: skip them, make them permanent, or give each a new"
+                    + " TTL such as 10m. Default: skip")
+    LeasePolicy leased = LeasePolicy.SKIP;
+
+    @Option(
+            names = "--escape-keys",
+            description = "Percent-encode keys that are not valid UTF-8, instead of rejecting the file.")
+    boolean escapeKeys;
+
+    @Option(
+            names = "--skip-oversized",
+            description = "Skip and list entries whose key or value is too large, instead of rejecting the file.")
+    boolean skipOversized;
+
+    @Option(
+            names = "--allow-empty-values",
+            description = "Accept etcd output in which all values are empty, as they are with --keys-only.")
+    boolean allowEmptyValues;
+}

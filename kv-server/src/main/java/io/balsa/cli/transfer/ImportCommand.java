@@ -1,0 +1,193 @@
+package io.balsa.cli.transfer;
+
+import io.balsa.cli.support.ClientCommand;
+import io.balsa.cli.support.ExitCodes;
+import io.balsa.cli.support.Json;
+import io.balsa.cli.support.RawArguments;
+import io.balsa.cli.support.StandardStreams;
+import io.balsa.cli.support.Table;
+import io.balsa.client.BalsaClient;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.ParentCommand;
+
+/** {@code balsa import}. */
+@Command(
+        name = "import",
+        mixinStandardHelpOptions = true,
+        description = {
+            "Import keys from Balsa, etcd or Consul.",
+            "Reads the output of 'balsa export', 'etcdctl get -w json' or 'consul kv export'. Nothing is written if"
+                    + " the file is invalid, or if a key already has a different value. An import is not atomic;"
+                    + " after an interruption, run it again."
+        },
+        footerHeading = "%nExample:%n",
+        footer = {
+            "  balsa import config.jsonl --dry-run",
+            "  etcdctl get '' --prefix -w json | balsa import -",
+            "  consul kv export app/ | balsa import - --overwrite",
+            "",
+            "Exit codes: 0 success, 2 usage error or invalid file, 3 keys with different values exist,"
+                    + " 4 or 5 the import stopped early."
+        })
+public final class ImportCommand extends ClientCommand {
+    private static final int CONFLICTS_SHOWN_MAX = 10;
+    private static final String NOTHING_WRITTEN = "; nothing was written";
+    private static final String CHOICES = "use --overwrite to replace such keys, or --skip-existing to keep them";
+
+    @ParentCommand
+    private @Nullable StandardStreams streams;
+
+    @Parameters(paramLabel = "FILE", description = "File to import, or - for standard input.")
+    private String name = "";
+
+    @Option(names = "--dry-run", description = "Validate the file and list the changes without writing them.")
+    private boolean dryRun;
+
+    @Option(names = "--overwrite", description = "Replace existing keys that have a different value.")
+    private boolean overwrite;
+
+    @Option(names = "--skip-existing", description = "Keep existing keys that have a different value.")
+    private boolean skipExisting;
+
+    @Mixin
+    private final FileOptions selection = new FileOptions();
+
+    private int conflictsShown;
+
+    @Override
+    protected int call(BalsaClient client) throws IOException {
+        if (overwrite && skipExisting) {
+            throw new IllegalArgumentException("--overwrite and --skip-existing cannot be combined");
+        }
+        Progress progress = new Progress(line().getErr());
+        try (ImportFile file = new ImportFile(selection, progress, this::warn)) {
+            try (InputStream in = open()) {
+                file.load(in);
+            } catch (InvalidFileException invalid) {
+                throw new IllegalArgumentException(source() + ": " + invalid.getMessage(), invalid);
+            }
+            return importKeys(file, new KeyImporter(client, selection.leased, overwrite), progress);
+        }
+    }
+
+    private InputStream open() throws IOException {
+        if (name.equals("-")) {
+            return Objects.requireNonNull(streams).in();
+        }
+        Path path = RawArguments.file(name);
+        if (Files.isDirectory(path) || !Files.isReadable(path)) {
+            String reason = Files.isDirectory(path) ? "it is a directory" : "permission denied";
+            throw new IllegalArgumentException(
+                    "cannot read " + name + ": " + (Files.notExists(path) ? "the file does not exist" : reason));
+        }
+        return Files.newInputStream(path);
+    }
+
+    private String source() {
+        return name.equals("-") ? "standard input" : name;
+    }
+
+    private int importKeys(ImportFile file, KeyImporter importer, Progress progress) throws IOException {
+        int total = file.size();
+        Pass plan = Pass.run(file, importer::compare, (entry, action, done) -> {
+            progress.update("keys compared", done, total);
+            show(entry, action);
+        });
+        Pass.Failure unreadable = plan.failure();
+        if (unreadable != null) {
+            return stop(unreadable, NOTHING_WRITTEN);
+        }
+        if (dryRun) {
+            summarize(file, plan);
+        }
+        if (hasConflicts(plan)) {
+            return conflict(plan, dryRun ? "" : NOTHING_WRITTEN);
+        }
+        if (dryRun) {
+            return ExitCodes.OK;
+        }
+        boolean allAbsent = plan.count(Action.CREATE) == total;
+        Pass result = Pass.run(file, entry -> importer.write(entry, allAbsent), (entry, action, done) -> {
+            progress.update("keys imported", done, total);
+            show(entry, action);
+        });
+        summarize(file, result);
+        Pass.Failure unwritten = result.failure();
+        if (unwritten != null) {
+            return stop(unwritten, "; the import is incomplete: fix the cause and run it again");
+        }
+        return hasConflicts(result)
+                ? conflict(result, ", written by another client during the import; all other keys were imported")
+                : ExitCodes.OK;
+    }
+
+    private boolean hasConflicts(Pass pass) {
+        return !skipExisting && pass.count(Action.CONFLICT) > 0;
+    }
+
+    /** Lists every change of a dry run, and otherwise the first conflicts. */
+    private void show(Entry entry, Action action) throws IOException {
+        if (dryRun && action != Action.UNCHANGED) {
+            String word = action == Action.CONFLICT && skipExisting
+                    ? "keep"
+                    : Json.word(action == Action.OVERWRITE_LEASED ? Action.OVERWRITE : action);
+            print(String.format("%-9s  %s", word, Table.cell(entry.keyText(), Integer.MAX_VALUE)), json -> {
+                json.writeStringField("action", word);
+                json.writeStringField("key", entry.keyText());
+                json.writeNumberField("line", entry.position().line());
+            });
+        } else if (action == Action.CONFLICT && !skipExisting && conflictsShown < CONFLICTS_SHOWN_MAX) {
+            conflictsShown++;
+            warn("conflict at " + entry.describe());
+        }
+    }
+
+    private void summarize(ImportFile file, Pass pass) throws IOException {
+        long detached = pass.count(Action.OVERWRITE_LEASED);
+        if (detached > 0) {
+            warn("overwriting " + (dryRun ? "would remove" : "removed") + " the lease of " + Progress.keys(detached)
+                    + " in the cluster; such keys become permanent");
+        }
+        long conflicts = skipExisting ? 0 : pass.count(Action.CONFLICT);
+        long skipped = file.skipped() + pass.count(Action.CONFLICT) - conflicts;
+        String text = (dryRun ? "dry run: " : "") + Progress.number(pass.count(Action.CREATE))
+                + (dryRun ? " to create, " : " created, ") + Progress.number(pass.overwritten())
+                + (dryRun ? " to overwrite, " : " overwritten, ") + Progress.number(pass.count(Action.UNCHANGED))
+                + " unchanged, " + Progress.number(skipped) + " skipped"
+                + (conflicts > 0 ? ", " + Progress.number(conflicts) + " in conflict" : "");
+        print(text, json -> {
+            json.writeStringField("format", file.format());
+            json.writeBooleanField("dryRun", dryRun);
+            json.writeNumberField("created", pass.count(Action.CREATE));
+            json.writeNumberField("overwritten", pass.overwritten());
+            json.writeNumberField("unchanged", pass.count(Action.UNCHANGED));
+            json.writeNumberField("skipped", skipped);
+            json.writeNumberField("conflicts", conflicts);
+        });
+    }
+
+    private int conflict(Pass pass, String consequence) {
+        warn("the cluster has a different value or lease for " + Progress.keys(pass.count(Action.CONFLICT))
+                + consequence + "; " + CHOICES);
+        return ExitCodes.CONDITION_FAILED;
+    }
+
+    private int stop(Pass.Failure failure, String consequence) {
+        warn(source() + ": " + failure.entry().describe() + ": "
+                + failure.cause().getMessage() + consequence);
+        return ExitCodes.of(failure.cause());
+    }
+
+    private void warn(String message) {
+        line().getErr().println("balsa: " + ExitCodes.oneLine(message));
+    }
+}

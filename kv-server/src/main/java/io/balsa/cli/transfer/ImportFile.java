@@ -1,0 +1,197 @@
+package io.balsa.cli.transfer;
+
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.core.JsonToken;
+import com.fasterxml.jackson.core.StreamReadFeature;
+import io.balsa.api.keys.KeyService;
+import io.balsa.cli.support.TextFile;
+import io.balsa.client.internal.support.Utf8;
+import io.balsa.json.SyntaxErrors;
+import io.balsa.kv.Key;
+import java.io.CharConversionException;
+import java.io.Closeable;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+import java.util.BitSet;
+import java.util.function.Consumer;
+
+/** The entries to import from a file in any supported format, validated and kept in a {@link Spool}. */
+final class ImportFile implements Closeable {
+    static final String FORMATS = "the output of balsa export, etcdctl get -w json or consul kv export";
+
+    private static final JsonFactory JSON = JsonFactory.builder()
+            .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
+            .build();
+
+    private final FileOptions options;
+    private final byte[] prefix;
+    private final Progress progress;
+    private final Consumer<String> warnings;
+    private final Spool spool = new Spool();
+
+    private String format = "";
+    private BitSet repeats = new BitSet();
+    private byte[] previousKey = {};
+    private boolean ascending = true;
+    private long otherPrefix;
+    private long leased;
+    private long oversized;
+    private long escaped;
+
+    ImportFile(FileOptions options, Progress progress, Consumer<String> warnings) throws IOException {
+        this.options = options;
+        this.prefix = options.prefix.getBytes(StandardCharsets.UTF_8);
+        this.progress = progress;
+        this.warnings = warnings;
+    }
+
+    /**
+     * Reads and validates the complete file.
+     *
+     * @throws InvalidFileException at the first problem
+     */
+    void load(InputStream bytes) throws IOException {
+        try (JsonParser json = JSON.createParser(TextFile.reader(bytes))) {
+            JsonInput in = new JsonInput(json);
+            try {
+                parse(in);
+            } catch (JsonProcessingException syntax) {
+                String problem = SyntaxErrors.describe(syntax);
+                throw in.invalid(
+                        problem.startsWith("Unexpected end-of-input")
+                                ? "the file is truncated: it ends inside a JSON value"
+                                : "invalid JSON: " + problem);
+            } catch (CharConversionException encoding) {
+                throw new InvalidFileException(
+                        "line " + json.currentLocation().getLineNr() + ": " + encoding.getMessage());
+            }
+        }
+        // All three tools sort their output, and strictly ascending keys cannot repeat.
+        repeats = ascending ? repeats : Duplicates.find(spool);
+        warnOfChanges();
+    }
+
+    private void parse(JsonInput in) throws IOException {
+        if (in.next() == null) {
+            throw new InvalidFileException("the file is empty; expected " + FORMATS);
+        }
+        if (in.isAt(JsonToken.START_ARRAY)) {
+            format = "consul";
+            new ConsulFormat(in, this::add).read().forEach(warnings);
+            return;
+        }
+        in.expect(JsonToken.START_OBJECT, FORMATS);
+        int line = in.line();
+        String field = in.nextField();
+        if (field != null && EtcdFormat.FIELDS.contains(field)) {
+            format = "etcd";
+            new EtcdFormat(in, this::add).read(field, options.allowEmptyValues);
+        } else {
+            format = "balsa";
+            new BalsaFormat(in, this::add).read(line, field);
+        }
+    }
+
+    private void add(Entry read) throws IOException {
+        progress.update("keys validated", read.position().number());
+        byte[] key = read.key();
+        if (!Arrays.equals(key, 0, Math.min(key.length, prefix.length), prefix, 0, prefix.length)) {
+            otherPrefix++;
+            return;
+        }
+        if (read.leased() && options.leased.skip()) {
+            leased++;
+            return;
+        }
+        if (key.length == 0) {
+            throw new InvalidFileException(read.position() + ": the key is empty");
+        }
+        boolean isText = Utf8.isValid(key);
+        Entry entry = isText ? read : withEscapedKey(read);
+        if (fits(entry, "key", entry.key(), Key.BYTES_MAX)
+                && fits(entry, "value", entry.value(), KeyService.VALUE_BYTES_MAX)) {
+            leased += entry.leased() ? 1 : 0;
+            escaped += isText ? 0 : 1;
+            ascending &= Arrays.compareUnsigned(previousKey, entry.key()) < 0;
+            previousKey = entry.key();
+            spool.add(entry);
+        }
+    }
+
+    /** Percent-encodes every byte but printable ASCII, and the percent sign, so that the key can be decoded again. */
+    private Entry withEscapedKey(Entry binary) {
+        StringBuilder key = new StringBuilder();
+        for (byte each : binary.key()) {
+            key.append(each < ' ' || each > '~' || each == '%' ? String.format("%%%02X", each) : (char) each);
+        }
+        Entry entry = new Entry(
+                binary.position(), key.toString().getBytes(StandardCharsets.UTF_8), binary.value(), binary.leased());
+        if (!options.escapeKeys) {
+            throw new InvalidFileException(entry.describe() + ": the key is not valid UTF-8, which Balsa requires; use"
+                    + " --escape-keys to import it percent-encoded, as shown here");
+        }
+        return entry;
+    }
+
+    private boolean fits(Entry entry, String part, byte[] bytes, int limit) {
+        if (bytes.length <= limit) {
+            return true;
+        }
+        String problem =
+                entry.describe() + ": the " + part + " has " + bytes.length + " bytes, and the limit is " + limit;
+        if (!options.skipOversized) {
+            throw new InvalidFileException(problem + "; use --skip-oversized to import the other keys");
+        }
+        warnings.accept("skipping " + problem);
+        oversized++;
+        return false;
+    }
+
+    private void warnOfChanges() {
+        if (leased > 0 && options.leased.skip()) {
+            warnings.accept("skipping " + Progress.keys(leased) + " with a lease; to import such keys, use a TTL such"
+                    + " as --leased 10m, or --leased permanent");
+        }
+        if (escaped > 0) {
+            warnings.accept("percent-encoding " + Progress.keys(escaped) + " with invalid UTF-8");
+        }
+        if (!repeats.isEmpty()) {
+            warnings.accept("identical duplicate entries ignored: " + repeats.cardinality());
+        }
+        if (otherPrefix > 0 && size() + skipped() == 0) {
+            warnings.accept("no key in the file has the prefix '" + options.prefix + "'");
+        }
+    }
+
+    /** Returns {@code balsa}, {@code etcd} or {@code consul}. */
+    String format() {
+        return format;
+    }
+
+    /** Returns the number of distinct keys to import. */
+    int size() {
+        return spool.size() - repeats.cardinality();
+    }
+
+    /** Returns the number of leased and oversized entries that have the prefix but are not imported. */
+    long skipped() {
+        return oversized + (options.leased.skip() ? leased : 0);
+    }
+
+    void forEach(Entry.Sink sink) throws IOException {
+        spool.forEach(entry -> {
+            if (!repeats.get(entry.position().number())) {
+                sink.accept(entry);
+            }
+        });
+    }
+
+    @Override
+    public void close() throws IOException {
+        spool.close();
+    }
+}

@@ -1,0 +1,113 @@
+package io.balsa.cli.transfer;
+
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonToken;
+import io.balsa.client.internal.support.Utf8;
+import java.io.IOException;
+import java.util.Base64;
+import org.jspecify.annotations.Nullable;
+
+/** The token stream of an imported file, with the typed reads and error positions that all formats share. */
+final class JsonInput {
+    private final JsonParser json;
+    private int entries;
+
+    JsonInput(JsonParser json) {
+        this.json = json;
+    }
+
+    /** Returns null at the end of the file. */
+    @Nullable
+    JsonToken next() throws IOException {
+        return json.nextToken();
+    }
+
+    /** Advances to the value of the current object's next field and returns its name, or null after the last field. */
+    @Nullable
+    String nextField() throws IOException {
+        String name = json.nextFieldName();
+        if (name != null) {
+            json.nextToken();
+        }
+        return name;
+    }
+
+    boolean isAt(JsonToken token) {
+        return json.hasToken(token);
+    }
+
+    void expect(JsonToken token, String what) {
+        if (!isAt(token)) {
+            throw invalid("expected " + what);
+        }
+    }
+
+    void skipValue() throws IOException {
+        json.skipChildren();
+    }
+
+    int line() {
+        return json.currentTokenLocation().getLineNr();
+    }
+
+    /** Numbers a new entry that starts at this line. */
+    Entry.Position newEntry(int line) {
+        entries = Math.incrementExact(entries);
+        return new Entry.Position(line, entries);
+    }
+
+    String string() throws IOException {
+        if (!isAt(JsonToken.VALUE_STRING)) {
+            throw invalid(field() + " must be a string");
+        }
+        return json.getText();
+    }
+
+    byte[] utf8() throws IOException {
+        char[] text = string().toCharArray();
+        byte[] bytes = Utf8.encode(text, 0, text.length);
+        if (bytes == null) {
+            throw invalid(field() + " contains an unpaired surrogate");
+        }
+        return bytes;
+    }
+
+    /** Decodes a base64 string. Go programs write null for no bytes. */
+    byte[] base64() throws IOException {
+        if (isAt(JsonToken.VALUE_NULL)) {
+            return new byte[0];
+        }
+        try {
+            return Base64.getDecoder().decode(string());
+        } catch (IllegalArgumentException malformed) {
+            throw invalid(field() + " is not valid base64");
+        }
+    }
+
+    /** Returns the digits of an integer of any size. Protocol Buffers write 64-bit numbers as strings. */
+    String integer() throws IOException {
+        String text = json.getText();
+        if (!isAt(JsonToken.VALUE_NUMBER_INT) && !(isAt(JsonToken.VALUE_STRING) && text.matches("-?[0-9]{1,20}"))) {
+            throw invalid(field() + " must be an integer");
+        }
+        return text;
+    }
+
+    boolean isNonZero() throws IOException {
+        return !isAt(JsonToken.VALUE_NULL) && !integer().equals("0");
+    }
+
+    InvalidFileException invalid(String problem) {
+        return new InvalidFileException(where() + ": " + problem);
+    }
+
+    /** Returns the parser's line and column. The column overflows on a line of more than 2 GiB. */
+    String where() {
+        int column = json.currentLocation().getColumnNr();
+        return "line " + json.currentLocation().getLineNr() + (column > 0 ? ", column " + column : "");
+    }
+
+    private String field() throws IOException {
+        return "\"" + json.currentName() + "\"";
+    }
+}

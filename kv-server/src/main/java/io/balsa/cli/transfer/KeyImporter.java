@@ -1,0 +1,94 @@
+package io.balsa.cli.transfer;
+
+import io.balsa.client.BalsaClient;
+import io.balsa.client.CallOption;
+import io.balsa.client.Consistency;
+import io.balsa.client.Key;
+import io.balsa.client.KeyValue;
+import io.balsa.client.PreconditionFailedException;
+import io.balsa.client.PutResult;
+import io.balsa.client.UnknownOutcomeException;
+import java.nio.ByteBuffer;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+
+/**
+ * Compares and writes single keys. Every put is conditional on the state that was compared, so a concurrent write leads
+ * to a new comparison. This also makes it safe to retry after an unknown outcome without an idempotency key, of which a
+ * large import would use enough to evict those of all other clients.
+ */
+final class KeyImporter {
+    private static final int ATTEMPTS_MAX = 8;
+    private static final CallOption LATEST = CallOption.consistency(Consistency.LINEARIZABLE);
+
+    private final BalsaClient client;
+    private final LeasePolicy leases;
+    private final boolean overwrite;
+
+    KeyImporter(BalsaClient client, LeasePolicy leases, boolean overwrite) {
+        this.client = client;
+        this.leases = leases;
+        this.overwrite = overwrite;
+    }
+
+    /** Returns what {@link #write} would do now. */
+    CompletableFuture<Action> compare(Entry entry) {
+        return read(entry).thenApply(current -> decide(entry, current));
+    }
+
+    /** @param probablyAbsent whether to save the first read by trying to create the key */
+    CompletableFuture<Action> write(Entry entry, boolean probablyAbsent) {
+        CompletableFuture<Optional<KeyValue>> current =
+                probablyAbsent ? CompletableFuture.completedFuture(Optional.empty()) : read(entry);
+        return current.thenCompose(found -> attempt(entry, found, 1, Action.UNCHANGED));
+    }
+
+    /** @param ifEqual the result if the cluster has the value, which an earlier attempt may have written */
+    private CompletableFuture<Action> attempt(Entry entry, Optional<KeyValue> current, int number, Action ifEqual) {
+        Action action = decide(entry, current);
+        if (!action.writes()) {
+            return CompletableFuture.completedFuture(action == Action.UNCHANGED ? ifEqual : action);
+        }
+        return put(entry, current).thenApply(written -> action).exceptionallyCompose(thrown -> {
+            Throwable failure = cause(thrown);
+            boolean unknown = failure instanceof UnknownOutcomeException;
+            if (number == ATTEMPTS_MAX || !(unknown || failure instanceof PreconditionFailedException)) {
+                return CompletableFuture.failedFuture(failure);
+            }
+            return read(entry)
+                    .exceptionallyCompose(unreadable -> CompletableFuture.failedFuture(unknown ? failure : unreadable))
+                    .thenCompose(found -> attempt(entry, found, number + 1, unknown ? action : ifEqual));
+        });
+    }
+
+    private Action decide(Entry entry, Optional<KeyValue> current) {
+        if (current.isEmpty()) {
+            return Action.CREATE;
+        }
+        boolean isLeased = current.get().lease() != 0;
+        if (isLeased == leases.expires(entry) && current.get().value().equals(ByteBuffer.wrap(entry.value()))) {
+            return Action.UNCHANGED;
+        }
+        if (!overwrite) {
+            return Action.CONFLICT;
+        }
+        return isLeased && !leases.expires(entry) ? Action.OVERWRITE_LEASED : Action.OVERWRITE;
+    }
+
+    private CompletableFuture<Optional<KeyValue>> read(Entry entry) {
+        return client.getAsync(Key.of(entry.key()), LATEST);
+    }
+
+    private CompletableFuture<PutResult> put(Entry entry, Optional<KeyValue> current) {
+        Key key = Key.of(entry.key());
+        CallOption[] options = leases.putOptions(entry);
+        return current.isEmpty()
+                ? client.createAsync(key, entry.value(), options)
+                : client.compareAndSetAsync(key, entry.value(), current.get().modRevision(), options);
+    }
+
+    static Throwable cause(Throwable thrown) {
+        return thrown instanceof CompletionException && thrown.getCause() != null ? thrown.getCause() : thrown;
+    }
+}
