@@ -106,8 +106,10 @@ public final class WatchLoop {
             return;
         }
         long storeRevision = store.revision();
-        if (watch.revision > storeRevision) {
-            // Its revision is that of another store, or of another life of this one.
+        boolean isCompacted =
+                watch.revision >= 0 && watch.revision + 1 < store.status().compactedRevision();
+        // A revision in the future is that of another store, or of another life of this one.
+        if (isCompacted || watch.revision > storeRevision) {
             lose(watch, storeRevision, oldestRevision(store.status()));
         } else if (watch.revision >= 0) {
             goOnBehind(watch, watch.revision);
@@ -139,9 +141,9 @@ public final class WatchLoop {
         }
     }
 
-    /** Returns the first revision that a watch can start from. */
+    /** Returns the first revision that a watch can start from. Compaction also withdraws the changes that are still in the log. */
     private long oldestRevision(HistoryStatus history) {
-        long inLog = watches.oldestRevision();
+        long inLog = Math.max(watches.oldestRevision(), history.compactedRevision());
         return history.enabled() ? Math.min(inLog, history.changesAfter() + 1) : inLog;
     }
 
