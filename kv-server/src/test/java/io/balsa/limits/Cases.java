@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.IntFunction;
+import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -31,7 +32,9 @@ public final class Cases {
 
     /** Returns the routes that have at least one case. */
     public static Set<String> routes() {
-        return all(1).stream().map(Case::route).collect(Collectors.toSet());
+        return Stream.concat(all(1).stream(), withHistory(() -> 1).stream())
+                .map(Case::route)
+                .collect(Collectors.toSet());
     }
 
     /** @param lease one with 10,000 keys */
@@ -43,9 +46,7 @@ public final class Cases {
                         leasesAndLocks(lease),
                         administration(),
                         pastTheLimits(),
-                        history(),
-                        deletes(lease),
-                        List.of(Case.of("PUT /v1/history", "off", "/v1/history").withBody("{\"enabled\":false}")))
+                        deletes(lease))
                 .flatMap(List::stream)
                 .toList();
     }
@@ -190,14 +191,44 @@ public final class Cases {
         return cases;
     }
 
-    /** History stays on for the deletes that follow. */
-    private static List<Case> history() {
+    /**
+     * Returns the cases that run with history on, after the others. Since {@code start}, {@code edited} was overwritten with large
+     * values, {@code busy} was overwritten 50,000 times, and 10,000 keys below {@code gone/} were deleted in one revision.
+     */
+    static List<Case> withHistory(LongSupplier start) {
+        IntFunction<String> at = client -> "revision=" + start.getAsLong();
+        IntFunction<String> from = client -> "from=" + (start.getAsLong() + 1);
         return List.of(
-                Case.of("PUT /v1/history", "on", "/v1/history").withBody("{\"enabled\":true}"),
-                Case.of("GET /v1/history", "", "/v1/history"),
-                Case.of("GET /v1/versions", "no key", "/v1/versions").expecting("400 .*"),
-                Case.of("GET /v1/versions/{key}", "large values", "/v1/versions/large/0?limit=1000"),
-                Case.of("POST /v1/history/compact", "", "/v1/history/compact").withBody("{\"revision\":\"now\"}"));
+                Case.of("GET " + KEY, "history: 50,000 changes ago", client -> "/v1/kv/busy?" + at.apply(client)),
+                Case.of("GET " + KEY, "history: a large value", client -> "/v1/kv/edited?" + at.apply(client))
+                        .as(LARGE_RESPONSE),
+                Case.of(
+                                "GET /v1/kv",
+                                "history: deleted keys",
+                                client -> "/v1/kv?prefix=gone/&limit=1000&" + at.apply(client))
+                        .as(LARGE_RESPONSE),
+                Case.of("GET /v1/kv", "history: count", client -> "/v1/kv?count&" + at.apply(client)),
+                Case.of("GET /v1/versions/{key}", "history: 1 MiB each", "/v1/versions/edited?limit=1000")
+                        .as(LARGE_RESPONSE),
+                Case.of("GET /v1/versions/{key}", "history: 1,000 versions", "/v1/versions/busy?limit=1000")
+                        .as(LARGE_RESPONSE),
+                Case.of("GET /v1/versions", "history: no key", "/v1/versions").expecting("400 .*"),
+                Case.of(
+                                "GET /v1/watch",
+                                "history: replay",
+                                client -> "/v1/watch?key=edited&previous&" + from.apply(client))
+                        .as(STREAM)
+                        .expecting("200|200 disconnected"),
+                Case.of(
+                                "GET /v1/watch",
+                                "history: long poll",
+                                client -> "/v1/watch?prefix=gone/&previous&wait=10s&" + from.apply(client))
+                        .as(LARGE_RESPONSE)
+                        .expecting("200|504 read_timeout"),
+                Case.of("GET /v1/history", "history: status", "/v1/history"),
+                Case.of("POST /v1/history/compact", "history: everything", "/v1/history/compact")
+                        .withBody("{\"revision\":\"now\"}"),
+                Case.of("PUT /v1/history", "history: off", "/v1/history").withBody("{\"enabled\":false}"));
     }
 
     private static List<Case> pastTheLimits() {

@@ -11,6 +11,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.IntFunction;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -61,12 +62,25 @@ public final class LimitsSuite {
         System.out.println(
                 "| request | readers | outcomes | elections | longest turn, CPU ms | bystander's longest wait, ms | peak MiB |");
         System.out.println("|---|---|---|---|---|---|---|");
+        run(selected(Cases.all(lease), filter), paces);
+        AtomicLong historyStart = new AtomicLong();
+        List<Case> withHistory = selected(Cases.withHistory(historyStart::get), filter);
+        if (!withHistory.isEmpty()) {
+            historyStart.set(fillHistory());
+            run(withHistory, paces);
+        }
+    }
+
+    private static List<Case> selected(List<Case> cases, Pattern filter) {
+        return cases.stream()
+                .filter(request -> filter.matcher(request.toString()).find())
+                .toList();
+    }
+
+    private void run(List<Case> cases, List<Crowd.Pace> paces) throws Exception {
         Bystander bystander = new Bystander(cluster.connect());
         try {
-            for (Case request : Cases.all(lease)) {
-                if (!filter.matcher(request.toString()).find()) {
-                    continue;
-                }
+            for (Case request : cases) {
                 for (Crowd.Pace pace : request.kind() == Case.Kind.SMALL_RESPONSE ? List.of(Crowd.Pace.FAST) : paces) {
                     if (!measure(request, pace, bystander)) {
                         bystander.close();
@@ -97,6 +111,30 @@ public final class LimitsSuite {
             }
         }
         return lease;
+    }
+
+    /** Turns history on, makes the changes that {@link Cases#withHistory} describes, and returns the revision before them. */
+    private long fillHistory() throws Exception {
+        client.put("edited", Cases.VALUE, CallOption.exactlyOnce());
+        putThousands(1, i -> "busy");
+        putThousands(10, i -> "gone/" + i);
+        long start = LocalCluster.number(
+                cluster.request(cluster.leaderPort(), "PUT", "/v1/history", "{\"enabled\":true}"), "\"revision\":");
+        client.deletePrefix("gone/", CallOption.exactlyOnce());
+        for (int i = 0; i < 70; i++) { // More than the watches' memory buffer holds.
+            client.put("edited", Cases.VALUE, CallOption.exactlyOnce());
+        }
+        putThousands(50, i -> "busy");
+        return start;
+    }
+
+    private void putThousands(int thousands, IntFunction<String> key) throws Exception {
+        for (int thousand = 0; thousand < thousands; thousand++) {
+            int first = thousand * 1_000;
+            String puts = Cases.batch(
+                    1_000, i -> "{\"op\":\"put\",\"value\":\"v\",\"key\":\"" + key.apply(first + i) + "\"}");
+            cluster.request(cluster.leaderPort(), "POST", "/v1/batch", puts);
+        }
     }
 
     /** Returns whether the bystander still holds its lock. */
