@@ -33,6 +33,7 @@
     <module>kv-client</module>
     <module>kv-client/telemetry</module>
     <module>kv-server</module>
+    <module>kv-server/embedded</module>
     <module>kv-server/junit</module>
     <module>deploy/package</module>
     <module>kv-client/spring-boot</module>

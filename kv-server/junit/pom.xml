@@ -22,11 +22,16 @@
       <artifactId>kv-client</artifactId>
     </dependency>
     <dependency>
+      <groupId>io.balsa</groupId>
+      <artifactId>balsa-embedded</artifactId>
+      <version>${project.version}</version>
+    </dependency>
+    <dependency>
       <groupId>org.junit.jupiter</groupId>
       <artifactId>junit-jupiter-api</artifactId>
       <scope>provided</scope>
     </dependency>
-    <!-- The server comes as one jar within this one, and of its tests the proxies between servers. -->
+    <!-- The proxies between servers are copied from the server's tests. -->
     <dependency>
       <groupId>io.balsa</groupId>
       <artifactId>kv-server</artifactId>
@@ -88,30 +93,6 @@
               <includeArtifactIds>kv-server</includeArtifactIds>
               <includes>io/balsa/process/TcpProxy*.class,io/balsa/process/Ports.class</includes>
               <outputDirectory>${project.build.outputDirectory}</outputDirectory>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-resources-plugin</artifactId>
-        <executions>
-          <execution>
-            <id>server</id>
-            <phase>prepare-package</phase>
-            <goals>
-              <goal>copy-resources</goal>
-            </goals>
-            <configuration>
-              <outputDirectory>${project.build.outputDirectory}/io/balsa/junit</outputDirectory>
-              <resources>
-                <resource>
-                  <directory>${project.basedir}/../target</directory>
-                  <includes>
-                    <include>kv-server.jar</include>
-                  </includes>
-                </resource>
-              </resources>
             </configuration>
           </execution>
         </executions>

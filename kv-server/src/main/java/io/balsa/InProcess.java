@@ -1,44 +1,136 @@
 package io.balsa;
 
 import io.balsa.launch.ServerCommand;
-import io.balsa.server.Server;
+import io.balsa.launch.ServerRunner;
+import io.balsa.server.Host;
+import io.balsa.server.config.ServerConfig;
 import java.io.IOException;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
 import picocli.CommandLine;
 
 /**
- * Runs a server inside a test's process. What loads it is a class loader of its own, so all that is seen of it are
- * types of the JDK; its callers reach it by reflection.
+ * Runs a server inside another program. {@code balsa-embedded} loads this class in an isolated class loader and calls
+ * it by reflection, so its methods use only types of the JDK. The server starts and stops on dedicated threads, which
+ * keeps the caller's interrupts, thread locals and context class loader away from it.
  */
 public final class InProcess implements AutoCloseable {
-    private final Server server;
+    private static final long READY_POLL_MILLIS = 10;
+
+    private final ServerConfig config;
+    private final ServerRunner runner;
+    private final CompletableFuture<Boolean> started = new CompletableFuture<>();
+    private final CompletableFuture<Boolean> ended = new CompletableFuture<>();
+    private final CountDownLatch ending = new CountDownLatch(1);
     private CountDownLatch pause = new CountDownLatch(0);
 
-    private InProcess(Server server) {
-        this.server = server;
+    private InProcess(ServerConfig config, long memoryBytes) {
+        this.config = config;
+        this.runner = new ServerRunner(config, Host.guest(memoryBytes));
     }
 
-    /** Takes what {@code balsa server} takes. */
-    public static InProcess start(String... arguments) throws IOException, InterruptedException {
+    /** Starts a server with the arguments of {@code balsa server}, and with the heap's size as its memory budget. */
+    public static InProcess start(String... arguments) throws IOException {
+        return start(parse(arguments), Runtime.getRuntime().maxMemory());
+    }
+
+    /**
+     * Starts a server with the arguments of {@code balsa server}.
+     *
+     * @throws IllegalArgumentException if an argument is invalid
+     */
+    public static InProcess start(long memoryBytes, String... arguments) throws IOException {
+        try {
+            return start(parse(arguments), memoryBytes);
+        } catch (CommandLine.ParameterException invalid) {
+            throw new IllegalArgumentException(invalid.getMessage(), invalid);
+        }
+    }
+
+    private static ServerConfig parse(String... arguments) {
         ServerCommand command = new ServerCommand();
         new CommandLine(command).parseArgs(arguments);
-        return new InProcess(Server.start(command.config(), 0));
+        return command.config();
     }
 
-    /** As kill -9 does: nothing is handed over, and nothing more is written. */
+    private static InProcess start(ServerConfig config, long memoryBytes) throws IOException {
+        InProcess server = new InProcess(config, memoryBytes);
+        server.spawn("balsa-node", server::run);
+        try {
+            server.started.join();
+            return server;
+        } catch (CompletionException failed) {
+            if (failed.getCause() instanceof IOException io) {
+                throw io;
+            }
+            throw failed.getCause() instanceof RuntimeException unchecked ? unchecked : failed;
+        }
+    }
+
+    private void spawn(String name, Runnable task) {
+        Thread thread = new Thread(null, task, name + "-" + config.id(), 0, false);
+        thread.setContextClassLoader(InProcess.class.getClassLoader()); // Inherited by the server's threads.
+        thread.setDaemon(false);
+        thread.start();
+    }
+
+    private void run() {
+        Throwable failure;
+        try {
+            runner.start();
+            started.complete(true);
+            failure = runner.awaitEnd();
+        } catch (Throwable thrown) {
+            started.completeExceptionally(thrown);
+            failure = thrown;
+        }
+        ending.countDown();
+        if (failure == null) {
+            ended.complete(true);
+        } else {
+            ended.completeExceptionally(failure);
+        }
+    }
+
+    /** Returns the URL for a client in this process. */
+    public String url() {
+        return runner.server().localUrl();
+    }
+
+    /** Blocks until the server is ready, or returns false if it stops first. */
+    public boolean awaitReady() throws InterruptedException {
+        do {
+            if (ending.getCount() > 0 && runner.server().isReady()) {
+                return true;
+            }
+        } while (!ending.await(READY_POLL_MILLIS, TimeUnit.MILLISECONDS));
+        return false;
+    }
+
+    /** Returns a future that completes when all is closed: exceptionally after a fatal error. */
+    public CompletableFuture<Boolean> ended() {
+        return ended;
+    }
+
+    /** As kill -9 does: nothing is handed over, and nothing more is written or sent. */
     public void kill() {
-        resume();
-        server.abandon();
+        stop(() -> {
+            runner.server().crash();
+            resume();
+            runner.abandon();
+        });
     }
 
     /** As SIGSTOP does: its sockets stay open, and nothing comes out of them. */
     public synchronized void pause() {
-        if (pause.getCount() > 0) {
+        if (pause.getCount() > 0 || ended.isDone()) {
             return;
         }
         CountDownLatch end = new CountDownLatch(1);
         pause = end;
-        server.eventLoops().forEach(loop -> loop.execute(() -> awaitQuietly(end)));
+        runner.server().eventLoops().forEach(loop -> loop.execute(() -> awaitQuietly(end)));
     }
 
     private static void awaitQuietly(CountDownLatch end) {
@@ -57,6 +149,13 @@ public final class InProcess implements AutoCloseable {
     @Override
     public void close() {
         resume();
-        server.close();
+        stop(runner::stop);
+    }
+
+    private void stop(Runnable how) {
+        if (!ended.isDone()) {
+            spawn("balsa-stop", how);
+            var unused = ended.exceptionally(failure -> false).join();
+        }
     }
 }

@@ -1500,7 +1500,7 @@ public final class BalsaClient implements AutoCloseable {
     /**
      * Stops all calls, waits, watches and elections, and releases threads and connections. Pending and later calls fail
      * with the code {@code closed}. Leases, locks and permits that are still held are reported as lost, and expire
-     * after their TTL.
+     * after their TTL; see also {@link ClientBuilder#releaseLocksOnClose}.
      *
      * <p>This method waits until queue entries and closed leases are removed from the servers, even if the thread is
      * interrupted. The wait is limited to a fifth of the client's deadline, clamped to between 1 and 5 seconds.

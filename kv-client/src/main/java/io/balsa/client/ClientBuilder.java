@@ -37,6 +37,7 @@ public final class ClientBuilder {
     private int connectionsPerEndpointMax = CONNECTIONS_PER_ENDPOINT_MAX;
     private int inFlightMax = IN_FLIGHT_MAX;
     private boolean discovery = true;
+    private boolean releaseLocksOnClose;
     private boolean batching = true;
     private @Nullable Executor callbackExecutor;
     private final List<ClientObserver> observers = new ArrayList<>();
@@ -242,6 +243,19 @@ public final class ClientBuilder {
         return this;
     }
 
+    /**
+     * Sets whether {@link BalsaClient#close} releases the locks and permits that are still held. The default is false:
+     * they expire after their TTL, which gives their holders time to stop. If true, the next holder can start
+     * immediately, so stop the work before closing the client, or protect it with the fencing token.
+     *
+     * @param enabled whether to release locks and permits on close
+     * @return this builder
+     */
+    public ClientBuilder releaseLocksOnClose(boolean enabled) {
+        releaseLocksOnClose = enabled;
+        return this;
+    }
+
     /** For tests. */
     ClientBuilder watchSilenceMax(Duration silence) {
         watchSilenceMax = silence;
@@ -271,8 +285,10 @@ public final class ClientBuilder {
                 observing);
         Endpoints known = new Endpoints(parsed, discovery);
         CallOptions defaults = new CallOptions(deadline, consistency, null, null, null, known::newestRevision);
-        return new BalsaClient(
-                new Calls(known, transport, credentials, defaults, inFlightMax, batching, watchSilenceMax, observing));
+        Calls calls =
+                new Calls(known, transport, credentials, defaults, inFlightMax, batching, watchSilenceMax, observing);
+        calls.leases().releaseLocksOnClose(releaseLocksOnClose);
+        return new BalsaClient(calls);
     }
 
     private TokenSource credentials() {

@@ -28,6 +28,7 @@ final class Leases implements AutoCloseable {
     private final LeaseRevoker releases;
     private final Set<RenewingLease> kept = ConcurrentHashMap.newKeySet();
     private final AtomicBoolean checksForSuspend = new AtomicBoolean();
+    private volatile boolean releasesLocksOnClose;
 
     /** @param threads run what callers attach, which may block */
     Leases(Calls calls, Scheduler timer, Executor threads, Observers observers, SuspendAwareClock clock) {
@@ -177,6 +178,9 @@ final class Leases implements AutoCloseable {
      * @param name empty: its number
      */
     RenewingLease observed(LeaseLoss.Kind kind, String name, RenewingLease lease) {
+        if (kind == LeaseLoss.Kind.LEADERSHIP) {
+            lease.forLeadership();
+        }
         if (!observers.isEmpty()) {
             lease.beforeLost(why -> {
                 if (!lifecycle.isClosed()) {
@@ -211,11 +215,20 @@ final class Leases implements AutoCloseable {
         return calls.startOwn(LeaseCalls.keepAlive(lease, calls.options(CallOption.deadline(deadline))));
     }
 
-    /** Leases that were not closed live on for the rest of their ttl: their holders may still be working. */
+    void releaseLocksOnClose(boolean enabled) {
+        releasesLocksOnClose = enabled;
+    }
+
+    /** By default, leases that were not closed live on for the rest of their ttl: their holders may still be working. */
     @Override
     public void close() {
         lifecycle.cancelAll();
-        kept.forEach(Leases::lose);
+        for (RenewingLease lease : kept) {
+            lose(lease);
+            if (releasesLocksOnClose && lease.isOfLockOrPermit()) {
+                lease.close();
+            }
+        }
         if (!calls.answersOn(Thread.currentThread())) {
             lifecycle.awaitCleanup();
         }

@@ -36,6 +36,7 @@ final class RenewingLease implements Lease {
     private final CompletableFuture<String> lost = new CompletableFuture<>();
     private volatile Consumer<String> beforeLost = why -> {};
     private volatile @Nullable String lock;
+    private volatile boolean isLeadership;
 
     // Guarded by this.
     /** When the last successful renewal was sent. */
@@ -91,6 +92,15 @@ final class RenewingLease implements Lease {
     RenewingLease forLock(String name) {
         lock = name;
         return this;
+    }
+
+    /** Marks it as the lease of an election, which closes it when the leader's task has returned. */
+    void forLeadership() {
+        isLeadership = true;
+    }
+
+    boolean isOfLockOrPermit() {
+        return lock != null && !isLeadership;
     }
 
     private synchronized boolean beginRenewal() {

@@ -163,6 +163,14 @@ final class Dispatcher {
         return empty.future();
     }
 
+    /** Closes all connections without responding. Any thread. */
+    void abort() {
+        context.runOnContext(nothing -> {
+            stop();
+            List.copyOf(connections).forEach(Connection::abort);
+        });
+    }
+
     private void completeIfEmpty() {
         if (whenEmpty != null && connections.isEmpty()) {
             whenEmpty.tryComplete();

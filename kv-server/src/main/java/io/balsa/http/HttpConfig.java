@@ -27,20 +27,18 @@ public record HttpConfig(
         ClientLimits perClient) {
     /** The defaults, on this machine only. */
     public static HttpConfig localhost(int port) {
-        return at("127.0.0.1", port);
+        return at("127.0.0.1", port, Runtime.getRuntime().maxMemory());
     }
 
-    /** The defaults, at {@code host}. */
-    public static HttpConfig at(String host, int port) {
-        // Without flags, the JVM derives the heap's limit from the container's, and allows as much off the heap.
-        long heap = Runtime.getRuntime().maxMemory();
+    /** The defaults, at {@code host}, with buffer limits derived from a budget of {@code memoryBytes}. */
+    public static HttpConfig at(String host, int port, long memoryBytes) {
         return new HttpConfig(
                 host,
                 port,
                 12_000,
                 20_000,
-                Math.min(64L << 20, heap / 3),
-                Math.min(1L << 30, heap / 2),
+                Math.min(64L << 20, memoryBytes / 3),
+                Math.min(1L << 30, memoryBytes / 2),
                 10_000,
                 30_000,
                 60_000,

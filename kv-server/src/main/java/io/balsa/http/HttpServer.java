@@ -152,6 +152,16 @@ public final class HttpServer {
         return stopAccepting().compose(closed -> drain());
     }
 
+    /** Closes all connections without responding to the requests in flight. Does not block; {@link #stop} must follow. */
+    public void abort() {
+        var unused = stopAccepting();
+        listeners.forEach(listener -> listener.dispatcher().abort());
+        Dispatcher further = atRaft;
+        if (further != null) {
+            further.abort();
+        }
+    }
+
     void acceptsOn(Channel listening) {
         acceptor = listening;
     }

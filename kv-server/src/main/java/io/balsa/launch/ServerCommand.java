@@ -6,6 +6,7 @@ import io.balsa.logging.Logging;
 import io.balsa.node.Compaction;
 import io.balsa.node.Timeouts;
 import io.balsa.raft.NodeId;
+import io.balsa.server.Host;
 import io.balsa.server.check.ServiceUserCheck;
 import io.balsa.server.check.StartupCheck;
 import io.balsa.server.check.StartupReport;
@@ -313,11 +314,17 @@ public final class ServerCommand implements Callable<Integer> {
             return print(check(config));
         }
         StartupCheck.log(withUnknownVariables(new StartupReport()));
-        ServerRunner run = new ServerRunner(config);
+        ServerRunner run = new ServerRunner(config, process());
         // Beside the start, which others wait for.
         new Thread(() -> ShutdownSignals.exitWith(ServerRunner.EXIT_ENDED), "signals").start();
         Runtime.getRuntime().addShutdownHook(new Thread(run::stop, "shutdown"));
         return run.untilEnd();
+    }
+
+    private static Host process() {
+        // Without flags, the JVM derives the heap's limit from the container's, and allows as much off the heap.
+        Runtime jvm = Runtime.getRuntime();
+        return new Host(jvm.maxMemory(), Logging.console(), () -> jvm.halt(ServerRunner.EXIT_HALTED));
     }
 
     /** Returns what a start would report. */

@@ -2,66 +2,94 @@ package io.balsa.launch;
 
 import io.balsa.node.CorruptStoreException;
 import io.balsa.node.StorageException;
+import io.balsa.server.Host;
 import io.balsa.server.Server;
 import io.balsa.server.config.ServerConfig;
 import io.balsa.storage.Store;
 import java.io.IOException;
 import java.time.Instant;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs a server and returns its exit code. Where the store is found to be damaged, at the start or later, it is set
- * aside, and the server begins anew in this process, on an empty store that its peers fill.
+ * Runs a server until it is stopped or fails. A store that is found to be corrupt, at the start or later, is quarantined,
+ * and the server restarts in this process, on an empty store that its peers fill. One thread calls {@link #start} and
+ * {@link #awaitEnd}; any thread may call the other methods.
  */
-final class ServerRunner {
+public final class ServerRunner {
     private static final Logger LOG = LoggerFactory.getLogger(ServerRunner.class);
     static final int EXIT_ENDED = 0;
     static final int EXIT_COULD_NOT_START = 4;
+    /** As sysexits.h has it: an internal software error. */
+    static final int EXIT_HALTED = 70;
 
-    private final ServerConfig config;
+    private final Host host;
+    private ServerConfig config;
     private int storesSetAside;
     private volatile @Nullable Server serving;
+    private volatile boolean stopped;
 
-    ServerRunner(ServerConfig config) {
+    public ServerRunner(ServerConfig config, Host host) {
         this.config = config;
+        this.host = host;
     }
 
     /** Serves until {@link #stop}, or until it cannot; returns the process's exit code. */
     int untilEnd() throws InterruptedException {
-        boolean hasServed = false;
+        try {
+            start();
+        } catch (IOException | StorageException failure) {
+            LOG.error("{} cannot start: {}", config.id(), failure.getMessage());
+            return EXIT_COULD_NOT_START;
+        }
+        return awaitEnd() == null ? EXIT_ENDED : EXIT_HALTED;
+    }
+
+    /** Starts the server; throws what {@link Server#start} throws, unless a quarantine resolves it. */
+    public void start() throws IOException, InterruptedException {
         while (true) {
-            CorruptStoreException damage;
             try {
-                Server server = Server.start(config, storesSetAside);
+                Server server = Server.start(config, host, storesSetAside);
+                // Clients must find it again after a quarantine, even if the system chose the port.
+                config = config.withHttpPort(server.httpPort());
                 serving = server;
-                hasServed = true;
-                damage = server.awaitEnd();
-                if (damage == null) {
-                    return EXIT_ENDED;
+                if (stopped) {
+                    server.close();
                 }
-                server.abandon();
-            } catch (CorruptStoreException found) {
-                damage = found;
-            } catch (IOException | StorageException failure) {
-                return cannot(hasServed, failure.getMessage());
-            }
-            try {
+                return;
+            } catch (CorruptStoreException damage) {
                 setAside(damage);
-            } catch (StorageException refused) {
-                return cannot(hasServed, refused.getMessage());
             }
         }
     }
 
-    private int cannot(boolean hasServed, @Nullable String why) {
-        if (hasServed) {
-            LOG.error("{} halted: {}", config.id(), why);
-            return Server.EXIT_HALTED;
+    /** Blocks until all is closed. Returns null after {@link #stop}, or else the fatal error. */
+    public @Nullable Throwable awaitEnd() throws InterruptedException {
+        while (true) {
+            Server server = server();
+            Throwable failure = server.awaitEnd();
+            server.abandon();
+            if (!(failure instanceof CorruptStoreException damage)) {
+                return failure;
+            }
+            try {
+                setAside(damage);
+                if (stopped) {
+                    return null;
+                }
+                start();
+            } catch (IOException | StorageException fatal) {
+                LOG.error("{} halted: {}", config.id(), fatal.getMessage());
+                return fatal;
+            }
         }
-        LOG.error("{} cannot start: {}", config.id(), why);
-        return EXIT_COULD_NOT_START;
+    }
+
+    /** Returns the server that was started last. */
+    public Server server() {
+        return Objects.requireNonNull(serving, "not started");
     }
 
     private void setAside(CorruptStoreException damage) {
@@ -82,10 +110,17 @@ final class ServerRunner {
     }
 
     /** Ends it in good order. Any thread. */
-    void stop() {
+    public void stop() {
+        stopped = true;
         Server server = serving;
         if (server != null) {
             server.close();
         }
+    }
+
+    /** Ends it without a leadership transfer and without writing. */
+    public void abandon() {
+        stopped = true;
+        server().abandon();
     }
 }

@@ -12,10 +12,11 @@ import org.jspecify.annotations.Nullable;
 /** The JVM and the process. Thread-safe. */
 final class JvmMeters implements AutoCloseable {
     private @Nullable JvmGcMetrics collections;
+    private boolean closed;
 
     /** Adds them, unless they are there. */
     synchronized void addTo(MeterRegistry registry) {
-        if (collections == null) {
+        if (collections == null && !closed) {
             collections = new JvmGcMetrics();
             collections.bindTo(registry);
             new ClassLoaderMetrics().bindTo(registry);
@@ -28,6 +29,7 @@ final class JvmMeters implements AutoCloseable {
 
     @Override
     public synchronized void close() {
+        closed = true;
         if (collections != null) {
             collections.close();
         }

@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The only thread that touches Raft and the state: turns its {@link RaftLoop} whenever something came in, and at each
  * tick. Everything else reaches it through its bounded inbox. When the loop fails, by a broken invariant or a failed
- * disk, nothing it holds may be trusted any more: no turn follows, and {@code onFailure} is told, which halts the process.
+ * disk, nothing it holds may be trusted any more: no turn follows, and {@code onFailure} is told, which halts the server.
  */
 public final class RaftThread implements Node, Snapshots.Outcomes {
     private static final long TICK_NANOS = TimeUnit.MILLISECONDS.toNanos(Timeouts.TICK_MILLIS);
@@ -35,6 +35,7 @@ public final class RaftThread implements Node, Snapshots.Outcomes {
     private final CountDownLatch ended = new CountDownLatch(1);
     private volatile NodeStatus status;
     private volatile long lastTurnNanos = System.nanoTime();
+    private volatile boolean halted;
 
     // Of the thread.
     private long nextTick;
@@ -75,7 +76,17 @@ public final class RaftThread implements Node, Snapshots.Outcomes {
     }
 
     private void scheduleTick() {
-        ScheduledFuture<?> unused = thread.schedule(this::tick, nextTick - System.nanoTime(), TimeUnit.NANOSECONDS);
+        ScheduledFuture<?> unused =
+                thread.schedule(this::tickOrFail, nextTick - System.nanoTime(), TimeUnit.NANOSECONDS);
+    }
+
+    /** An OutOfMemoryError outside a turn would otherwise stop the ticks unnoticed. */
+    private void tickOrFail() {
+        try {
+            tick();
+        } catch (Error failure) {
+            fail(failure);
+        }
     }
 
     private void tick() {
@@ -109,7 +120,7 @@ public final class RaftThread implements Node, Snapshots.Outcomes {
 
     /** The executor would only log what this throws. */
     private void turn(List<Input> inputs, boolean tick) {
-        if (over) {
+        if (over || halted) {
             return;
         }
         try {
@@ -131,9 +142,19 @@ public final class RaftThread implements Node, Snapshots.Outcomes {
             loop.stop(); // The process goes on: nobody shall wait for an answer.
             onFailure.accept(damaged);
         } catch (Throwable failure) { // A broken invariant is an Error, and must halt the server too.
-            end();
-            onFailure.accept(failure);
+            fail(failure);
         }
+    }
+
+    private void fail(Throwable failure) {
+        halted = true;
+        end();
+        onFailure.accept(failure);
+    }
+
+    /** Starts no further turn, and leaves waiting requests without a response. Any thread; {@link #close} must follow. */
+    public void halt() {
+        halted = true;
     }
 
     private void end() {
@@ -147,14 +168,19 @@ public final class RaftThread implements Node, Snapshots.Outcomes {
         thread.execute(() -> {
             if (!over) {
                 try {
-                    loop.stop();
-                    status = loop.status();
+                    if (!halted) {
+                        loop.stop();
+                        status = loop.status();
+                    }
                 } finally {
                     end();
                 }
             }
         });
         ended.await();
+        if (halted) {
+            return;
+        }
         for (Input left : inbox.take()) {
             left.giveTo(loop); // Which refuses.
         }

@@ -1,6 +1,7 @@
 package io.balsa.server;
 
 import io.balsa.api.Api;
+import io.balsa.api.cluster.ProbeService;
 import io.balsa.api.support.ClusterView;
 import io.balsa.api.support.LocalSettings;
 import io.balsa.api.support.StoreView;
@@ -10,7 +11,6 @@ import io.balsa.forward.ForwardedRequests;
 import io.balsa.forward.ForwardingNode;
 import io.balsa.http.HttpConfig;
 import io.balsa.http.HttpServer;
-import io.balsa.logging.Logging;
 import io.balsa.logging.ServerLog;
 import io.balsa.metrics.Metrics;
 import io.balsa.metrics.StoreSizes;
@@ -51,6 +51,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Executors;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
@@ -59,16 +60,13 @@ import org.slf4j.Logger;
 
 /**
  * Creates, connects and closes all components of one server. It serves from {@link #start} until {@link #close}; when
- * an invariant breaks or the disk fails, it halts the process, since nothing it holds may be trusted then.
+ * an invariant breaks or the disk fails, it halts, since nothing it holds may be trusted then.
  */
 public final class Server implements AutoCloseable {
     /** A container that starts again has another address under its name, while some resolvers vouch for the old one for a day. */
     private static final int NAME_SECONDS_MAX = 5;
 
     private static final Logger LOG = ServerLog.LOG;
-
-    /** As sysexits.h has it: an internal software error. */
-    public static final int EXIT_HALTED = 70;
 
     /** Netty's events for the flight recorder: their classes are made at each start. Who wants the events says so. */
     private static final String NETTY_JFR = "io.netty.jfr.enabled";
@@ -88,8 +86,9 @@ public final class Server implements AutoCloseable {
     private static final long WATCHES_RELAX_MILLIS = 60_000;
 
     private final ServerConfig config;
+    private final Host host;
     private final CloseStack opened;
-    private final CompletableFuture<@Nullable CorruptStoreException> ended = new CompletableFuture<>();
+    private final CompletableFuture<@Nullable Throwable> ended = new CompletableFuture<>();
     private final Metrics metrics;
     private final Store store;
     private final Store.SetAsides setAsides;
@@ -109,8 +108,9 @@ public final class Server implements AutoCloseable {
     private @Nullable Thread closing;
 
     /** @param opened takes what is to be closed, also when this fails half way */
-    private Server(ServerConfig config, int storesSetAside, CloseStack opened) throws IOException {
+    private Server(ServerConfig config, Host host, int storesSetAside, CloseStack opened) throws IOException {
         this.config = config;
+        this.host = host;
         this.opened = opened;
         metrics = opened.closeLater(new Metrics());
         // Before the store, whose check may take a while: a wrong file is told at once.
@@ -151,7 +151,7 @@ public final class Server implements AutoCloseable {
                 this::halt);
         api = api();
         HttpConfig httpConfig =
-                HttpConfig.at(listeners.http().host(), listeners.http().port());
+                HttpConfig.at(listeners.http().host(), listeners.http().port(), host.memoryBytes());
         http = new HttpServer(httpConfig.withPerClient(config.perClient()), metrics, api);
         audit = opened.closeLater(new AuditLog(config.auditLog(), config.id().toString()));
         http.audits(audit);
@@ -168,7 +168,7 @@ public final class Server implements AutoCloseable {
         return new TurnBudget(
                 TurnBudget.WORK_DEFAULT,
                 this::queuedResultBytes,
-                Math.min(QUEUED_RESULT_BYTES_MAX, Runtime.getRuntime().maxMemory() / 8));
+                Math.min(QUEUED_RESULT_BYTES_MAX, host.memoryBytes() / 8));
     }
 
     private long queuedResultBytes() {
@@ -252,14 +252,15 @@ public final class Server implements AutoCloseable {
      * @throws CorruptStoreException when what it stored is not what it reads; all is closed again
      * @throws StorageException when the data directory is in use, or the disk fails
      */
-    public static Server start(ServerConfig config, int storesSetAside) throws IOException, InterruptedException {
+    public static Server start(ServerConfig config, Host host, int storesSetAside)
+            throws IOException, InterruptedException {
         StartupCheck.beforeStart(config);
         CloseStack opened = new CloseStack(config.id());
         try {
-            Server server = new Server(config, storesSetAside, opened);
+            Server server = new Server(config, host, storesSetAside, opened);
             server.open();
             return server;
-        } catch (IOException | InterruptedException | RuntimeException failure) {
+        } catch (IOException | InterruptedException | RuntimeException | Error failure) {
             opened.closeAll();
             throw failure;
         }
@@ -301,7 +302,7 @@ public final class Server implements AutoCloseable {
     private void manageTokens() throws IOException {
         // The first entry opens the file, which Raft's thread must not wait for.
         Consumer<AuditEntry> record = entry -> vertx.executeBlocking(Executors.callable(() -> audit.record(entry)));
-        OperatorToken token = new OperatorToken(raftThread, Logging.console(), record, config.access());
+        OperatorToken token = new OperatorToken(raftThread, host.console(), record, config.access());
         vertx.setPeriodic(OperatorToken.INTERVAL_MILLIS, timer -> token.proceed());
         if (config.access().operatorToken() != null) {
             vertx.setPeriodic(
@@ -323,9 +324,29 @@ public final class Server implements AutoCloseable {
         return http.port();
     }
 
+    /** Returns the URL for a client in this process. A certificate is valid for the advertised name, so TLS uses that. */
+    public String localUrl() {
+        if (Listeners.isHttpsOnly(config)) {
+            return listeners.httpUrl();
+        }
+        String address = Listeners.isEveryAddress(listeners.http())
+                ? "127.0.0.1"
+                : listeners.http().host();
+        return "http://" + address + ":" + http.port();
+    }
+
+    /** Returns whether {@code /readyz} would succeed, and authentication has been enabled if it is configured. */
+    public boolean isReady() {
+        return new ProbeService(raftThread, store.directory().id(), raftThread::lastTurnAgeMillis).isReady()
+                && !(config.access().limited() && AuthenticationGuard.isPending(raftThread.access()));
+    }
+
     /** Transfers its leadership, answers what it can, and ends. Safe to call twice. */
     @Override
     public synchronized void close() {
+        if (ended.isDone()) { // After a failure, nothing may be written.
+            abandon();
+        }
         if (closing != null) {
             return;
         }
@@ -337,13 +358,9 @@ public final class Server implements AutoCloseable {
         ended.complete(null);
     }
 
-    /** Blocks until {@link #close}, then null, or until the store turns out to be damaged: {@link #abandon} it then. */
-    public @Nullable CorruptStoreException awaitEnd() throws InterruptedException {
-        try {
-            return ended.get();
-        } catch (ExecutionException impossible) {
-            throw new AssertionError(impossible);
-        }
+    /** Blocks until {@link #close}, then returns null, or until a failure, which it returns: {@link #abandon} it then. */
+    public @Nullable Throwable awaitEnd() {
+        return ended.join();
     }
 
     /** Closes everything, writes nothing. */
@@ -354,23 +371,51 @@ public final class Server implements AutoCloseable {
         closing = Thread.currentThread();
         store.abandon();
         opened.closeAll();
+        ended.complete(null);
+    }
+
+    /** Stops Raft, disk writes and all connections without blocking, as a crash would. {@link #abandon} must follow. */
+    public void crash() {
+        raftThread.halt();
+        store.abandon();
+        try {
+            http.abort();
+            var unused = peers.transport().close();
+        } catch (RejectedExecutionException closed) {
+            // The event loops have ended, and their connections with them.
+        }
     }
 
     /**
-     * A damaged store is left to {@code ServerRunner}. Else the process ends at once and without closing anything: an orderly end
-     * would write to a disk, or from a state, that is wrong.
+     * A corrupt store is left to {@code ServerRunner}. After any other failure the server stops immediately: an orderly
+     * shutdown would write to a disk, or from a state, that is wrong.
      */
     private void halt(Throwable failure) {
-        if (failure instanceof CorruptStoreException damage) {
-            ended.complete(damage);
+        if (failure instanceof CorruptStoreException) {
+            ended.complete(failure);
             return;
         }
+        raftThread.halt();
+        try {
+            logFatal(failure);
+        } finally { // Without memory, logging may fail too.
+            host.onFatalError().run();
+            try {
+                crash();
+            } finally {
+                ended.complete(failure);
+            }
+        }
+    }
+
+    private void logFatal(Throwable failure) {
         if (failure instanceof StorageException) {
             LOG.error("{} halted after a storage failure: {}", config.id(), failure.getMessage(), failure);
+        } else if (failure instanceof OutOfMemoryError) {
+            LOG.error("{} halted because the JVM is out of memory", config.id(), failure);
         } else {
             LOG.error("{} halted after an internal error; this is a bug in Balsa", config.id(), failure);
         }
-        Runtime.getRuntime().halt(EXIT_HALTED);
     }
 
     private StoreSizes storeSizes() {

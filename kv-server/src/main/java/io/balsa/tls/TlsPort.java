@@ -13,6 +13,7 @@ import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
+import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLPeerUnverifiedException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
@@ -21,12 +22,6 @@ import org.slf4j.LoggerFactory;
 public final class TlsPort implements AutoCloseable {
     static final int HANDSHAKE_MILLIS_MAX = 5_000;
     static final String HANDLER = "tls";
-
-    /**
-     * The JDK's switch, which it reads before the first handshake. A second handshake (TLS 1.2) serves nobody here, and its threads would
-     * not notice that the connection moves to another event loop meanwhile.
-     */
-    private static final String ONE_HANDSHAKE = "jdk.tls.rejectClientInitiatedRenegotiation";
 
     /** A client that was gone when it was asked for its address. */
     private static final InetSocketAddress NOBODY = InetSocketAddress.createUnresolved("somebody", 0);
@@ -44,9 +39,6 @@ public final class TlsPort implements AutoCloseable {
 
     /** Reads the files, and again every two seconds. Throws an IOException that names the file and the cause when they cannot be used. */
     public TlsPort(TlsConfig config) throws IOException {
-        if (System.getProperty(ONE_HANDSHAKE) == null) {
-            System.setProperty(ONE_HANDSHAKE, "true");
-        }
         this.config = config;
         renewal = new CertificateReloader(config);
         threads = new ScheduledThreadPoolExecutor(THREADS, work -> {
@@ -100,6 +92,7 @@ public final class TlsPort implements AutoCloseable {
         handler.handshakeFuture().addListener(shaken -> {
             if (shaken.isSuccess()) {
                 encrypted.increment();
+                rejectRenegotiation(handler.engine());
                 if (config.authorities() != null) {
                     keepPeer(handler, channel);
                 }
@@ -112,6 +105,16 @@ public final class TlsPort implements AutoCloseable {
             }
         });
         return handler;
+    }
+
+    /**
+     * Makes a second handshake fail, for want of a cipher suite. Only TLS 1.2 has one. Its threads would not notice that
+     * the connection moves to another event loop meanwhile. The JDK's own switch would affect the entire process.
+     */
+    private static void rejectRenegotiation(SSLEngine engine) {
+        if (engine.getSession().getProtocol().equals("TLSv1.2")) {
+            engine.setEnabledCipherSuites(new String[0]);
+        }
     }
 
     private SslHandler handler(SslContext context, Channel channel, long millisMax) {

@@ -4,6 +4,8 @@ import io.balsa.client.BalsaClient;
 import io.balsa.client.BalsaException;
 import io.balsa.client.CallOption;
 import io.balsa.client.ServerStatus;
+import io.balsa.embedded.BalsaNode;
+import io.balsa.embedded.NodeTesting;
 import io.balsa.process.Ports;
 import io.balsa.process.TcpProxy;
 import java.io.IOException;
@@ -11,10 +13,10 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
@@ -31,6 +33,9 @@ import org.jspecify.annotations.Nullable;
 public final class TestCluster implements AutoCloseable {
     private static final Duration LEADER_MAX = Duration.ofSeconds(30);
     private static final Duration ANSWER_MAX = Duration.ofMillis(300);
+    private static final String LOG_LEVEL = "BALSA_LOG_LEVEL";
+    /** Enough for the limits that a standalone server has by default. */
+    private static final int MEMORY_MIB = 512;
 
     private final Path directory;
     private final Map<String, Integer> httpPorts = new TreeMap<>();
@@ -40,7 +45,7 @@ public final class TestCluster implements AutoCloseable {
     private final Map<List<String>, TcpProxy> links = new HashMap<>();
 
     /** By name, the servers that run. */
-    private final Map<String, Object> running = new ConcurrentHashMap<>();
+    private final Map<String, BalsaNode> running = new ConcurrentHashMap<>();
 
     private @Nullable BalsaClient client;
 
@@ -72,6 +77,7 @@ public final class TestCluster implements AutoCloseable {
         if (nodes < 1 || nodes > 9) {
             throw new IllegalArgumentException("a test cluster must have 1 to 9 servers; got " + nodes);
         }
+        NodeTesting.limitLog(logLevel());
         try {
             TestCluster cluster = new TestCluster(nodes);
             cluster.heal();
@@ -148,9 +154,9 @@ public final class TestCluster implements AutoCloseable {
      * @throws IllegalArgumentException if the server ID is unknown
      */
     public synchronized void kill(String node) {
-        Object server = running.remove(checked(node));
+        BalsaNode server = running.remove(checked(node));
         if (server != null) {
-            call(server, "kill");
+            NodeTesting.kill(server);
         }
     }
 
@@ -161,9 +167,9 @@ public final class TestCluster implements AutoCloseable {
      * @throws IllegalArgumentException if the server ID is unknown
      */
     public synchronized void restart(String node) {
-        Object server = running.remove(checked(node));
+        BalsaNode server = running.remove(checked(node));
         if (server != null) {
-            call(server, "close");
+            server.close();
         }
         start(node);
     }
@@ -171,14 +177,33 @@ public final class TestCluster implements AutoCloseable {
     private void start(String node) {
         // It says that it is where nobody listens: those who dial it would find a way round its links.
         String nowhere = "127.0.0.1:" + nowherePorts.get(node);
-        List<String> arguments = new ArrayList<>(List.of("--id", node, "--preset", "lan", "--cluster-id", "junit"));
-        arguments.addAll(List.of("--data-dir", directory.resolve(node).toString(), "--scrub", "never"));
-        arguments.addAll(
-                List.of("--http", "127.0.0.1:" + httpPorts.get(node), "--raft", "127.0.0.1:" + raftPorts.get(node)));
-        arguments.addAll(List.of("--advertise-raft", nowhere));
-        arguments.addAll(
-                List.of("--peers", peers(node), "--log-map-gb", "1", "--state-map-gb", "1", "--min-free-mb", "0"));
-        running.put(node, ServerLoader.get().start(arguments.toArray(String[]::new)));
+        BalsaNode server = BalsaNode.builder()
+                .id(node)
+                .clusterId("junit")
+                .dataDir(directory.resolve(node))
+                .http("127.0.0.1:" + httpPorts.get(node))
+                .raft("127.0.0.1:" + raftPorts.get(node))
+                .advertiseRaft(nowhere)
+                .peers(peers(node))
+                .memoryMib(MEMORY_MIB)
+                .setting("preset", "lan")
+                .setting("scrub", "never")
+                .setting("log-map-gb", "1")
+                .setting("state-map-gb", "1")
+                .setting("min-free-mb", "0")
+                .start();
+        running.put(node, server);
+    }
+
+    /** By default only errors, because warnings report what a test does to its cluster on purpose. */
+    private static System.Logger.Level logLevel() {
+        String name = System.getProperty(LOG_LEVEL, System.getenv().getOrDefault(LOG_LEVEL, "ERROR"));
+        return switch (name.toUpperCase(Locale.ROOT)) {
+            case "OFF" -> System.Logger.Level.OFF;
+            case "ERROR" -> System.Logger.Level.ERROR;
+            case "WARN" -> System.Logger.Level.WARNING;
+            default -> System.Logger.Level.ALL;
+        };
     }
 
     private String peers(String node) {
@@ -200,9 +225,9 @@ public final class TestCluster implements AutoCloseable {
      * @throws IllegalArgumentException if the server ID is unknown
      */
     public synchronized void pause(String node) {
-        Object server = running.get(checked(node));
+        BalsaNode server = running.get(checked(node));
         if (server != null) {
-            call(server, "pause");
+            NodeTesting.pause(server);
         }
     }
 
@@ -213,9 +238,9 @@ public final class TestCluster implements AutoCloseable {
      * @throws IllegalArgumentException if the server ID is unknown
      */
     public synchronized void resume(String node) {
-        Object server = running.get(checked(node));
+        BalsaNode server = running.get(checked(node));
         if (server != null) {
-            call(server, "resume");
+            NodeTesting.resume(server);
         }
     }
 
@@ -265,21 +290,13 @@ public final class TestCluster implements AutoCloseable {
         return node;
     }
 
-    private static void call(Object server, String method) {
-        try {
-            server.getClass().getMethod(method).invoke(server);
-        } catch (ReflectiveOperationException failed) {
-            throw new IllegalStateException(failed);
-        }
-    }
-
     /** Stops all servers and deletes their data. */
     @Override
     public synchronized void close() {
         if (client != null) {
             client.close();
         }
-        running.values().parallelStream().forEach(server -> call(server, "kill"));
+        running.values().parallelStream().forEach(NodeTesting::kill);
         running.clear();
         links.values().forEach(TcpProxy::close);
         Directories.delete(directory);

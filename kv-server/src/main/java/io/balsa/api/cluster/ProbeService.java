@@ -42,16 +42,32 @@ public final class ProbeService implements Service {
         answer(exchange, lives, lives ? "ok\n" : "stuck: the Raft loop last ran " + ageMillis + " ms ago\n");
     }
 
+    /** Returns whether {@code /readyz} would succeed. */
+    public boolean isReady() {
+        return isReady(node.status(), lastTurnAgeMillis.getAsLong());
+    }
+
+    private boolean isReady(NodeStatus status, long ageMillis) {
+        return ageMillis <= TURN_AGE_MILLIS_MAX
+                && status.leader() != null
+                && unapplied(status) <= UNAPPLIED_ENTRIES_MAX
+                && hasJoined(status);
+    }
+
+    private static long unapplied(NodeStatus status) {
+        return status.log().commitIndex() - status.state().appliedIndex();
+    }
+
     private void readyz(Exchange exchange) {
         boolean verbose = exchange.parameters().flag(VERBOSE);
         NodeStatus status = node.status();
         long ageMillis = lastTurnAgeMillis.getAsLong();
-        long unapplied = status.log().commitIndex() - status.state().appliedIndex();
+        long unapplied = unapplied(status);
         boolean serves = ageMillis <= TURN_AGE_MILLIS_MAX;
         boolean hasLeader = status.leader() != null;
         boolean caughtUp = unapplied <= UNAPPLIED_ENTRIES_MAX;
         boolean hasJoined = hasJoined(status);
-        boolean ready = serves && hasLeader && caughtUp && hasJoined;
+        boolean ready = isReady(status, ageMillis);
         StringBuilder text = new StringBuilder();
         if (verbose) {
             check(text, serves, "the Raft loop last ran " + ageMillis + " ms ago");

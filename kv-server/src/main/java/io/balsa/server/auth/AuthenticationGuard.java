@@ -17,7 +17,7 @@ public final class AuthenticationGuard extends DelegatingNode {
         super(node);
     }
 
-    static boolean isPending(Access access) {
+    public static boolean isPending(Access access) {
         return !access.isOn() && !access.isTurnedOff();
     }
 

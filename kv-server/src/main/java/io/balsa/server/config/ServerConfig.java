@@ -42,6 +42,26 @@ public record ServerConfig(
         long watchBytes) {
     public static final long QUOTA_MIB_DEFAULT = 4096;
 
+    /** Returns this configuration with another port for clients. */
+    public ServerConfig withHttpPort(int port) {
+        HostAndPort http = HostAndPort.create(addresses.http().host(), port);
+        return new ServerConfig(
+                id,
+                cluster,
+                new Addresses(http, addresses.httpUrl(), addresses.raft(), addresses.advertisedRaft()),
+                tls,
+                perClient,
+                access,
+                dataDirectory,
+                auditLog,
+                store,
+                timeouts,
+                readLeases,
+                compaction,
+                slowCommitMillis,
+                watchBytes);
+    }
+
     /**
      * The cluster that it belongs to.
      *

@@ -33,7 +33,7 @@ public final class Environments {
         long size = mapBytes;
         while (true) {
             try {
-                Env<ByteBuffer> env = Env.create()
+                Env<ByteBuffer> env = Env.create(DirectBuffers.PROXY)
                         .setMapSize(size)
                         .setMaxDbs(1)
                         .setMaxReaders(READERS_MAX)

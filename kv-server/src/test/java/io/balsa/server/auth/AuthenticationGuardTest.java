@@ -7,6 +7,7 @@ import io.balsa.client.BalsaClient;
 import io.balsa.client.NewMember;
 import io.balsa.launch.ServerCommand;
 import io.balsa.process.Ports;
+import io.balsa.server.Host;
 import io.balsa.server.Server;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -39,7 +40,7 @@ final class AuthenticationGuardTest {
                 "--preset=wan");
         new CommandLine(command)
                 .parseArgs(Stream.concat(common, Stream.of(more)).toArray(String[]::new));
-        return Server.start(command.config(), 0);
+        return Server.start(command.config(), Host.guest(Runtime.getRuntime().maxMemory()), 0);
     }
 
     private HttpResponse<String> send(Server server, String method, String target) throws Exception {

@@ -12,6 +12,7 @@ import io.balsa.launch.DoctorCommand;
 import io.balsa.launch.ServerCommand;
 import io.balsa.process.Ports;
 import io.balsa.raft.NodeId;
+import io.balsa.server.Host;
 import io.balsa.server.Server;
 import io.balsa.server.config.ServerConfig;
 import io.balsa.storage.datadir.DataDirectory;
@@ -86,7 +87,8 @@ public final class LocalNode implements AutoCloseable {
         Logger root = (Logger) LoggerFactory.getLogger(Logger.ROOT_LOGGER_NAME);
         root.addAppender(appender);
         try {
-            server = Server.start(config(options), 0);
+            server = Server.start(
+                    config(options), Host.guest(Runtime.getRuntime().maxMemory()), 0);
             await().pollDelay(Duration.ZERO)
                     .atMost(WAIT_MAX)
                     .untilAsserted(() -> assertThat(log.toString()).contains(text));

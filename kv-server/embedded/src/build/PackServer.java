@@ -1,0 +1,106 @@
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Set;
+import java.util.jar.JarEntry;
+import java.util.jar.JarFile;
+import java.util.stream.Stream;
+import org.objectweb.asm.ClassReader;
+import org.objectweb.asm.ClassVisitor;
+import org.objectweb.asm.ClassWriter;
+import org.objectweb.asm.MethodVisitor;
+import org.objectweb.asm.Opcodes;
+
+/**
+ * Unpacks the server's jar into a resource directory of {@code balsa-embedded}, from which {@code ServerLoader} reads it.
+ *
+ * <ul>
+ *   <li>Class files get the suffix {@code .classdata}, so that class path scanners and shading tools ignore them.
+ *   <li>Calls that read or set system properties are redirected to {@code PrivateProperties}.
+ *   <li>{@code SystemLogProvider} replaces Logback, whose core remains for the audit log.
+ * </ul>
+ *
+ * <p>Usage: {@code java -cp kv-server.jar PackServer.java kv-server.jar DIRECTORY}. The server's jar contains ASM.
+ */
+public final class PackServer {
+    private static final String PROPERTIES = "io/balsa/launch/PrivateProperties";
+    /** JNR reads this class with a URLClassLoader, and logs a warning if it cannot. */
+    private static final String FINALIZER = "jnr/ffi/util/ref/internal/Finalizer";
+
+    private static final Set<String> REDIRECTED = Set.of(
+            "java/lang/System.getProperty",
+            "java/lang/System.setProperty",
+            "java/lang/System.clearProperty",
+            "java/lang/Boolean.getBoolean");
+    private static final List<String> OMITTED = List.of(
+            "ch/qos/logback/classic/", "META-INF/services/ch.qos.", "META-INF/native-image/", "META-INF/versions/");
+
+    private PackServer() {}
+
+    public static void main(String... arguments) throws IOException {
+        Path directory = Path.of(arguments[1]);
+        delete(directory);
+        try (JarFile jar = new JarFile(arguments[0])) {
+            for (JarEntry entry : Collections.list(jar.entries())) {
+                String name = entry.getName();
+                if (entry.isDirectory() || OMITTED.stream().anyMatch(name::startsWith)) {
+                    continue;
+                }
+                byte[] bytes = jar.getInputStream(entry).readAllBytes();
+                boolean isClass = name.endsWith(".class");
+                Path file = directory.resolve(isClass ? name + "data" : name);
+                Files.createDirectories(file.getParent());
+                Files.write(file, isClass && !name.startsWith(PROPERTIES) ? redirect(bytes) : bytes);
+                if (name.startsWith(FINALIZER)) {
+                    Files.copy(file, directory.resolve(name));
+                }
+            }
+        }
+        Files.writeString(
+                directory.resolve("META-INF/services/org.slf4j.spi.SLF4JServiceProvider"),
+                "io.balsa.logging.SystemLogProvider\n");
+    }
+
+    private static void delete(Path directory) throws IOException {
+        if (Files.exists(directory)) {
+            try (Stream<Path> files = Files.walk(directory)) {
+                for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
+                    Files.delete(file);
+                }
+            }
+        }
+    }
+
+    private static byte[] redirect(byte[] classFile) {
+        String text = new String(classFile, StandardCharsets.ISO_8859_1);
+        if (REDIRECTED.stream()
+                .noneMatch(method -> Stream.of(method.split("\\.")).allMatch(text::contains))) {
+            return classFile;
+        }
+        ClassWriter writer = new ClassWriter(0);
+        new ClassReader(classFile).accept(new Redirection(writer), 0);
+        return writer.toByteArray();
+    }
+
+    private static final class Redirection extends ClassVisitor {
+        Redirection(ClassVisitor next) {
+            super(Opcodes.ASM9, next);
+        }
+
+        @Override
+        public MethodVisitor visitMethod(int access, String name, String type, String signature, String[] thrown) {
+            return new MethodVisitor(Opcodes.ASM9, super.visitMethod(access, name, type, signature, thrown)) {
+                @Override
+                public void visitMethodInsn(
+                        int code, String owner, String method, String descriptor, boolean ofInterface) {
+                    String target = REDIRECTED.contains(owner + "." + method) ? PROPERTIES : owner;
+                    super.visitMethodInsn(code, target, method, descriptor, ofInterface);
+                }
+            };
+        }
+    }
+}
