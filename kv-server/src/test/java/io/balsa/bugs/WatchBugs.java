@@ -12,6 +12,7 @@ final class WatchBugs {
     private static final String WATCH = "watch/Watch.java";
     private static final String LISTINGS = "watch/InitialListings.java";
     private static final String REMINDERS = "watch/ProgressNotifier.java";
+    private static final String REPLAY = "watch.HistoryReplayTest.";
     private static final String WATCHES_TELL_THE_LOG = "WatchesTellTheLog";
 
     private WatchBugs() {}
@@ -56,6 +57,16 @@ final class WatchBugs {
                         .by(WATCH, "before.revision() == next.revision()", "false"),
                 simulated("a watch can resume in the middle of the initial listing", "54", WATCHES_TELL_THE_LOG)
                         .by(WATCH, "more || wholeFrom >= 0", "more"),
+                tested(
+                                "a replay from history repeats a part of a revision",
+                                "54",
+                                REPLAY + "aClientThatStallsWithinARevisionContinuesThereFromHistory")
+                        .by(WATCH, "if (duplicates > 0) {", "if (false) {"),
+                tested(
+                                "a replay from history continues after its permission is revoked",
+                                "74",
+                                REPLAY + "aReplayEndsWhenItsPermissionIsRevoked")
+                        .by("watch/HistoryReplays.java", " && allowed.test(watch)", ""),
                 simulated("a change to another prefix ends a long poll", "56", WATCHES_TELL_THE_LOG)
                         .by(
                                 "watch/Selection.java",

@@ -2,6 +2,8 @@ package io.balsa.watch;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.api.support.Tokens;
+import io.balsa.kv.AccessCommand;
 import io.balsa.kv.Change;
 import io.balsa.kv.Command;
 import io.balsa.kv.HistoryCommand;
@@ -239,6 +241,20 @@ class HistoryReplayTest {
         }
         assertThat(client.judge.place()).isPositive();
         assertThat(store.historyReads).isLessThan(400);
+    }
+
+    @Test
+    void aReplayEndsWhenItsPermissionIsRevoked() {
+        store.put("a/", 1, 10);
+        store.overwriteLog();
+        Client client = new Client(store, "a/", 1, false, Integer.MAX_VALUE);
+        while (store.historyReads == 0) {
+            store.tasks.remove().run();
+        }
+        store.apply(new AccessCommand.Switch(true, Tokens.credential(Tokens.draw())));
+        store.runAll();
+        assertThat(client.judge.isDenied()).isTrue();
+        assertThat(client.judge.events()).isZero();
     }
 
     @Test
