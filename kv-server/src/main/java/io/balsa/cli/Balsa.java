@@ -2,11 +2,13 @@ package io.balsa.cli;
 
 import io.balsa.cli.support.ExitCodes;
 import io.balsa.cli.support.StandardStreams;
+import java.io.Console;
 import java.io.InputStream;
 import java.io.PrintStream;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
+import java.util.function.BooleanSupplier;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ParameterException;
@@ -34,10 +36,12 @@ public final class Balsa implements StandardStreams {
 
     private final InputStream in;
     private final PrintStream out;
+    private final BooleanSupplier isTerminal;
 
-    private Balsa(InputStream in, PrintStream out) {
+    private Balsa(InputStream in, PrintStream out, BooleanSupplier isTerminal) {
         this.in = in;
         this.out = out;
+        this.isTerminal = isTerminal;
     }
 
     @Override
@@ -50,13 +54,35 @@ public final class Balsa implements StandardStreams {
         return out;
     }
 
+    @Override
+    public boolean isTerminal() {
+        return isTerminal.getAsBoolean();
+    }
+
+    /** In Java 22 to 24, there is a console even if the streams are redirected. */
+    @SuppressWarnings("SystemConsoleNull")
+    private static boolean hasTerminal() {
+        Console console = System.console();
+        try {
+            return console != null
+                    && (Boolean) Console.class.getMethod("isTerminal").invoke(console);
+        } catch (ReflectiveOperationException beforeJava22) {
+            return true;
+        }
+    }
+
     /** The command line on the process's own streams, ready to execute. Not thread-safe. */
     public static CommandLine commandLine() {
-        return commandLine(System.in, System.out, System.err);
+        return commandLine(System.in, System.out, System.err, Balsa::hasTerminal);
     }
 
     public static CommandLine commandLine(InputStream in, PrintStream out, PrintStream err) {
-        CommandLine balsa = new CommandLine(new Balsa(in, out));
+        return commandLine(in, out, err, () -> false);
+    }
+
+    public static CommandLine commandLine(
+            InputStream in, PrintStream out, PrintStream err, BooleanSupplier isTerminal) {
+        CommandLine balsa = new CommandLine(new Balsa(in, out, isTerminal));
         new Commands(Map.of()).addTo(balsa);
         return prepared(balsa, out, err);
     }
@@ -67,7 +93,7 @@ public final class Balsa implements StandardStreams {
      * @param more commands, by name, behind those that talk to servers
      */
     public static CommandLine commandLine(Map<String, Class<?>> more, String... arguments) {
-        CommandLine balsa = new CommandLine(new Balsa(System.in, System.out));
+        CommandLine balsa = new CommandLine(new Balsa(System.in, System.out, Balsa::hasTerminal));
         new Commands(more).addTo(balsa, arguments);
         return prepared(balsa, System.out, System.err);
     }

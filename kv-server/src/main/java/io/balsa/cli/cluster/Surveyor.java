@@ -115,6 +115,11 @@ public final class Surveyor {
         return query.get(server.url(), "/v1/access", "enabled");
     }
 
+    /** Queries {@code /v1/history}, with a stale read so that it does not wait for a leader. */
+    public Response history(Server server) {
+        return query.get(server.url(), "/v1/history?consistency=stale", "enabled");
+    }
+
     private long deadline() {
         return System.nanoTime() + options.timeout().toNanos();
     }

@@ -152,6 +152,9 @@ public abstract class Doctor implements Callable<Integer> {
         // It takes the leader a few seconds to confirm that a member has stopped.
         Survey survey = surveyor.surveyUntil(round -> !round.health().members().containsValue(MemberState.UNKNOWN));
         new ClusterCheck(survey, surveyor::access, diagnosis).run();
+        survey.responding().stream()
+                .findFirst()
+                .ifPresent(server -> HistoryCheck.run(surveyor.history(server).body(), diagnosis));
     }
 
     private static void backups(Path directory, Diagnosis diagnosis) throws IOException {

@@ -27,7 +27,12 @@ import picocli.CommandLine.Spec;
         mixinStandardHelpOptions = true,
         description = "Delete a key, or every key with a prefix.",
         footerHeading = "%nExample:%n",
-        footer = {"  balsa del greeting", "  balsa del greeting --if-revision 57", "  balsa del --prefix sessions/"})
+        footer = {
+            "  balsa del greeting",
+            "  balsa del greeting --if-revision 57",
+            "  balsa del --prefix sessions/ --dry-run",
+            "  balsa del --prefix sessions/"
+        })
 public final class DelCommand implements Callable<Integer> {
     @Spec
     private @Nullable CommandSpec spec;
@@ -52,6 +57,9 @@ public final class DelCommand implements Callable<Integer> {
             description = "Send a random Idempotency-Key, and retry safely if the outcome is unknown.")
     private boolean exactlyOnce;
 
+    @Option(names = "--dry-run", description = "List the keys that would be deleted, without deleting them.")
+    private boolean dryRun;
+
     @Override
     public Integer call() throws IOException {
         CommandLine line = Objects.requireNonNull(spec).commandLine();
@@ -66,6 +74,12 @@ public final class DelCommand implements Callable<Integer> {
         }
         long deleted;
         try (BalsaClient client = options.open()) {
+            if (dryRun) {
+                DeletePreview preview = new DeletePreview(client, line.getOut(), line.getErr(), options.json());
+                return prefix != null
+                        ? preview.prefix(Key.of(prefix))
+                        : preview.key(Key.of(Objects.requireNonNull(key)), revision);
+            }
             deleted = delete(client);
         }
         if (options.json()) {

@@ -3,9 +3,11 @@ package io.balsa.cli.keys;
 import io.balsa.cli.support.ClientOptions;
 import io.balsa.cli.support.ExitCodes;
 import io.balsa.cli.support.Json;
+import io.balsa.cli.support.RevisionOption;
 import io.balsa.cli.support.StandardStreams;
 import io.balsa.client.BalsaClient;
 import io.balsa.client.KeyValue;
+import io.balsa.client.RevisionView;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.util.Objects;
@@ -27,7 +29,11 @@ import picocli.CommandLine.Spec;
         mixinStandardHelpOptions = true,
         description = "Print the value of a key, followed by a newline.",
         footerHeading = "%nExample:%n",
-        footer = {"  balsa get greeting", "  balsa get picture --raw > picture.png"})
+        footer = {
+            "  balsa get greeting",
+            "  balsa get greeting --revision 57",
+            "  balsa get picture --raw > picture.png"
+        })
 public final class GetCommand implements Callable<Integer> {
     @Spec
     private @Nullable CommandSpec spec;
@@ -44,12 +50,16 @@ public final class GetCommand implements Callable<Integer> {
     @Option(names = "--raw", description = "Print the exact bytes of the value, without a trailing newline.")
     private boolean raw;
 
+    @Mixin
+    private final RevisionOption revision = new RevisionOption();
+
     @Override
     public Integer call() throws IOException {
         CommandLine line = Objects.requireNonNull(spec).commandLine();
         Optional<KeyValue> found;
         try (BalsaClient client = options.open()) {
-            found = client.get(key);
+            RevisionView view = revision.view(client);
+            found = view == null ? client.get(key) : view.get(key);
         }
         if (found.isEmpty()) {
             line.getErr().println("balsa: no such key: " + ExitCodes.oneLine(key));

@@ -3,11 +3,13 @@ package io.balsa.cli.keys;
 import io.balsa.cli.support.ClientOptions;
 import io.balsa.cli.support.ExitCodes;
 import io.balsa.cli.support.Json;
+import io.balsa.cli.support.RevisionOption;
 import io.balsa.cli.support.Table;
 import io.balsa.client.BalsaClient;
 import io.balsa.client.KeyValue;
 import io.balsa.client.ListQuery;
 import io.balsa.client.Page;
+import io.balsa.client.RevisionView;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.util.List;
@@ -27,7 +29,11 @@ import picocli.CommandLine.Spec;
         mixinStandardHelpOptions = true,
         description = "List keys in sorted order. With --output json, prints one JSON object per line.",
         footerHeading = "%nExample:%n",
-        footer = {"  balsa list --prefix config/", "  balsa list --prefix config/ --keys-only --limit 10"})
+        footer = {
+            "  balsa list --prefix config/",
+            "  balsa list --prefix config/ --keys-only --limit 10",
+            "  balsa list --prefix config/ --revision now"
+        })
 public final class ListCommand implements Callable<Integer> {
     private static final int PAGE_SIZE = 500;
     private static final int VALUE_CHARS_MAX = 80;
@@ -50,6 +56,9 @@ public final class ListCommand implements Callable<Integer> {
     @Option(names = "--reverse", description = "List keys in descending order.")
     private boolean reverse;
 
+    @Mixin
+    private final RevisionOption revision = new RevisionOption();
+
     @Override
     public Integer call() throws IOException {
         if (limit < 1) {
@@ -61,10 +70,11 @@ public final class ListCommand implements Callable<Integer> {
         query = reverse ? query.reversed() : query;
         long left = limit;
         try (BalsaClient client = options.open()) {
+            RevisionView view = revision.view(client);
             Page page;
             boolean first = true;
             do {
-                page = client.listPage(query);
+                page = view == null ? client.listPage(query) : view.listPage(query);
                 List<KeyValue> items = page.items();
                 print(line.getOut(), items.subList(0, (int) Math.min(left, items.size())), first);
                 left -= items.size();

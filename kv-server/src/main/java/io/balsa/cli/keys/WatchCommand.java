@@ -65,11 +65,17 @@ public final class WatchCommand implements Callable<Integer> {
             description = "Start at revision N, inclusive. Default: only new changes")
     private @Nullable Long from;
 
+    @Option(
+            names = "--previous",
+            description = "Also print the value that each change replaced. Requires 'balsa history on'.")
+    private boolean previous;
+
     @Override
     public Integer call() throws InterruptedException {
         Watched watched = Watched.prefix(prefix);
         watched = initial ? watched.initial() : watched;
         watched = from == null ? watched : watched.from(from);
+        watched = previous ? watched.withPrevious() : watched;
         Printer printer = new Printer(Objects.requireNonNull(spec).commandLine());
         try (BalsaClient client = options.open()) {
             client.watch(watched, printer);
@@ -107,6 +113,10 @@ public final class WatchCommand implements Callable<Integer> {
                             Json.keyValue(json, change.now().get(), true);
                         } else {
                             json.writeStringField("key", change.key().toString());
+                        }
+                        if (change.previous().isPresent()) {
+                            Json.keyValueField(
+                                    json, "previous", change.previous().get(), true);
                         }
                     });
                 } else {
@@ -177,6 +187,9 @@ public final class WatchCommand implements Callable<Integer> {
         return change.revision()
                 + (now == null
                         ? "  delete  " + key
-                        : "  put     " + key + "  " + Table.cell(now.valueText(), VALUE_CHARS_MAX));
+                        : "  put     " + key + "  " + Table.cell(now.valueText(), VALUE_CHARS_MAX))
+                + change.previous()
+                        .map(old -> "  (was: " + Table.cell(old.valueText(), VALUE_CHARS_MAX) + ")")
+                        .orElse("");
     }
 }

@@ -13,6 +13,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.List;
 import java.util.Locale;
+import org.jspecify.annotations.Nullable;
 
 /** Writes a JSON document on one line, in the server's format. */
 public final class Json {
@@ -59,6 +60,18 @@ public final class Json {
     /** A constant as the servers write it. */
     public static String word(Enum<?> constant) {
         return constant.name().toLowerCase(Locale.ROOT);
+    }
+
+    /** Writes an entry as a nested object, or null. */
+    public static void keyValueField(JsonGenerator json, String name, @Nullable KeyValue entry, boolean withValue)
+            throws IOException {
+        if (entry == null) {
+            json.writeNullField(name);
+            return;
+        }
+        json.writeObjectFieldStart(name);
+        keyValue(json, entry, withValue);
+        json.writeEndObject();
     }
 
     public static void keyValue(JsonGenerator json, KeyValue found, boolean withValue) throws IOException {

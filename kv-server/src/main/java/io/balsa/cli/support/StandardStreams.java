@@ -9,4 +9,7 @@ public interface StandardStreams {
 
     /** Returns the stream for raw values. Text goes through picocli's writer to the same stream. */
     PrintStream out();
+
+    /** Returns whether standard input and output are a terminal, so that a command can ask a question. */
+    boolean isTerminal();
 }

@@ -82,6 +82,17 @@ final class WatchCommandTest {
     }
 
     @Test
+    void previousValuesArePrintedOnRequest() {
+        String event =
+                "{\"type\":\"delete\",\"revision\":59,\"key\":\"a\",\"previous\":{\"key\":\"a\",\"value\":\"old\","
+                        + "\"encoding\":\"utf8\",\"version\":1,\"createRevision\":40,\"modRevision\":40}}";
+        events = event + "\n";
+        assertThat(linesOf(1, "--previous")).containsExactly("59  delete  a  (was: old)");
+        assertThat(linesOf(1, "--previous", "-o", "json")).containsExactly(event);
+        assertThat(seen).containsOnly("/v1/watch?prefix=&previous");
+    }
+
+    @Test
     void whatWasLostIsSaid() {
         events = "{\"type\":\"compacted\",\"oldest\":50}\n"
                 + EVENTS.lines().skip(1).reduce("", (a, b) -> a + b + "\n");

@@ -1,0 +1,33 @@
+package io.balsa.cli.doctor;
+
+import io.balsa.health.JsonObject;
+import java.time.Duration;
+
+/** Reports a history that its size limit keeps too short to be useful. */
+final class HistoryCheck {
+    private static final long AGE_MILLIS_MIN = Duration.ofMinutes(5).toMillis();
+
+    /** History is discarded in whole blocks, so a full one stays somewhat below its limit. */
+    private static final double FULL = 0.75;
+
+    private HistoryCheck() {}
+
+    /** @param status the response of {@code /v1/history}; empty if the servers do not support history */
+    static void run(JsonObject status, Diagnosis diagnosis) {
+        if (!status.isTrue("enabled")) {
+            return;
+        }
+        long maxBytes = status.number("maxBytes", 0);
+        long ageMillis = status.number("oldestAgeMillis", Long.MAX_VALUE);
+        diagnosis.fact("history", "revisions " + status.text("oldest") + " to " + status.text("revision"));
+        if (status.number("bytes", 0) >= FULL * maxBytes
+                && ageMillis < Math.min(AGE_MILLIS_MIN, status.number("maxAgeMillis", 0))) {
+            diagnosis.finding(
+                    "short-history",
+                    "the cluster",
+                    "the history covers only about " + ageMillis / 1_000 + " s, because of its size limit of "
+                            + (maxBytes >> 20) + " MiB; rollbacks and resumed watches cannot reach further back",
+                    "Raise the limit with 'balsa history on --max-mb N'.");
+        }
+    }
+}

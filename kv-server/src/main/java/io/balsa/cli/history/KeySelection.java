@@ -1,0 +1,57 @@
+package io.balsa.cli.history;
+
+import io.balsa.client.BalsaClient;
+import io.balsa.client.CompactedException;
+import io.balsa.client.KeyValue;
+import io.balsa.client.ListQuery;
+import io.balsa.client.RevisionView;
+import java.util.Iterator;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** The key or prefix that {@code diff} and {@code rollback} work on. Filled by picocli. */
+final class KeySelection {
+    private static final int PAGE_SIZE = 1_000;
+
+    @Parameters(paramLabel = "KEY", arity = "0..1", description = "A single key, as an alternative to --prefix.")
+    private @Nullable String key;
+
+    @Option(names = "--prefix", paramLabel = "PREFIX", description = "All keys with this prefix. Use '' for every key.")
+    private @Nullable String prefix;
+
+    /** Throws {@link IllegalArgumentException} unless exactly one of key and prefix was given. */
+    void validate() {
+        if ((key == null) == (prefix == null)) {
+            throw new IllegalArgumentException("specify either a key or --prefix");
+        }
+    }
+
+    Differences compare(BalsaClient client, RevisionView first, RevisionView second) {
+        return new Differences(entries(client, first), entries(client, second));
+    }
+
+    private Iterator<KeyValue> entries(BalsaClient client, RevisionView view) {
+        if (key != null) {
+            return entry(client, view, key).stream().iterator();
+        }
+        return view.list(ListQuery.prefix(prefix == null ? "" : prefix).withPageSize(PAGE_SIZE))
+                .iterator();
+    }
+
+    /**
+     * The last version that {@code balsa versions} lists can be older than the history. If it was written no later than
+     * the requested revision and was still current at the oldest one, it was also current in between.
+     */
+    private static Optional<KeyValue> entry(BalsaClient client, RevisionView view, String key) {
+        try {
+            return view.get(key);
+        } catch (CompactedException compacted) {
+            return Optional.of(client.at(Math.max(0, compacted.oldest()))
+                    .get(key)
+                    .filter(oldest -> oldest.modRevision() <= view.revision())
+                    .orElseThrow(() -> compacted));
+        }
+    }
+}

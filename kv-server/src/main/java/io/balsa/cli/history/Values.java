@@ -1,0 +1,53 @@
+package io.balsa.cli.history;
+
+import io.balsa.client.KeyValue;
+import java.nio.charset.CharacterCodingException;
+import java.nio.charset.StandardCharsets;
+import java.util.HexFormat;
+import java.util.Locale;
+import org.jspecify.annotations.Nullable;
+
+/** Converts stored data to text that is safe to print on a terminal. */
+final class Values {
+    private static final int HEX_BYTES_MAX = 24;
+
+    private Values() {}
+
+    /** Returns null if the value is not valid UTF-8. */
+    static @Nullable String text(KeyValue entry) {
+        try {
+            return StandardCharsets.UTF_8.newDecoder().decode(entry.value()).toString();
+        } catch (CharacterCodingException binary) {
+            return null;
+        }
+    }
+
+    /** Describes a binary value by its size and first bytes. */
+    static String binary(KeyValue entry) {
+        int size = entry.value().remaining();
+        byte[] start = new byte[Math.min(size, HEX_BYTES_MAX)];
+        entry.value().get(start);
+        return "(binary, " + count(size, "byte") + ": " + HexFormat.of().formatHex(start)
+                + (size > start.length ? "…)" : ")");
+    }
+
+    /** Escapes control characters other than tabs, and invisible ones, which could hide a difference. */
+    static String escaped(String text) {
+        StringBuilder escaped = new StringBuilder(text.length());
+        text.codePoints().forEach(c -> {
+            if (c == '\r' || c == '\n') {
+                escaped.append(c == '\r' ? "\\r" : "\\n");
+            } else if (c != '\t' && (Character.isISOControl(c) || Character.getType(c) == Character.FORMAT)) {
+                escaped.append(String.format(Locale.ROOT, "\\u%04x", c));
+            } else {
+                escaped.appendCodePoint(c);
+            }
+        });
+        return escaped.toString();
+    }
+
+    /** For example {@code 1 key} or {@code 2 keys}. */
+    static String count(long number, String noun) {
+        return number + " " + noun + (number == 1 ? "" : "s");
+    }
+}

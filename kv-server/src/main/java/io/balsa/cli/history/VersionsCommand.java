@@ -1,0 +1,121 @@
+package io.balsa.cli.history;
+
+import com.fasterxml.jackson.core.JsonGenerator;
+import io.balsa.cli.support.ClientCommand;
+import io.balsa.cli.support.ExitCodes;
+import io.balsa.cli.support.Json;
+import io.balsa.cli.support.Table;
+import io.balsa.client.BalsaClient;
+import io.balsa.client.Key;
+import io.balsa.client.KeyValue;
+import io.balsa.client.KeyVersion;
+import io.balsa.client.VersionPage;
+import java.io.IOException;
+import java.io.PrintWriter;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code balsa versions}. */
+@Command(
+        name = "versions",
+        mixinStandardHelpOptions = true,
+        description = {
+            "List the writes and deletions of a key, newest first. Requires 'balsa history on'.",
+            "With --output json, prints one JSON object per line, with the complete value."
+        },
+        footerHeading = "%nExample:%n",
+        footer = {"  balsa versions config/db", "  balsa get config/db --revision 57"})
+public final class VersionsCommand extends ClientCommand {
+    private static final int PAGE_SIZE = 500;
+    private static final int VALUE_CHARS_MAX = 80;
+
+    @Parameters(paramLabel = "KEY", description = "Key whose versions are listed.")
+    private String key = "";
+
+    @Option(names = "--limit", paramLabel = "N", description = "Maximum number of versions to list. Default: no limit")
+    private long limit = Long.MAX_VALUE;
+
+    /** Set by the first version, which has the longest revision, so that all pages are aligned. */
+    private @Nullable String rowFormat;
+
+    @Override
+    protected int call(BalsaClient client) throws IOException {
+        if (limit < 1) {
+            throw new IllegalArgumentException("--limit must be at least 1");
+        }
+        long left = limit;
+        KeyVersion last = null;
+        VersionPage page = null;
+        do {
+            page = client.history()
+                    .versionsPage(Key.of(key), (int) Math.min(left, PAGE_SIZE), page == null ? null : page.cursor());
+            for (KeyVersion version : page.items()) {
+                print(version);
+                last = version;
+                left--;
+            }
+        } while (page.more() && left > 0 && !line().getOut().checkError());
+        if (last == null) {
+            line().getErr()
+                    .println("balsa: no such key since revision " + page.oldest() + ": " + ExitCodes.oneLine(key));
+            return ExitCodes.NOT_FOUND;
+        }
+        if (!page.more() && !json()) {
+            explainStart(last, page.oldest());
+        }
+        return ExitCodes.OK;
+    }
+
+    private void explainStart(KeyVersion last, long oldest) {
+        KeyValue entry = last.entry();
+        if (entry != null && last.revision() < oldest) {
+            line().getOut()
+                    .println("The history starts at revision " + oldest + ". To read the last version listed, use"
+                            + " --revision " + oldest + ".");
+        } else if (entry == null || entry.version() > 1) {
+            line().getOut().println("The history starts at revision " + oldest + ". Older versions are not available.");
+        }
+    }
+
+    private void print(KeyVersion version) throws IOException {
+        PrintWriter out = line().getOut();
+        if (json()) {
+            Json.line(out, json -> write(json, version));
+            return;
+        }
+        if (rowFormat == null) {
+            rowFormat = "%-"
+                    + Math.max(
+                            "REVISION".length(),
+                            Long.toString(version.revision()).length()) + "s  %-7s  %-7s  %s";
+            out.println(rowFormat.formatted("REVISION", "CHANGE", "VERSION", "VALUE"));
+        }
+        KeyValue entry = version.entry();
+        if (entry == null) {
+            out.println(rowFormat
+                    .formatted(version.revision(), version.expired() ? "expired" : "delete", "", "")
+                    .stripTrailing());
+        } else {
+            String text = Values.text(entry);
+            String value = text == null ? Values.binary(entry) : Table.cell(text, VALUE_CHARS_MAX);
+            String lease = entry.lease() == 0 ? "" : "  (lease " + entry.lease() + ")";
+            out.println(rowFormat.formatted(version.revision(), "put", entry.version(), value + lease));
+        }
+    }
+
+    private void write(JsonGenerator json, KeyVersion version) throws IOException {
+        KeyValue entry = version.entry();
+        json.writeStringField("type", entry == null ? "delete" : "put");
+        json.writeNumberField("revision", version.revision());
+        if (entry == null) {
+            json.writeStringField("key", key);
+        } else {
+            Json.keyValue(json, entry, true);
+        }
+        if (version.expired()) {
+            json.writeBooleanField("expired", true);
+        }
+    }
+}

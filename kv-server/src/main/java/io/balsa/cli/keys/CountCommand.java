@@ -1,0 +1,48 @@
+package io.balsa.cli.keys;
+
+import io.balsa.cli.support.ClientCommand;
+import io.balsa.cli.support.ExitCodes;
+import io.balsa.cli.support.RevisionOption;
+import io.balsa.client.BalsaClient;
+import io.balsa.client.KeyCount;
+import io.balsa.client.ListQuery;
+import io.balsa.client.RevisionView;
+import java.io.IOException;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** {@code balsa count}. */
+@Command(
+        name = "count",
+        mixinStandardHelpOptions = true,
+        description = "Print the number of keys.",
+        footerHeading = "%nExample:%n",
+        footer = {"  balsa count --prefix sessions/", "  balsa count --prefix sessions/ --revision 57"})
+public final class CountCommand extends ClientCommand {
+    private static final int PAGE_SIZE = 1_000;
+
+    @Option(names = "--prefix", paramLabel = "PREFIX", description = "Count only keys with this prefix.")
+    private String prefix = "";
+
+    @Mixin
+    private final RevisionOption revision = new RevisionOption();
+
+    @Override
+    protected int call(BalsaClient client) throws IOException {
+        long keys = count(client);
+        print(Long.toString(keys), json -> json.writeNumberField("count", keys));
+        return ExitCodes.OK;
+    }
+
+    /** One request counts only up to a limit. Beyond it, the keys are listed. */
+    private long count(BalsaClient client) {
+        ListQuery query = ListQuery.prefix(prefix).withoutValues().withPageSize(PAGE_SIZE);
+        RevisionView view = revision.view(client);
+        KeyCount count = view == null ? client.count(query) : view.count(query);
+        if (!count.capped()) {
+            return count.keys();
+        }
+        return (view == null ? client.list(query) : view.list(query)).count();
+    }
+}

@@ -1,0 +1,72 @@
+package io.balsa.cli.keys;
+
+import io.balsa.cli.support.ExitCodes;
+import io.balsa.cli.support.Json;
+import io.balsa.cli.support.Table;
+import io.balsa.client.BalsaClient;
+import io.balsa.client.Key;
+import io.balsa.client.KeyValue;
+import io.balsa.client.ListQuery;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.util.Iterator;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/** {@code balsa del --dry-run}: prints the keys that would be deleted, and returns the exit code of the real command. */
+record DeletePreview(BalsaClient client, PrintWriter out, PrintWriter err, boolean json) {
+    /** The servers' {@code deletedKeys} limit. */
+    static final int KEYS_MAX = 10_000;
+
+    private static final int PAGE_SIZE = 1_000;
+
+    int prefix(Key prefix) throws IOException {
+        Iterator<KeyValue> keys = client.list(
+                        ListQuery.prefix(prefix).withoutValues().withPageSize(PAGE_SIZE))
+                .iterator();
+        long count = 0;
+        for (; keys.hasNext(); count++) {
+            print(keys.next());
+        }
+        if (count > KEYS_MAX) {
+            err.println("balsa: the delete would be rejected: " + count + " keys match, and the limit is " + KEYS_MAX
+                    + "; use longer prefixes");
+            return ExitCodes.NOT_APPLIED;
+        }
+        printTotal(count);
+        return ExitCodes.OK;
+    }
+
+    int key(Key key, @Nullable Long expectedRevision) throws IOException {
+        Optional<KeyValue> found = client.get(key);
+        long revision = found.map(KeyValue::modRevision).orElse(0L);
+        if (expectedRevision != null && expectedRevision != revision) {
+            err.println("balsa: the condition would fail: "
+                    + (found.isEmpty() ? "the key does not exist" : "the key's modRevision is " + revision));
+            return ExitCodes.CONDITION_FAILED;
+        }
+        if (found.isEmpty()) {
+            err.println("balsa: no such key: " + ExitCodes.oneLine(key.toString()));
+            return ExitCodes.NOT_FOUND;
+        }
+        print(found.get());
+        printTotal(1);
+        return ExitCodes.OK;
+    }
+
+    private void print(KeyValue entry) throws IOException {
+        if (json) {
+            Json.line(out, fields -> Json.keyValue(fields, entry, false));
+        } else {
+            out.println(Table.cell(entry.key().toString(), Integer.MAX_VALUE));
+        }
+    }
+
+    private void printTotal(long count) throws IOException {
+        if (json) {
+            Json.line(out, fields -> fields.writeNumberField("wouldDelete", count));
+        } else {
+            out.println("would delete " + count);
+        }
+    }
+}

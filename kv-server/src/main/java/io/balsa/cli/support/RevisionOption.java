@@ -1,0 +1,22 @@
+package io.balsa.cli.support;
+
+import io.balsa.client.BalsaClient;
+import io.balsa.client.RevisionView;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+
+/** The {@code --revision} option of the commands that read keys. Filled by picocli. */
+public final class RevisionOption {
+    @Option(
+            names = "--revision",
+            paramLabel = "N|now",
+            converter = Revision.Converter.class,
+            description = "Read the state at revision N, or at the revision that is current when the command starts."
+                    + " Requires 'balsa history on'.")
+    private @Nullable Revision revision;
+
+    /** Returns null if the option was not given. */
+    public @Nullable RevisionView view(BalsaClient client) {
+        return revision == null ? null : revision.view(client);
+    }
+}

@@ -1,0 +1,66 @@
+package io.balsa.cli.history;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.balsa.cli.history.LineDiff.Line;
+import java.util.List;
+import java.util.Random;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+/** A diff contains both texts, and abridging it hides only unchanged lines. */
+final class LineDiffTest {
+    private static List<String> without(char mark, List<Line> lines) {
+        return lines.stream()
+                .filter(line -> line.mark() != mark)
+                .map(Line::text)
+                .toList();
+    }
+
+    private static List<Line> changes(List<Line> lines) {
+        return lines.stream()
+                .filter(line -> line.mark() == '+' || line.mark() == '-')
+                .toList();
+    }
+
+    private static void check(List<String> before, List<String> after) {
+        List<Line> lines = LineDiff.compare(before, after);
+        assertThat(without('+', lines)).isEqualTo(before);
+        assertThat(without('-', lines)).isEqualTo(after);
+        List<Line> abridged = LineDiff.abridge(lines);
+        assertThat(changes(abridged)).isEqualTo(changes(lines));
+        assertThat(abridged.stream()
+                        .mapToInt(line -> line.mark() == '@'
+                                ? Integer.parseInt(line.text().replaceAll("\\D", ""))
+                                : 1)
+                        .sum())
+                .isEqualTo(lines.size());
+    }
+
+    @Test
+    void randomTexts() {
+        Random random = new Random(1);
+        for (int i = 0; i < 1_000; i++) {
+            check(
+                    random.ints(random.nextInt(16), 0, 2)
+                            .mapToObj(Integer::toString)
+                            .toList(),
+                    random.ints(random.nextInt(16), 0, 2)
+                            .mapToObj(Integer::toString)
+                            .toList());
+        }
+    }
+
+    @Test
+    void commonLinesBetweenChangesAreKept() {
+        assertThat(changes(LineDiff.compare(List.of("a", "b", "c"), List.of("b", "c", "d"))))
+                .containsExactly(new Line('-', "a"), new Line('+', "d"));
+    }
+
+    @Test
+    void hugeTextsNeedNoQuadraticTable() {
+        check(
+                IntStream.range(0, 100_000).mapToObj(i -> "a" + i).toList(),
+                IntStream.range(0, 100_000).mapToObj(i -> "b" + i).toList());
+    }
+}
