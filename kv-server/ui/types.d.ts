@@ -103,6 +103,17 @@ interface KeyPage {
   revision: number;
 }
 
+type KeyVersion =
+  | ({ type: 'put'; revision: number; leaseEnded?: true } & KeyValue)
+  | { type: 'delete'; revision: number; key: string; expired?: true };
+
+interface VersionPage {
+  items: KeyVersion[];
+  more: boolean;
+  cursor?: string;
+  oldest: number;
+}
+
 interface Place {
   lease: number;
   value: string;

@@ -6,6 +6,7 @@ import { browser, fitsItsWidth, isAccessible, open } from './browser.js';
 import { ask, cluster, put, roles, until, urlOf, valueOf } from './cluster.js';
 import { checkFailedPreVote } from './failed-pre-vote.js';
 import { checkUnsavedEdits } from './unsaved-edits.js';
+import { checkVersions } from './versions.js';
 
 /** The view of keys looks at its server as often. */
 const KEYS_EVERY_MILLIS = 5_000;
@@ -103,6 +104,8 @@ test('keys are browsed, changed through any server, and watched', async () => {
   await page.getByText('This key does not exist.').waitFor();
   await close();
 });
+
+test('the versions of a key are compared and restored', () => checkVersions(follower));
 
 test('a page that nobody looks at costs its server nothing', async () => {
   const { page, close } = await open(`${urlOf(follower)}/ui/#keys?prefix=rest/`);

@@ -81,7 +81,7 @@ export async function get(path, parameters = {}) {
  * @param {'PUT' | 'DELETE'} method
  * @param {Parameters} parameters
  * @param {Record<string, string>} headers
- * @param {string} [body]
+ * @param {BodyInit} [body]
  * @returns {Promise<any>}
  */
 export async function write(method, parameters, headers, body) {

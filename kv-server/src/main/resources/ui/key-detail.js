@@ -4,6 +4,7 @@ import { Refused, Silent } from './api.js';
 import { el, fill } from './dom.js';
 import { bytes, line, number } from './format.js';
 import { keyEditor } from './key-editor.js';
+import { KeyVersions } from './key-versions.js';
 import { may } from './rights.js';
 import { forgetEdits } from './unsaved.js';
 import { showValue, sizeOf, whyNotEdited } from './value.js';
@@ -20,8 +21,9 @@ export function keyDetail(key, access, close) {
   /** @type {ReturnType<typeof keyEditor> | null} */
   let editor = null;
   const content = el('div');
+  const versions = new KeyVersions(key, may(access, 'write', key), refresh);
   const title = el('h2', { tabindex: -1 }, line(key));
-  const node = el('section', { class: 'detail-pane', 'aria-label': 'Key' }, el('button', { type: 'button', class: 'quiet close', onclick: close }, 'Close ', el('kbd', {}, 'Esc')), title, content);
+  const node = el('section', { class: 'detail-pane', 'aria-label': 'Key' }, el('button', { type: 'button', class: 'quiet close', onclick: close }, 'Close ', el('kbd', {}, 'Esc')), title, content, versions.node);
 
   /** Reads it again; an editor that is open stays. */
   async function refresh() {
@@ -33,6 +35,7 @@ export function keyDetail(key, access, close) {
         item = now.item;
         show(now.isStale);
       }
+      versions.refresh(now.item?.modRevision ?? 0);
     } catch (failure) {
       if (!(failure instanceof Refused || failure instanceof Silent)) {
         throw failure;
@@ -70,10 +73,12 @@ export function keyDetail(key, access, close) {
     editor = keyEditor(key, item ?? null, () => {
       forgetEdits();
       editor = null;
+      versions.node.hidden = false;
       item = undefined;
       void refresh().then(() => title.focus());
     });
     fill(content, editor.node);
+    versions.node.hidden = true;
     editor.focus();
   }
 

@@ -62,9 +62,14 @@ export function showValue(into, item) {
   fill(into, shown, rest > 0 && all);
 }
 
-/** @param {KeyValue} item */
-function dump(item) {
-  const all = Uint8Array.from(atob(item.value), (character) => character.charCodeAt(0));
+/** @param {KeyValue} item with a base64-encoded value */
+export function bytesOf(item) {
+  return Uint8Array.from(atob(item.value), (character) => character.charCodeAt(0));
+}
+
+/** @param {KeyValue} item with a base64-encoded value */
+export function dump(item) {
+  const all = bytesOf(item);
   const lines = [];
   for (let at = 0; at < Math.min(all.length, SHOWN_BYTES_MAX); at += BYTES_A_LINE) {
     const part = [...all.slice(at, at + BYTES_A_LINE)];

@@ -1,6 +1,7 @@
 /** Changes of one key that never take place over somebody else's: each says at which revision it has seen the key. */
 
 import { Refused, Silent, get, write } from './api.js';
+import { bytesOf } from './value.js';
 
 /**
  * @typedef {{ is: 'done' }
@@ -36,6 +37,17 @@ export async function read(key, stale = false) {
  */
 export function put(key, seen, value) {
   return attempt(key, seen, value, () => write('PUT', { key, lease: seen?.lease }, condition(seen), value));
+}
+
+/**
+ * Writes an earlier version again if the key is still as it was. The server rejects the write if that version's lease has ended.
+ *
+ * @param {KeyValue | null} seen null: the key did not exist
+ * @param {KeyValue} version
+ */
+export function restore(seen, version) {
+  const body = version.encoding === 'base64' ? bytesOf(version) : version.value;
+  return attempt(version.key, seen, version.value, () => write('PUT', { key: version.key, lease: version.lease }, condition(seen), body));
 }
 
 /** @param {KeyValue} seen */

@@ -1,0 +1,109 @@
+/** One version of a key: what it changed, and a button that restores it. */
+
+import { diff } from './diff.js';
+import { el, fill, text } from './dom.js';
+import { number } from './format.js';
+import { preview, showValue } from './value.js';
+import { restore } from './writing.js';
+
+/**
+ * @typedef {object} Context
+ * @property {KeyVersion} version
+ * @property {KeyVersion | undefined} older the version before it, if loaded
+ * @property {KeyValue | null} current null: the key does not exist now
+ */
+
+/**
+ * @param {Context} initial
+ * @param {boolean} mayWrite
+ * @param {(message: Node) => void} finished called after an attempt to restore
+ */
+export function versionRow(initial, mayWrite, finished) {
+  let context = initial;
+  let isConfirming = false;
+  const { version } = initial;
+  const tag = el('span', { class: 'note' });
+  const what = version.type === 'put' ? el('span', { class: 'preview' }, preview(version)) : el('span', { class: 'note' }, version.expired ? 'expired' : 'deleted');
+  const body = el('div', { class: 'version' });
+  const summary = el('summary', {}, `Revision ${number(version.revision)} `, tag, ' ', what);
+  const details = el('details', { ontoggle: render }, summary, body);
+
+  /** The diff is computed only for an open row. */
+  function render() {
+    isConfirming = false;
+    fill(body, ...(details.open ? [...change(context), actions()] : []));
+  }
+
+  function actions() {
+    if (version.type !== 'put' || version.revision === context.current?.modRevision || !mayWrite) {
+      return null;
+    }
+    return el('div', { class: 'actions' }, version.leaseEnded
+      ? el('span', { class: 'note' }, `This version cannot be restored, because its lease ${version.lease} has ended.`)
+      : el('button', { type: 'button', onclick: () => confirm(version) }, 'Restore this version'));
+  }
+
+  /** @param {KeyValue} target */
+  function confirm(target) {
+    isConfirming = true;
+    const seen = context.current; // The write is conditional on the value that this diff shows.
+    const sure = el('button', { type: 'button', class: 'main', onclick: async () => {
+      sure.disabled = true;
+      const result = await restore(seen, target);
+      details.open = false;
+      finished(report(result, target));
+    } }, 'Confirm restore');
+    const cancel = el('button', { type: 'button', onclick: () => {
+      render();
+      summary.focus();
+    } }, 'Cancel');
+    const expiry = target.lease ? `The key will expire with lease ${target.lease}.` : seen?.lease ? 'The key will no longer expire.' : null;
+    fill(
+      body,
+      el('p', { class: 'note' }, seen ? `Restoring changes the current value (revision ${number(seen.modRevision)}) as follows:` : 'Restoring creates the key with this value:'),
+      diff(seen, target),
+      expiry && el('p', { class: 'note' }, expiry),
+      el('div', { class: 'actions' }, sure, cancel),
+    );
+    sure.focus();
+  }
+
+  return {
+    node: el('li', {}, details),
+    /** @param {Context} next */
+    update(next) {
+      const isDifferent = next.older?.revision !== context.older?.revision || next.current?.modRevision !== context.current?.modRevision;
+      context = next;
+      text(tag, version.revision === next.current?.modRevision ? 'current' : '');
+      if (isDifferent && !isConfirming) {
+        render();
+      }
+    },
+  };
+}
+
+/** @param {Context} context */
+function change({ version, older }) {
+  const before = older?.type === 'put' ? older : null;
+  if (version.type === 'delete') {
+    return [el('p', { class: 'note' }, version.expired ? 'The key was deleted because its lease expired.' : 'The key was deleted.'), before && diff(before, null)];
+  }
+  if (before) {
+    return [el('p', { class: 'note' }, `Changes since revision ${number(before.modRevision)}:`), diff(before, version)];
+  }
+  const value = el('div');
+  showValue(value, version);
+  return [el('p', { class: 'note' }, version.version === 1 ? 'The key was created with this value:' : 'The value at this revision:'), value];
+}
+
+/**
+ * @param {import('./writing.js').Result} result
+ * @param {KeyValue} target
+ */
+function report(result, target) {
+  if (result.is === 'done') {
+    return el('p', { class: 'note', role: 'status' }, `Restored the value of revision ${number(target.modRevision)} as a new version.`);
+  }
+  const why = result.is === 'overtaken' ? 'another client changed the key. Review it and try again' : result.why;
+  return el('p', { class: 'notice', role: 'alert' }, el('strong', {}, result.is === 'unknown' ? 'The version may or may not have been restored: ' : 'Not restored: '), `${why}.`);
+}
