@@ -32,6 +32,7 @@
   <modules>
     <module>kv-client</module>
     <module>kv-client/telemetry</module>
+    <module>kv-server/etcd-proto</module>
     <module>kv-server</module>
     <module>kv-server/embedded</module>
     <module>kv-server/junit</module>
@@ -61,6 +62,8 @@
     <spring-boot.version>4.2.0</spring-boot.version>
     <slf4j.version>2.0.20</slf4j.version>
     <logback.version>1.6.6</logback.version>
+    <protobuf.version>4.36.2</protobuf.version>
+    <gson.version>2.13.2</gson.version>
     <picocli.version>4.7.7</picocli.version>
     <jspecify.version>1.0.1</jspecify.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
@@ -74,6 +77,7 @@
     <awaitility.version>4.3.0</awaitility.version>
     <archunit.version>1.5.0</archunit.version>
     <json-schema-validator.version>1.5.9</json-schema-validator.version>
+    <grpc.version>1.84.1</grpc.version>
     <jazzer.version>0.30.0</jazzer.version>
 
     <errorprone.version>2.42.0</errorprone.version>
@@ -149,6 +153,26 @@
         <groupId>io.balsa</groupId>
         <artifactId>kv-server</artifactId>
         <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.balsa</groupId>
+        <artifactId>balsa-etcd-proto</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>com.google.protobuf</groupId>
+        <artifactId>protobuf-java</artifactId>
+        <version>${protobuf.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>com.google.protobuf</groupId>
+        <artifactId>protobuf-java-util</artifactId>
+        <version>${protobuf.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>com.google.code.gson</groupId>
+        <artifactId>gson</artifactId>
+        <version>${gson.version}</version>
       </dependency>
       <dependency>
         <groupId>org.lmdbjava</groupId>

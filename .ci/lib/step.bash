@@ -96,7 +96,7 @@ need_dashboard_tools() {
 
 # need_build MODULE OUTPUT [SOURCE...]: builds the module if its output is missing or older than a source file.
 need_build() {
-  [[ ! -e $2 || -n $(find pom.xml kv-{client,server}/{pom.xml,src/main} "${@:3}" -type f -newer "$2" -print -quit) ]] || return 0
+  [[ ! -e $2 || -n $(find pom.xml kv-{client,server,server/etcd-proto}/{pom.xml,src/main} "${@:3}" -type f -newer "$2" -print -quit) ]] || return 0
   echo "building $1"
   mvn -B -q -DskipTests -Dspotless.check.skip -pl "$1" -am package || fail "cannot build $1"
   touch -c "$2"

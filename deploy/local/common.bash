@@ -58,5 +58,5 @@ build_jar() {
 # Whether any source is newer than the jar.
 jar_is_stale() {
   [[ -n $(find "$ROOT/pom.xml" "$ROOT"/kv-{client,server}/pom.xml "$ROOT"/kv-{client,server}/src/main "$ROOT/kv-server/src/build" \
-    -newer "$JAR" -type f -print) ]]
+    "$ROOT"/kv-server/etcd-proto/{pom.xml,src} -newer "$JAR" -type f -print) ]]
 }

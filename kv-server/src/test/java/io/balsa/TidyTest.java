@@ -225,6 +225,33 @@ class TidyTest {
     }
 
     @Test
+    void onlyTheWiringDependsOnTheEtcdPort() {
+        noClasses()
+                .that()
+                .resideOutsideOfPackage("io.balsa.etcd..")
+                .and()
+                .haveNameNotMatching("io\\.balsa\\.server\\.EtcdListener(\\$.*)?")
+                .should()
+                .dependOnClassesThat()
+                .resideInAnyPackage("io.balsa.etcd..", "com.google.protobuf..")
+                .check(CLASSES);
+        noClasses()
+                .that()
+                .resideInAPackage("io.balsa.etcd..")
+                .and()
+                .haveNameNotMatching(".*\\.VertxHttp")
+                .should()
+                .dependOnClassesThat()
+                .resideInAnyPackage(
+                        "io.vertx..impl..",
+                        "io.vertx..internal..",
+                        "io.balsa.storage..",
+                        "io.balsa.transport..",
+                        "io.balsa.cli..")
+                .check(CLASSES);
+    }
+
+    @Test
     void librariesStayAtTheirEdge() {
         onlyIn("io.balsa.storage..", "org.lmdbjava..");
         onlyIn("io.balsa.metrics..", "io.micrometer..", "io.prometheus..");
@@ -242,6 +269,7 @@ class TidyTest {
                         "io.balsa.server..",
                         "io.balsa.client..",
                         "io.balsa.http..",
+                        "io.balsa.etcd..",
                         "io.balsa.transport..",
                         "io.balsa.tls..")
                 .should()

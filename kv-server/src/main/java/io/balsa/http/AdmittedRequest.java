@@ -1,7 +1,7 @@
 package io.balsa.http;
 
 /** One request's share of the server's {@link Admission} and of its client's limits. Methods that add to it throw {@link Refused}. */
-final class AdmittedRequest {
+public final class AdmittedRequest {
     private final Admission admission;
     private final ClientLimiter client;
     private int requests;
@@ -13,7 +13,7 @@ final class AdmittedRequest {
         this.client = client;
     }
 
-    void enter(long bodyBytes) {
+    public void enter(long bodyBytes) {
         client.begins();
         client.transfers(bodyBytes);
         admission.enter(bodyBytes);
@@ -21,7 +21,7 @@ final class AdmittedRequest {
         bytes = bodyBytes;
     }
 
-    void addBytes(long more) {
+    public void addBytes(long more) {
         admission.grow(more);
         client.transfers(more);
         bytes += more;
@@ -39,7 +39,7 @@ final class AdmittedRequest {
         client.hasMore(more);
     }
 
-    void leave() {
+    public void leave() {
         if (renewals > 0) {
             admission.leaveRenewals(renewals);
             renewals = 0;

@@ -71,6 +71,26 @@ public final class HttpServer {
         return memory;
     }
 
+    public HttpConfig config() {
+        return config;
+    }
+
+    /**
+     * Counts a connection to another port against this server's limits.
+     *
+     * @param remote the client's address
+     * @return its budget, or null if the server or this client already has too many connections
+     */
+    public @Nullable ClientBudget admit(java.net.SocketAddress remote) {
+        ClientLimiter client = clients.joins(remote);
+        ClientBudget budget = new ClientBudget(this, client);
+        if (connections.incrementAndGet() > config.connectionsMax() || client == ClientLimiter.REFUSED) {
+            budget.close();
+            return null;
+        }
+        return budget;
+    }
+
     /** For one more event loop. */
     Routes routes(Context context) {
         Routes routes = new Routes(config, metrics, new Routes.Loop() {

@@ -18,7 +18,7 @@ public final class Refused extends RuntimeException {
         this.late = late;
     }
 
-    boolean isLate() {
+    public boolean isLate() {
         return late;
     }
 

@@ -13,7 +13,7 @@ import java.util.concurrent.atomic.AtomicLong;
  */
 public final class ResponseMemory {
     /** Smaller bodies are served whatever other clients do, and counted only if their own client falls behind. */
-    static final int LARGE_BYTES = 32 << 10;
+    public static final int LARGE_BYTES = 32 << 10;
 
     /** Smaller results are bounded well enough by the number of requests in flight. */
     private static final int UNCOUNTED_RESULT_BYTES = 512;
@@ -38,7 +38,7 @@ public final class ResponseMemory {
     }
 
     /** Counts a result until the returned task starts {@code encode}. */
-    Runnable queued(Runnable encode, long bytes) {
+    public Runnable queued(Runnable encode, long bytes) {
         if (bytes < UNCOUNTED_RESULT_BYTES) {
             return encode;
         }
@@ -53,17 +53,23 @@ public final class ResponseMemory {
         return queued.get();
     }
 
-    /** @param mayRetry whether the client can simply ask again; such responses leave a quarter of the budget to the others */
-    boolean tryAddUnsent(int bytes, boolean mayRetry) {
+    /**
+     * Counts a response if it fits.
+     *
+     * @param bytes its size
+     * @param mayRetry whether the client can simply ask again; such responses leave a quarter of the budget to the others
+     * @return false, having counted nothing, if it does not fit
+     */
+    public boolean tryAddUnsent(int bytes, boolean mayRetry) {
         return tryAdd(unsent, bytes, mayRetry ? unsentBytesMax / 4 * 3 : unsentBytesMax);
     }
 
     /** Counts responses that already exist, even beyond the budget; a negative amount releases them. */
-    void addUnsent(long bytes) {
+    public void addUnsent(long bytes) {
         unsent.addAndGet(bytes);
     }
 
-    boolean isExhausted() {
+    public boolean isExhausted() {
         return unsent.get() > unsentBytesMax;
     }
 
@@ -76,7 +82,7 @@ public final class ResponseMemory {
     }
 
     /** Whether clients that have stopped reading should be disconnected early. */
-    boolean isScarce() {
+    public boolean isScarce() {
         return unsent.get() > unsentBytesMax / 2;
     }
 

@@ -273,6 +273,9 @@ public final class ServerCommand implements Callable<Integer> {
     private int snapshotMibPerSecond;
 
     @Mixin
+    private EtcdOptions etcd = new EtcdOptions();
+
+    @Mixin
     private TlsOptions tls = new TlsOptions();
 
     @Mixin
@@ -374,7 +377,8 @@ public final class ServerCommand implements Callable<Integer> {
                             httpAddress,
                             httpUrl,
                             raftAddress,
-                            advertised(told.getOrDefault(self, raftAddress), raftAddress)),
+                            advertised(told.getOrDefault(self, raftAddress), raftAddress),
+                            etcd.config()),
                     tls.config(),
                     perClient.limits(),
                     new ServerConfig.Access(auth, operatorToken),

@@ -65,6 +65,16 @@ public final class Metrics implements AutoCloseable {
         http.held(connections, inFlight, bytes);
     }
 
+    /** Registers the number of open calls on the etcd port. Once. */
+    public void etcdCalls(IntSupplier open) {
+        meters.gauge(
+                "balsa.etcd.calls",
+                "Open calls on the etcd port, including streams",
+                null,
+                open::getAsInt,
+                Integer::doubleValue);
+    }
+
     /** Registers the size of the large responses that clients have not read yet. Once. */
     public void unsentResponses(LongSupplier bytes) {
         meters.gauge(

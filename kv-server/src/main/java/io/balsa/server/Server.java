@@ -105,6 +105,7 @@ public final class Server implements AutoCloseable {
     private final TransportRemoteServers.Asked asked = new TransportRemoteServers.Asked();
     private final HttpServer http;
     private final AuditLog audit;
+    private final EtcdListener etcd;
     private @Nullable Thread closing;
 
     /** @param opened takes what is to be closed, also when this fails half way */
@@ -159,6 +160,7 @@ public final class Server implements AutoCloseable {
         if (https != null) {
             http.speaks(https);
         }
+        etcd = new EtcdListener(config, listeners.etcd());
         ExposureCheck exposure = new ExposureCheck(config);
         exposure.warn(config);
         measure(storesSetAside, exposure);
@@ -212,7 +214,7 @@ public final class Server implements AutoCloseable {
 
     /** What other servers ask beside Raft's messages. On a thread that may wait. */
     private byte[] answer(byte[] question) {
-        byte[] answer = asked.answer(api, question);
+        byte[] answer = asked.answer(api, etcd.url(), question);
         return answer == null ? TransportJournals.answer(leadership.journal(), question) : answer;
     }
 
@@ -279,8 +281,9 @@ public final class Server implements AutoCloseable {
         moves.recordOwnAddress(config.id());
         http.servesWritesOn(transport.context());
         int httpPort = await(http.start(vertx, EVENT_LOOPS), START_SECONDS_MAX);
+        opened.closeLater(() -> await(Future.join(http.stop(), etcd.stop()), STOP_SECONDS_MAX));
+        await(etcd.start(vertx, EVENT_LOOPS, api, http, encryption.http(), audit, transport), START_SECONDS_MAX);
         listeners.close();
-        opened.closeLater(() -> await(http.stop(), STOP_SECONDS_MAX));
         vertx.setPeriodic(AddressUpdater.INTERVAL_MILLIS, timer -> moves.record());
         manageTokens();
         vertx.setPeriodic(WATCHES_RELAX_MILLIS, timer -> watches.relax());
@@ -317,6 +320,11 @@ public final class Server implements AutoCloseable {
         List<Executor> loops = new ArrayList<>(List.of(peers.transport().thread()));
         ((VertxInternal) vertx).nettyEventLoopGroup().forEach(loops::add);
         return loops;
+    }
+
+    /** Returns the advertised URL of the etcd port, or an empty string if it is off. */
+    public String etcdUrl() {
+        return etcd.url();
     }
 
     /** The port that clients are served on. */
@@ -380,6 +388,7 @@ public final class Server implements AutoCloseable {
         store.abandon();
         try {
             http.abort();
+            etcd.abort();
             var unused = peers.transport().close();
         } catch (RejectedExecutionException closed) {
             // The event loops have ended, and their connections with them.

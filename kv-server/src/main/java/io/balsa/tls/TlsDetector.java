@@ -4,6 +4,7 @@ import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.util.concurrent.Future;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -13,11 +14,13 @@ final class TlsDetector extends ChannelInboundHandlerAdapter {
     static final int HANDSHAKE = 22;
 
     private final TlsPort port;
+    private final List<String> protocols;
     private final Runnable refusePlain;
     private final long sinceNanos = System.nanoTime();
     private @Nullable Future<?> patience;
 
-    TlsDetector(TlsPort port, Runnable refusePlain) {
+    TlsDetector(TlsPort port, List<String> protocols, Runnable refusePlain) {
+        this.protocols = protocols;
         this.port = port;
         this.refusePlain = refusePlain;
     }
@@ -48,7 +51,8 @@ final class TlsDetector extends ChannelInboundHandlerAdapter {
         ByteBuf bytes = (ByteBuf) message;
         if (bytes.getByte(bytes.readerIndex()) == HANDSHAKE) {
             long waitedMillis = port.isOptional() ? 0 : TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - sinceNanos);
-            context.pipeline().replace(this, TlsPort.HANDLER, port.accepting(context.channel(), waitedMillis));
+            context.pipeline()
+                    .replace(this, TlsPort.HANDLER, port.accepting(context.channel(), protocols, waitedMillis));
         } else {
             context.pipeline().remove(this);
             port.plain();

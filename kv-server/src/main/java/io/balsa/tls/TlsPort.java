@@ -9,11 +9,13 @@ import java.net.InetSocketAddress;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
 import javax.net.ssl.SSLEngine;
+import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLPeerUnverifiedException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
@@ -60,7 +62,18 @@ public final class TlsPort implements AutoCloseable {
      * @param refusePlain called when it speaks plain text and must not, before what it sends is passed on all the same
      */
     public void accept(Channel channel, Runnable refusePlain) {
-        channel.pipeline().addFirst(HANDLER, new TlsDetector(this, refusePlain));
+        accept(channel, List.of(), refusePlain);
+    }
+
+    /**
+     * Like {@link #accept(Channel, Runnable)}, with application protocol negotiation (ALPN).
+     *
+     * @param channel the accepted connection
+     * @param protocols the protocols to offer, most preferred first
+     * @param refusePlain called if the client speaks plaintext although TLS is required
+     */
+    public void accept(Channel channel, List<String> protocols, Runnable refusePlain) {
+        channel.pipeline().addFirst(HANDLER, new TlsDetector(this, protocols, refusePlain));
     }
 
     /**
@@ -84,9 +97,14 @@ public final class TlsPort implements AutoCloseable {
     }
 
     /** Takes the place of {@link TlsDetector}, which has waited for so long. */
-    SslHandler accepting(Channel channel, long waitedMillis) {
+    SslHandler accepting(Channel channel, List<String> protocols, long waitedMillis) {
         SslHandler handler =
                 handler(renewal.newest().server(), channel, Math.max(1, HANDSHAKE_MILLIS_MAX - waitedMillis));
+        if (!protocols.isEmpty()) {
+            SSLParameters parameters = handler.engine().getSSLParameters();
+            parameters.setApplicationProtocols(protocols.toArray(String[]::new));
+            handler.engine().setSSLParameters(parameters);
+        }
         // Asked for now: a connection that is closed does not tell.
         InetSocketAddress peer = channel.remoteAddress() instanceof InetSocketAddress address ? address : NOBODY;
         handler.handshakeFuture().addListener(shaken -> {

@@ -86,7 +86,8 @@ final class SettingsTableTest {
             case "--join", "--auth", "--tls-client-auth", "--tls-optional", "--read-leases" -> "true";
             case "--data-dir", "--audit-log", "--operator-token" -> file(setting.substring(2));
             case "--http", "--raft", "--advertise-raft" -> "127.0.0.1:" + Ports.free();
-            case "--advertise-http" -> "http://127.0.0.1:" + Ports.free();
+            case "--etcd-port" -> Integer.toString(Ports.free());
+            case "--advertise-http", "--advertise-etcd" -> "http://127.0.0.1:" + Ports.free();
             case "--tls-cert", "--raft-tls-cert" -> file("copy/other.crt");
             case "--tls-key", "--raft-tls-key" -> file("copy/other.key");
             case "--tls-ca", "--raft-tls-ca" -> file("copy/ca.crt");
@@ -184,7 +185,11 @@ final class SettingsTableTest {
     private void assertCell(LocalNode node, String setting, State state, String effect) throws Exception {
         List<String> base = setting.contains("tls")
                 ? tlsOptions()
-                : setting.equals("--operator-token") ? List.of("--auth") : List.of();
+                : switch (setting) {
+                    case "--operator-token" -> List.of("--auth");
+                    case "--advertise-etcd" -> List.of("--etcd-port=0");
+                    default -> List.of();
+                };
         List<String> changed = new ArrayList<>(base);
         changed.removeIf(option -> option.startsWith(setting + "="));
         changed.add(setting + "=" + sample(setting, node));

@@ -36,6 +36,7 @@ final class MetricsPage {
             - Each histogram has `_bucket`, `_count` and `_sum` series, and a `_max` gauge with the recent maximum.
             - Metrics for requests, failures, elections and backups may be absent until the first such event.
             - TLS metrics exist only for ports that use TLS.
+            - The `balsa_http_*` metrics include the etcd port. Its gRPC calls have the method `GRPC`, and the HTTP equivalent of their status.
             - The server also exposes Micrometer's standard `jvm_*`, `process_*` and `system_*` metrics, which depend on the JVM.
 
             """;
@@ -106,6 +107,7 @@ final class MetricsPage {
             metrics.http(() -> 0, () -> 0, () -> 0);
             metrics.httpTimer("GET", "/metrics").record(200, 0);
             metrics.unsentResponses(() -> 0);
+            metrics.etcdCalls(() -> 0);
             metrics.watches(() -> 0, () -> 0, () -> 0);
             metrics.openPorts(() -> 0);
             return metrics.scrape(null).text();

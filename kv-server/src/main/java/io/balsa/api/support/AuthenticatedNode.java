@@ -22,10 +22,10 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Changes of the membership and the leader are no commands: {@link ClusterAuthorizer#operates} asks before.
  */
-final class AuthenticatedNode extends DelegatingNode {
+public final class AuthenticatedNode extends DelegatingNode {
     private final Credential caller;
 
-    AuthenticatedNode(Node node, Credential caller) {
+    public AuthenticatedNode(Node node, Credential caller) {
         super(node);
         this.caller = caller;
     }

@@ -11,12 +11,12 @@ import io.balsa.kv.Waiter;
 import org.jspecify.annotations.Nullable;
 
 /** Estimates the heap that a result occupies until it is encoded. Results of a small, fixed size count as 0. */
-final class ResultSizes {
+public final class ResultSizes {
     private static final long OBJECT_BYTES = 160;
 
     private ResultSizes() {}
 
-    static long of(QueryResult result) {
+    public static long of(QueryResult result) {
         if (result instanceof QueryResult.One one) {
             return of(one.keyValue());
         }
@@ -44,7 +44,7 @@ final class ResultSizes {
         return result instanceof QueryResult.Lock lock && lock.holder() != null ? of(lock.holder()) : 0;
     }
 
-    static long of(Outcome outcome) {
+    public static long of(Outcome outcome) {
         if (outcome instanceof Outcome.Written written) {
             return of(written.previous());
         }

@@ -26,12 +26,40 @@ final class AddressCheck {
         HostAndPort raft = config.addresses().raft();
         checkPort("--http", "clients", http);
         checkPort("--raft", "other servers", raft);
-        boolean sameHost =
-                http.host().equals(raft.host()) || Listeners.isEveryAddress(http) || Listeners.isEveryAddress(raft);
-        if (sameHost && http.port() == raft.port() && http.port() != 0) {
+        if (collide(http, raft)) {
             report.error(PORT_TAKEN, "--raft " + raft, "--http uses the same port", "Choose two different ports.");
         }
         checkAdvertised();
+        checkEtcd();
+    }
+
+    private void checkEtcd() {
+        ServerConfig.Addresses addresses = config.addresses();
+        HostAndPort etcd = addresses.etcdAddress();
+        if (etcd == null) {
+            if (addresses.etcd().url() != null) {
+                report.ignored("--advertise-etcd", "the etcd port is off", "Set --etcd-port.");
+            }
+            return;
+        }
+        checkPort("--etcd-port", "etcd clients", etcd);
+        if (collide(etcd, addresses.http()) || collide(etcd, addresses.raft())) {
+            report.error(
+                    PORT_TAKEN,
+                    "--etcd-port " + etcd.port(),
+                    "--http or --raft uses the same port",
+                    "Choose three different ports.");
+        }
+        String url = Listeners.etcdUrl(config, etcd.port());
+        if (Listeners.isHttpsOnly(config) && url.startsWith("http://")) {
+            unreachable("--advertise-etcd", "etcd clients are sent to " + url, "The URL must begin with https://");
+        }
+    }
+
+    private static boolean collide(HostAndPort one, HostAndPort other) {
+        boolean sameHost =
+                one.host().equals(other.host()) || Listeners.isEveryAddress(one) || Listeners.isEveryAddress(other);
+        return sameHost && one.port() == other.port() && one.port() != 0;
     }
 
     private void checkPort(String option, String purpose, HostAndPort address) {

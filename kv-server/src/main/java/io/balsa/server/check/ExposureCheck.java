@@ -12,10 +12,13 @@ import org.jspecify.annotations.Nullable;
 public final class ExposureCheck {
     private final boolean http;
     private final boolean raft;
+    /** It shares its host and TLS settings with the HTTP port. */
+    private final @Nullable HostAndPort etcd;
 
     public ExposureCheck(ServerConfig config) {
         http = isOpen(config.addresses().http(), config.tls().http());
         raft = isOpen(config.addresses().raft(), config.tls().raft());
+        etcd = config.addresses().etcdAddress();
     }
 
     private static boolean isOpen(HostAndPort address, @Nullable TlsConfig tls) {
@@ -28,7 +31,8 @@ public final class ExposureCheck {
      * @param limited whether clients must say who they are
      */
     public int ports(boolean limited) {
-        return (http && !limited ? 1 : 0) + (raft ? 1 : 0);
+        int clientPorts = etcd == null ? 1 : 2;
+        return (http && !limited ? clientPorts : 0) + (raft ? 1 : 0);
     }
 
     /** Once, at the start. */
@@ -38,7 +42,7 @@ public final class ExposureCheck {
                     "{} has no authentication: anyone who can reach {} can read and write all data."
                             + " Restrict access to that port, or use --auth; see docs/SECURITY.md",
                     config.id(),
-                    config.addresses().http());
+                    config.addresses().http() + (etcd == null ? "" : " or the etcd port " + etcd));
         }
         if (raft) {
             LOG.warn(

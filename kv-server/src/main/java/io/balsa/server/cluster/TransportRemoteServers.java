@@ -7,6 +7,9 @@ import io.balsa.forward.SingleWrites;
 import io.balsa.node.Node;
 import io.balsa.raft.NodeId;
 import io.balsa.transport.TcpTransport;
+import io.vertx.core.Future;
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -17,6 +20,9 @@ import org.jspecify.annotations.Nullable;
 public record TransportRemoteServers(TcpTransport transport, Node forwardingNode, LeaderTransfer forwardingTransfer)
         implements RemoteServers {
     private static final byte REPORT = -1;
+    /** A variant of {@link #REPORT}, so that an older server responds, with its report, instead of logging an unknown request. The transport uses variant 1. */
+    private static final byte[] ETCD_URL = {REPORT, 2};
+
     private static final int REPORT_MILLIS_MAX = 1_000;
 
     @Override
@@ -28,17 +34,26 @@ public record TransportRemoteServers(TcpTransport transport, Node forwardingNode
                 .onSuccess(reply::accept);
     }
 
+    /** Returns the URL of {@code server}'s etcd port, or an empty string if it has none. */
+    public static Future<String> etcdUrl(TcpTransport transport, NodeId server) {
+        return transport
+                .ask(server, ETCD_URL, REPORT_MILLIS_MAX)
+                .map(answer -> new String(answer, StandardCharsets.UTF_8))
+                .map(url -> url.startsWith("{") ? "" : url);
+    }
+
     /** The server that is asked. */
     public static final class Asked {
         private final SingleWrites writes = new SingleWrites();
 
         /** Null: this is no question of these kinds. On a thread that may wait. */
-        public byte @Nullable [] answer(Api api, byte[] question) {
+        public byte @Nullable [] answer(Api api, String etcdUrl, byte[] question) {
             if (question.length == 0 || question[0] >= 0) {
                 return null;
             }
             return switch (question[0]) {
-                case REPORT -> api.report();
+                case REPORT ->
+                    Arrays.equals(question, ETCD_URL) ? etcdUrl.getBytes(StandardCharsets.UTF_8) : api.report();
                 case SingleWrites.KIND -> writes.serve(api.cluster().node(), question);
                 default -> throw new IllegalArgumentException("unknown peer request type " + question[0]);
             };

@@ -8,6 +8,7 @@ import java.net.Socket;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A server's listen and advertised addresses for clients and peers. Where any port will do, the system picks one here,
@@ -19,16 +20,21 @@ public final class Listeners implements AutoCloseable {
 
     private static final Pattern THIS_MACHINE = Pattern.compile("localhost|127\\..*|\\[::1]");
 
+    private static final Pattern URL_HOST = Pattern.compile("^(?:\\w+://)?(\\[[^]]*]|[^:/]*).*");
+
     private final List<Socket> held = new ArrayList<>();
     private final HostAndPort http;
     private final HostAndPort raft;
     private final HostAndPort raftAddress;
     private final String httpUrl;
+    private final @Nullable HostAndPort etcd;
 
     public Listeners(ServerConfig config) throws IOException {
         try {
             http = hold(config.addresses().http());
             raft = hold(config.addresses().raft());
+            HostAndPort etcdAddress = config.addresses().etcdAddress();
+            etcd = etcdAddress == null ? null : hold(etcdAddress);
         } catch (IOException failure) {
             close();
             throw failure;
@@ -77,6 +83,11 @@ public final class Listeners implements AutoCloseable {
         return raft;
     }
 
+    /** Returns where etcd clients are served, or null if that port is off. */
+    public @Nullable HostAndPort etcd() {
+        return etcd;
+    }
+
     /** For the other servers. */
     public HostAndPort raftAddress() {
         return raftAddress;
@@ -93,6 +104,16 @@ public final class Listeners implements AutoCloseable {
         String url = addresses.httpUrl();
         String host = (isEveryAddress(addresses.http()) ? addresses.advertisedRaft() : addresses.http()).host();
         return url != null ? url : (isHttpsOnly(config) ? "https://" : "http://") + host + ":" + port;
+    }
+
+    /** Returns the URL for etcd clients. By default it has the host of the advertised HTTP URL. */
+    public static String etcdUrl(ServerConfig config, int port) {
+        String url = config.addresses().etcd().url();
+        if (url != null) {
+            return url;
+        }
+        String host = URL_HOST.matcher(httpUrl(config, port)).replaceFirst("$1");
+        return (isHttpsOnly(config) ? "https://" : "http://") + host + ":" + port;
     }
 
     /** Lets go of the ports that were held. */

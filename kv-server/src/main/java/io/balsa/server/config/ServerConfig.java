@@ -48,7 +48,8 @@ public record ServerConfig(
         return new ServerConfig(
                 id,
                 cluster,
-                new Addresses(http, addresses.httpUrl(), addresses.raft(), addresses.advertisedRaft()),
+                new Addresses(
+                        http, addresses.httpUrl(), addresses.raft(), addresses.advertisedRaft(), addresses.etcd()),
                 tls,
                 perClient,
                 access,
@@ -82,8 +83,26 @@ public record ServerConfig(
      * @param httpUrl where clients reach this server, told to the other servers for their redirects; null: where it listens
      * @param raft where the other servers are listened for
      * @param advertisedRaft where the other servers reach this one, host and port
+     * @param etcd the port for etcd clients
      */
-    public record Addresses(HostAndPort http, @Nullable String httpUrl, HostAndPort raft, HostAndPort advertisedRaft) {}
+    public record Addresses(
+            HostAndPort http, @Nullable String httpUrl, HostAndPort raft, HostAndPort advertisedRaft, Etcd etcd) {
+        /** Returns where etcd clients are served, or null if that port is off. */
+        public @Nullable HostAndPort etcdAddress() {
+            Integer port = etcd.port();
+            return port == null ? null : HostAndPort.create(http.host(), port);
+        }
+    }
+
+    /**
+     * The optional port for etcd clients, on the same host as the HTTP port.
+     *
+     * @param port null: off; 0 picks a free one
+     * @param url where etcd clients reach this server; null: the HTTP URL with this port
+     */
+    public record Etcd(@Nullable Integer port, @Nullable String url) {
+        public static final Etcd OFF = new Etcd(null, null);
+    }
 
     /**
      * How its ports are encrypted; null: not at all.

@@ -1,0 +1,96 @@
+package io.balsa.etcd;
+
+import io.balsa.api.Api;
+import io.balsa.audit.AuditLog;
+import io.balsa.etcd.cluster.AuthService;
+import io.balsa.etcd.cluster.ClusterService;
+import io.balsa.etcd.cluster.MaintenanceService;
+import io.balsa.etcd.cluster.MemberUrls;
+import io.balsa.etcd.rpc.Handlers;
+import io.balsa.etcd.rpc.Service;
+import io.balsa.etcd.server.EtcdServer;
+import io.balsa.etcd.server.ServerEnvironment;
+import io.balsa.etcd.support.EtcdNode;
+import io.balsa.http.HttpServer;
+import io.balsa.node.Node;
+import io.balsa.tls.TlsPort;
+import io.vertx.core.Future;
+import io.vertx.core.Vertx;
+import io.vertx.core.net.HostAndPort;
+import java.io.IOException;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** Connects the etcd services to the node and to the server that carries their calls. */
+public final class EtcdPort {
+    private static final long MEMBER_URLS_MILLIS = 2_000;
+
+    private final Api api;
+    /** Forwards writes to the leader. */
+    private final Node node;
+
+    private final MemberUrls urls;
+    private final EtcdServer server;
+
+    /**
+     * Creates the port without opening it.
+     *
+     * @param api the components that the native API is served from
+     * @param http the native port, whose limits also apply here
+     * @param tls the TLS setup for clients; null for plaintext
+     * @param audit the audit log
+     * @param urls the URLs of the members' etcd ports
+     */
+    public EtcdPort(Api api, HttpServer http, @Nullable TlsPort tls, AuditLog audit, MemberUrls urls) {
+        this.api = api;
+        this.urls = urls;
+        Node forwarding = api.others().forwardingNode();
+        node = forwarding;
+        server = new EtcdServer(
+                new ServerEnvironment(
+                        http,
+                        tls,
+                        audit,
+                        api.metrics(),
+                        credential -> forwarding.access().userOf(credential),
+                        () -> forwarding.status().leader() != null),
+                this::register);
+    }
+
+    /** Creates the services of one event loop, on that loop. */
+    private void register(Handlers handlers) {
+        EtcdNode gateway = new EtcdNode(node, api.cluster()::id);
+        List<Service> services = List.of(
+                new ClusterService(gateway, urls),
+                new MaintenanceService(gateway, api.store(), api.others().forwardingTransfer()),
+                new AuthService(gateway));
+        services.forEach(service -> service.register(handlers));
+    }
+
+    /**
+     * Opens the port.
+     *
+     * @param vertx provides the event loops
+     * @param address a host and a port other than 0
+     * @param eventLoops how many event loops share the connections
+     * @return completes when it listens, or fails with an {@link IOException}
+     */
+    public Future<?> start(Vertx vertx, HostAndPort address, int eventLoops) {
+        vertx.setPeriodic(MEMBER_URLS_MILLIS, timer -> urls.refresh());
+        return server.start(vertx, address, eventLoops);
+    }
+
+    /**
+     * Ends all streams and closes the port.
+     *
+     * @return completes when the remaining calls have ended, or after 10 s
+     */
+    public Future<Void> stop() {
+        return server.stop();
+    }
+
+    /** Closes the port and all connections without waiting, as a crash would. */
+    public void abort() {
+        server.abort();
+    }
+}

@@ -1,0 +1,74 @@
+package io.balsa.etcd.cluster;
+
+import io.balsa.api.support.Tokens;
+import io.balsa.etcd.proto.AuthStatusResponse;
+import io.balsa.etcd.proto.AuthenticateRequest;
+import io.balsa.etcd.proto.AuthenticateResponse;
+import io.balsa.etcd.proto.ResponseHeader;
+import io.balsa.etcd.rpc.Call;
+import io.balsa.etcd.rpc.Errors;
+import io.balsa.etcd.rpc.Handlers;
+import io.balsa.etcd.rpc.Methods;
+import io.balsa.etcd.rpc.RpcException;
+import io.balsa.etcd.rpc.Service;
+import io.balsa.etcd.support.EtcdNode;
+import io.balsa.kv.Access;
+import io.balsa.kv.Credential;
+
+/** {@code Auth.Authenticate} and {@code Auth.AuthStatus}. A user's password is one of that user's Balsa tokens. */
+public final class AuthService implements Service {
+    private final EtcdNode node;
+
+    public AuthService(EtcdNode node) {
+        this.node = node;
+    }
+
+    @Override
+    public void register(Handlers handlers) {
+        handlers.unary(Methods.AUTHENTICATE, (request, call) -> whenCurrent(call, () -> authenticate(request, call)));
+        handlers.unary(
+                Methods.AUTH_STATUS,
+                (request, call) -> whenCurrent(
+                        call,
+                        () -> call.reply(AuthStatusResponse.newBuilder()
+                                .setHeader(header())
+                                .setEnabled(node.access().isOn())
+                                .setAuthRevision(1)
+                                .build())));
+    }
+
+    /** Waits until this server has applied all committed changes to users and tokens. */
+    private void whenCurrent(Call<?> call, Runnable next) {
+        node.awaitQuorum(call, refusal -> {
+            if (refusal == null) {
+                next.run();
+            } else {
+                call.fail(refusal);
+            }
+        });
+    }
+
+    /** Returns the password as the token, so it is valid on every server, and for as long as the Balsa token is. */
+    private void authenticate(AuthenticateRequest request, Call<AuthenticateResponse> call) {
+        Access access = node.access();
+        if (!access.isOn()) {
+            throw new RpcException(Errors.AUTHENTICATION_OFF);
+        }
+        String token = request.getPassword().strip();
+        Credential credential = Tokens.credential(token);
+        if (access.hasExpired(credential, System::currentTimeMillis)
+                || !request.getName().equals(access.userOf(credential))) {
+            // An unknown name may be a token in the wrong field, which must not be logged.
+            call.auditTarget(() -> access.users().containsKey(request.getName()) ? request.getName() : "unknown user");
+            throw new RpcException(Errors.AUTHENTICATION_FAILED);
+        }
+        call.reply(AuthenticateResponse.newBuilder()
+                .setHeader(header())
+                .setToken(token)
+                .build());
+    }
+
+    private ResponseHeader header() {
+        return node.header(node.status().state().revision());
+    }
+}

@@ -1,0 +1,173 @@
+package io.balsa.etcd.cluster;
+
+import io.balsa.api.cluster.LeaderTransfer;
+import io.balsa.api.support.StoreView;
+import io.balsa.etcd.proto.AlarmRequest;
+import io.balsa.etcd.proto.AlarmResponse;
+import io.balsa.etcd.proto.AlarmType;
+import io.balsa.etcd.proto.DefragmentResponse;
+import io.balsa.etcd.proto.HealthResponse;
+import io.balsa.etcd.proto.MoveLeaderRequest;
+import io.balsa.etcd.proto.MoveLeaderResponse;
+import io.balsa.etcd.proto.StatusResponse;
+import io.balsa.etcd.proto.VersionResponse;
+import io.balsa.etcd.rpc.Call;
+import io.balsa.etcd.rpc.Errors;
+import io.balsa.etcd.rpc.Handlers;
+import io.balsa.etcd.rpc.Methods;
+import io.balsa.etcd.rpc.RpcException;
+import io.balsa.etcd.rpc.Service;
+import io.balsa.etcd.rpc.StatusCode;
+import io.balsa.etcd.support.EtcdNode;
+import io.balsa.kv.Role;
+import io.balsa.metrics.StoreSizes;
+import io.balsa.node.NodeStatus;
+import io.balsa.raft.NodeId;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/** The Maintenance service, and {@code GET /version} and {@code GET /health}. */
+public final class MaintenanceService implements Service {
+    /** Kubernetes trusts watch progress only from this version on. There is no suffix, because Patroni parses three integers. */
+    private static final String SERVER_VERSION = "3.5.13";
+
+    private static final String CLUSTER_VERSION = "3.5.0";
+
+    private final EtcdNode node;
+    private final StoreView store;
+    private final LeaderTransfer transfer;
+
+    public MaintenanceService(EtcdNode node, StoreView store, LeaderTransfer transfer) {
+        this.node = node;
+        this.store = store;
+        this.transfer = transfer;
+    }
+
+    @Override
+    public void register(Handlers handlers) {
+        handlers.unary(
+                Methods.STATUS,
+                (request, call) -> node.requireLocally(call, Role.OfCluster.NOTHING, () -> call.reply(status())));
+        handlers.unary(Methods.ALARM, this::alarm);
+        // The store compacts its files by itself.
+        handlers.unary(
+                Methods.DEFRAGMENT,
+                (request, call) -> node.require(
+                        call, Role.OfCluster.OPERATE, () -> call.reply(DefragmentResponse.getDefaultInstance())));
+        handlers.unary(Methods.MOVE_LEADER, this::moveLeader);
+        handlers.unary(
+                Methods.VERSION,
+                (request, call) -> call.reply(VersionResponse.newBuilder()
+                        .setEtcdserver(SERVER_VERSION)
+                        .setEtcdcluster(CLUSTER_VERSION)
+                        .build()));
+        handlers.unary(Methods.HEALTH, (request, call) -> health(call));
+    }
+
+    private boolean isFull() {
+        return store.room().shortage() != null;
+    }
+
+    private StatusResponse status() {
+        NodeStatus status = node.status();
+        StoreSizes sizes = store.sizes().get();
+        NodeId leader = status.leader();
+        StatusResponse.Builder response = StatusResponse.newBuilder()
+                .setHeader(node.header(status.state().revision()))
+                .setVersion(SERVER_VERSION)
+                .setDbSize(Math.max(sizes.stateBytes(), sizes.quotaUsedBytes()))
+                .setDbSizeInUse(sizes.quotaUsedBytes())
+                .setLeader(leader == null ? 0 : node.ids().member(leader))
+                .setRaftIndex(status.log().commitIndex())
+                .setRaftTerm(status.term())
+                .setRaftAppliedIndex(status.state().appliedIndex())
+                .setIsLearner(status.membership().contains(status.id())
+                        && !status.membership().isVoter(status.id()));
+        if (leader == null) {
+            response.addErrors(Errors.NO_LEADER.message());
+        }
+        if (isFull()) {
+            response.addErrors("memberID:" + node.ids().member(status.id()) + " alarm:NOSPACE");
+        }
+        return response.build();
+    }
+
+    /** The only alarm is NOSPACE, which clears when space is freed. Deactivating it therefore changes nothing. */
+    private void alarm(AlarmRequest request, Call<AlarmResponse> call) {
+        switch (request.getAction()) {
+            case GET ->
+                node.requireLocally(
+                        call,
+                        Role.OfCluster.NOTHING,
+                        () -> call.reply(alarms(isFull() && request.getAlarm() != AlarmType.CORRUPT)));
+            case DEACTIVATE -> node.require(call, Role.OfCluster.OPERATE, () -> call.reply(alarms(false)));
+            case ACTIVATE, UNRECOGNIZED ->
+                call.fail(StatusCode.UNIMPLEMENTED.error(
+                        "Balsa raises and clears alarms automatically: use 'balsa health'"));
+        }
+    }
+
+    private AlarmResponse alarms(boolean noSpace) {
+        NodeStatus status = node.status();
+        AlarmResponse.Builder response =
+                AlarmResponse.newBuilder().setHeader(node.header(status.state().revision()));
+        if (noSpace) {
+            response.addAlarmsBuilder()
+                    .setMemberID(node.ids().member(status.id()))
+                    .setAlarm(AlarmType.NOSPACE);
+        }
+        return response.build();
+    }
+
+    private void moveLeader(MoveLeaderRequest request, Call<MoveLeaderResponse> call) {
+        call.auditTarget(() -> Objects.toString(voter(request.getTargetID()), Long.toHexString(request.getTargetID())));
+        node.require(call, Role.OfCluster.OPERATE, () -> {
+            NodeId target = voter(request.getTargetID());
+            if (target == null) {
+                throw new RpcException(Errors.BAD_TRANSFEREE);
+            }
+            transfer.transfer(target, call.timeoutMillis(), call.then(answer -> transferred(target, answer, call)));
+        });
+    }
+
+    private @Nullable NodeId voter(long id) {
+        return node.status().membership().voters().stream()
+                .filter(voter -> node.ids().member(voter) == id)
+                .findFirst()
+                .orElse(null);
+    }
+
+    private static void transferred(NodeId target, LeaderTransfer.Answer answer, Call<MoveLeaderResponse> call) {
+        if (answer instanceof LeaderTransfer.Answer.Done done) {
+            if (done.leader().equals(target)) {
+                call.reply(MoveLeaderResponse.getDefaultInstance());
+            } else {
+                call.fail(Errors.LEADER_CHANGED);
+            }
+        } else if (answer instanceof LeaderTransfer.Answer.Refused refused) {
+            call.fail(EtcdNode.error(refused.reason()));
+        } else {
+            call.fail(answer instanceof LeaderTransfer.Answer.NoTarget ? Errors.BAD_TRANSFEREE : Errors.TIMEOUT);
+        }
+    }
+
+    private void health(Call<HealthResponse> call) {
+        if (isFull()) {
+            call.reply(health(false, "ALARM NOSPACE"));
+        } else if (node.status().leader() == null) {
+            call.reply(health(false, "RAFT NO LEADER"));
+        } else {
+            node.awaitQuorum(
+                    call,
+                    refusal -> call.reply(
+                            health(refusal == null, refusal == null ? "" : "RANGE ERROR:" + refusal.message())));
+        }
+    }
+
+    private static HealthResponse health(boolean healthy, String reason) {
+        return HealthResponse.newBuilder()
+                .setHealth(Boolean.toString(healthy))
+                .setReason(reason)
+                .build();
+    }
+}

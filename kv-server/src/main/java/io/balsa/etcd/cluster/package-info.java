@@ -1,0 +1,5 @@
+/** The etcd services that describe and operate the cluster: Cluster, Maintenance, Auth and the HTTP probes. */
+@NullMarked
+package io.balsa.etcd.cluster;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,124 @@
+package io.balsa.etcd.rpc;
+
+import com.google.protobuf.Message;
+import io.balsa.kv.Credential;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import java.util.function.ToLongFunction;
+
+/**
+ * The server's side of one call. Use it only on its event loop; {@link #then} returns there from other threads. Once the call
+ * is closed, sending, finishing and failing do nothing.
+ *
+ * @param <R> the response type
+ */
+public interface Call<R extends Message> {
+    /**
+     * Returns the token or client certificate that came with the call. It has not been checked.
+     *
+     * @return the credential, or {@link Credential#NOBODY}
+     */
+    Credential credential();
+
+    /**
+     * Returns how long one read or write for this call may take.
+     *
+     * @return milliseconds until the client's deadline, but at most a few seconds
+     */
+    long timeoutMillis();
+
+    /**
+     * Sends the only or last response, and ends the call.
+     *
+     * @param response the response
+     */
+    void reply(R response);
+
+    /**
+     * Sends one response of a stream. Stop while {@link #isWritable} is false: the call fails if response memory runs out.
+     *
+     * @param response the response
+     */
+    void send(R response);
+
+    /** Ends a stream successfully. */
+    void finish();
+
+    /**
+     * Ends the call with an error.
+     *
+     * @param error the status that the client receives
+     */
+    void fail(RpcError error);
+
+    /**
+     * Tells whether the call is still in progress.
+     *
+     * @return false once it has ended or was cancelled
+     */
+    boolean isOpen();
+
+    /**
+     * Tells whether to send more. While this is false, the server also delivers no requests of this call.
+     *
+     * @return false if the client has fallen behind, or the call is closed
+     */
+    boolean isWritable();
+
+    /**
+     * Sets what to run whenever {@link #isWritable} becomes true again.
+     *
+     * @param task replaces the previous one
+     */
+    void onWritable(Runnable task);
+
+    /**
+     * Sets what to run once when the call closes, whatever the reason: completion, failure, cancellation, deadline, disconnection
+     * or shutdown. It may run inside any method of this call that sends.
+     *
+     * @param task replaces the previous one; runs immediately if the call is already closed
+     */
+    void onClose(Runnable task);
+
+    /** Stops delivering the requests of a stream, and its half-close, until {@link #resume}. */
+    void pause();
+
+    /** Undoes {@link #pause}. Buffered requests may be delivered before this returns. */
+    void resume();
+
+    /**
+     * Returns a callback for another thread, which continues on this call's event loop. An exception from {@code next} fails the
+     * call. The callback must be invoked exactly once, because the request counts as in flight until then.
+     *
+     * @param <T> the result type
+     * @param heapBytes estimates the result's size, which counts as response memory while the result waits for the event loop
+     * @param next receives the result, even if the call has been closed meanwhile
+     * @return the callback, which is thread-safe and never blocks
+     */
+    <T> Consumer<T> then(ToLongFunction<T> heapBytes, Consumer<T> next);
+
+    /**
+     * Like {@link #then(ToLongFunction, Consumer)}, for a small result.
+     *
+     * @param <T> the result type
+     * @param next receives the result
+     * @return the callback
+     */
+    default <T> Consumer<T> then(Consumer<T> next) {
+        return then(result -> 0, next);
+    }
+
+    /**
+     * Names the key, lease or member that the call concerns, for the audit log.
+     *
+     * @param target evaluated only if an entry is written
+     */
+    void auditTarget(Supplier<String> target);
+
+    /**
+     * Writes an audit entry for one denied request of a stream that stays open. Failed calls are audited automatically.
+     *
+     * @param denial the reason
+     */
+    void auditDenial(RpcError denial);
+}

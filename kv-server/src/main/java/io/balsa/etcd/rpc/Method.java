@@ -1,0 +1,52 @@
+package io.balsa.etcd.rpc;
+
+import com.google.protobuf.Message;
+import java.util.List;
+
+/**
+ * One method of etcd's API; see {@link Methods}.
+ *
+ * @param <Q> the request type
+ * @param <R> the response type
+ * @param name the gRPC method, such as {@code etcdserverpb.KV/Put}; for a {@link Kind#PROBE}, its only path
+ * @param paths the paths of the JSON gateway, without the leading {@code /v3/}
+ * @param kind how many messages it carries, and how long it may take
+ * @param effect what it may change
+ * @param request an empty request
+ * @param response an empty response
+ */
+public record Method<Q extends Message, R extends Message>(
+        String name, List<String> paths, Kind kind, Effect effect, Q request, R response) {
+
+    /** How many messages a call carries, and how long it may take. */
+    public enum Kind {
+        /** One request, promptly followed by one response. */
+        UNARY,
+        /** The same, but an HTTP GET without a gRPC method. */
+        PROBE,
+        /** One request and one response, which may take any time. */
+        BLOCKING,
+        /** One request and any number of responses. */
+        SERVER_STREAM,
+        /** Any number of requests and responses. */
+        BIDIRECTIONAL;
+
+        public boolean isLongLived() {
+            return this != UNARY && this != PROBE;
+        }
+
+        public boolean streamsResponses() {
+            return this == SERVER_STREAM || this == BIDIRECTIONAL;
+        }
+    }
+
+    /** What a call may change. */
+    public enum Effect {
+        /** Nothing, so the client can safely retry it. */
+        READ,
+        /** Keys or leases. */
+        WRITE,
+        /** The cluster. Every call is written to the audit log. */
+        ADMINISTER
+    }
+}

@@ -1,0 +1,133 @@
+package io.balsa.etcd.server;
+
+import io.balsa.etcd.rpc.Errors;
+import io.balsa.etcd.rpc.Handlers;
+import io.balsa.etcd.rpc.RpcError;
+import io.balsa.etcd.rpc.RpcException;
+import io.balsa.etcd.rpc.Service;
+import io.balsa.etcd.rpc.StatusCode;
+import io.balsa.http.ClientBudget;
+import io.balsa.tls.TlsPort;
+import io.netty.channel.Channel;
+import io.vertx.core.Context;
+import io.vertx.core.http.HttpHeaders;
+import io.vertx.core.http.HttpMethod;
+import io.vertx.core.http.HttpServerRequest;
+import io.vertx.core.http.HttpVersion;
+import io.vertx.core.net.NetSocket;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Set;
+import java.util.concurrent.ScheduledExecutorService;
+import org.jspecify.annotations.Nullable;
+
+/** Accepts one event loop's connections and starts a call for each request. Owned by that loop. */
+final class CallDispatcher {
+    static final long SWEEP_MILLIS = 500;
+
+    /** Streams that require a leader survive a normal election. */
+    private static final long LEADERLESS_MILLIS_MAX = 3_000;
+
+    private static final List<String> APPLICATION_PROTOCOLS = List.of("h2", "http/1.1");
+    private static final RpcError TLS_REQUIRED =
+            StatusCode.FAILED_PRECONDITION.error("this port requires TLS; connect with https://");
+    private static final RpcError CROSS_SITE =
+            StatusCode.PERMISSION_DENIED.error("requests from web pages must have Content-Type: application/json");
+
+    final ServerEnvironment environment;
+    final CallLimit calls;
+    final ScheduledExecutorService loop;
+
+    private final VertxHttp http;
+    private final Router router;
+    private final Set<ClientConnection> connections = new HashSet<>();
+    private long leaderSeenMillis = nowMillis();
+    private boolean stopping;
+
+    CallDispatcher(ServerEnvironment environment, CallLimit calls, Context context, Service service) {
+        this.environment = environment;
+        this.calls = calls;
+        http = new VertxHttp(context);
+        loop = http.eventLoop();
+        Handlers handlers = new Handlers(loop);
+        service.register(handlers);
+        router = new Router(handlers, environment.metrics());
+    }
+
+    static long nowMillis() {
+        return System.nanoTime() / 1_000_000;
+    }
+
+    void connected(NetSocket socket) {
+        Channel channel = VertxHttp.channel(socket);
+        ClientBudget budget = stopping ? null : environment.http().admit(channel.remoteAddress());
+        if (budget == null) {
+            var unused = channel.close();
+            return;
+        }
+        ClientConnection connection = new ClientConnection(this, channel, budget);
+        connections.add(connection);
+        var unused = channel.closeFuture().addListener(closed -> {
+            connections.remove(connection);
+            connection.closed();
+        });
+        socket.exceptionHandler(failure -> connection.abort());
+        http.serve(channel, connection::speaks, request -> handle(connection, request), failure -> connection.abort());
+        TlsPort tls = environment.tls();
+        if (tls != null) {
+            tls.accept(channel, APPLICATION_PROTOCOLS, connection::rejectPlaintext);
+        }
+    }
+
+    private void handle(ClientConnection connection, HttpServerRequest request) {
+        String type = request.getHeader(HttpHeaders.CONTENT_TYPE);
+        boolean isGrpc = request.version() == HttpVersion.HTTP_2 && GrpcWire.accepts(type);
+        Route<?, ?> route = router.other;
+        RpcError refusal = null;
+        try {
+            route = router.find(request, isGrpc);
+        } catch (RpcException unknown) {
+            refusal = unknown.error();
+        }
+        if (connection.isRejected()) {
+            refusal = TLS_REQUIRED;
+        } else if (stopping) {
+            refusal = Errors.STOPPED;
+        } else if (refusal == null && !isGrpc && isCrossSite(request, type)) {
+            refusal = CROSS_SITE;
+        }
+        Wire wire = isGrpc
+                ? new GrpcWire(request.response())
+                : new JsonWire(request.response(), route.handler().method().kind());
+        new ServerCall<>(connection, request, wire, route).start(refusal);
+    }
+
+    /** A browser posts JSON to another site only after a CORS preflight, which this port never grants. */
+    private static boolean isCrossSite(HttpServerRequest request, @Nullable String type) {
+        return request.method().equals(HttpMethod.POST)
+                && request.getHeader(HttpHeaders.ORIGIN) != null
+                && (type == null || !type.toLowerCase(Locale.ROOT).startsWith("application/json"));
+    }
+
+    /** Enforces the timeouts of connections and calls. */
+    void sweep() {
+        long now = nowMillis();
+        if (environment.hasLeader().getAsBoolean()) {
+            leaderSeenMillis = now;
+        }
+        boolean leaderless = now - leaderSeenMillis > LEADERLESS_MILLIS_MAX;
+        List.copyOf(connections).forEach(connection -> connection.sweep(now, leaderless));
+    }
+
+    void abort() {
+        stopping = true;
+        List.copyOf(connections).forEach(ClientConnection::abort);
+    }
+
+    /** Ends the long-lived calls, and rejects new ones from now on. */
+    void stop() {
+        stopping = true;
+        List.copyOf(connections).forEach(ClientConnection::stop);
+    }
+}

@@ -1,0 +1,139 @@
+package io.balsa.etcd.server;
+
+import io.balsa.api.support.Tokens;
+import io.balsa.http.ClientBudget;
+import io.balsa.http.HttpConfig;
+import io.balsa.kv.Credential;
+import io.balsa.tls.PeerCertificate;
+import io.netty.buffer.ByteBufAllocator;
+import io.netty.buffer.Unpooled;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.handler.flush.FlushConsolidationHandler;
+import io.vertx.core.http.HttpVersion;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/** One client connection and its calls. Owned by its event loop. */
+final class ClientConnection {
+    /** Flushes are deferred until the event loop has run its pending tasks, or until there are this many. */
+    private static final int FLUSHES_MAX = 1_024;
+
+    private static final String BEARER = "Bearer ";
+
+    final CallDispatcher dispatcher;
+    final ClientBudget budget;
+    /** The total of its calls. */
+    long unsentBytes;
+
+    private final Channel channel;
+    /** Between the HTTP codec and TLS. */
+    private final ChannelHandlerContext belowHttp;
+
+    private final Set<ServerCall<?, ?>> calls = new HashSet<>();
+    private @Nullable HttpVersion protocol;
+    private long idleSinceMillis = CallDispatcher.nowMillis();
+    private boolean rejected;
+    private @Nullable String lastToken;
+    private Credential lastCredential = Credential.NOBODY;
+
+    ClientConnection(CallDispatcher dispatcher, Channel channel, ClientBudget budget) {
+        this.dispatcher = dispatcher;
+        this.channel = channel;
+        this.budget = budget;
+        FlushConsolidationHandler flushes = new FlushConsolidationHandler(FLUSHES_MAX, true);
+        belowHttp = channel.pipeline().addFirst(flushes).context(flushes);
+    }
+
+    void speaks(HttpVersion version) {
+        protocol = version;
+    }
+
+    /** The client speaks plaintext to a port that requires TLS. Its calls fail with that reason until the next sweep closes it. */
+    void rejectPlaintext() {
+        rejected = true;
+    }
+
+    boolean isRejected() {
+        return rejected;
+    }
+
+    ByteBufAllocator allocator() {
+        return channel.alloc();
+    }
+
+    @Nullable
+    PeerCertificate certificate() {
+        return PeerCertificate.of(channel);
+    }
+
+    /** Identifies the caller by a token, with or without "Bearer", or else by the client certificate. */
+    Credential credential(@Nullable String token) {
+        if (token == null || token.isEmpty()) {
+            PeerCertificate certificate = certificate();
+            return certificate == null || certificate.names().isEmpty()
+                    ? Credential.NOBODY
+                    : Credential.ofCertificate(certificate.names().get(0));
+        }
+        if (!token.equals(lastToken)) {
+            boolean hasScheme = token.regionMatches(true, 0, BEARER, 0, BEARER.length());
+            lastCredential = Tokens.credential(
+                    token.substring(hasScheme ? BEARER.length() : 0).strip());
+            lastToken = token;
+        }
+        return lastCredential;
+    }
+
+    void add(ServerCall<?, ?> call) {
+        calls.add(call);
+    }
+
+    void remove(ServerCall<?, ?> call) {
+        calls.remove(call);
+        if (calls.isEmpty()) {
+            idleSinceMillis = CallDispatcher.nowMillis();
+        }
+    }
+
+    /** Runs {@code task} when everything that the HTTP codec has written so far is sent or discarded. */
+    void afterPendingWrites(Runnable task) {
+        var unused = belowHttp.writeAndFlush(Unpooled.EMPTY_BUFFER).addListener(done -> task.run());
+    }
+
+    void sweep(long nowMillis, boolean leaderless) {
+        List.copyOf(calls).forEach(call -> call.sweep(nowMillis, leaderless));
+        HttpConfig config = dispatcher.environment.http().config();
+        long idleMillis = calls.isEmpty() ? nowMillis - idleSinceMillis : 0;
+        // gRPC clients keep idle HTTP/2 connections on purpose; TCP keep-alive finds the dead ones.
+        boolean expired = protocol == null
+                ? idleMillis > config.headMillisMax()
+                : protocol != HttpVersion.HTTP_2 && idleMillis > config.idleMillisMax();
+        if (expired || (rejected && idleMillis > CallDispatcher.SWEEP_MILLIS)) {
+            abort();
+        }
+    }
+
+    /** Whether the client has stopped reading from the socket, as opposed to from one stream. */
+    boolean isCongested() {
+        return !channel.isWritable();
+    }
+
+    void stop() {
+        List.copyOf(calls).forEach(ServerCall::stop);
+    }
+
+    /** Closes the socket without waiting for unsent data. */
+    void abort() {
+        ChannelHandlerContext first = channel.pipeline().firstContext();
+        if (first != null) {
+            var unused = first.close();
+        }
+    }
+
+    void closed() {
+        List.copyOf(calls).forEach(ServerCall::disconnected);
+        budget.close();
+    }
+}

@@ -1,0 +1,113 @@
+package io.balsa.etcd.server;
+
+import io.balsa.etcd.rpc.Service;
+import io.balsa.node.SocketFailure;
+import io.vertx.core.Context;
+import io.vertx.core.DeploymentOptions;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import io.vertx.core.VerticleBase;
+import io.vertx.core.Vertx;
+import io.vertx.core.net.HostAndPort;
+import io.vertx.core.net.NetServer;
+import io.vertx.core.net.NetServerOptions;
+import java.io.IOException;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
+
+/** Listens for gRPC and JSON calls on one port, with several event loops. Thread-safe. */
+public final class EtcdServer {
+    private static final long STOP_SECONDS = 10;
+
+    private final ServerEnvironment environment;
+    private final Service service;
+    private final CallLimit calls;
+    private final List<Listener> listeners = new CopyOnWriteArrayList<>();
+
+    /**
+     * Creates a server that does not listen yet.
+     *
+     * @param environment what it shares with the native port
+     * @param service called once on each event loop, to create and register that loop's handlers
+     */
+    public EtcdServer(ServerEnvironment environment, Service service) {
+        this.environment = environment;
+        this.service = service;
+        this.calls = new CallLimit(environment.http().config().responseBytesMax());
+        environment.metrics().etcdCalls(calls::open);
+    }
+
+    /**
+     * Starts listening.
+     *
+     * @param vertx provides the event loops
+     * @param address a host and a port other than 0
+     * @param eventLoops how many event loops share the connections
+     * @return completes when all of them listen, or fails with an {@link IOException}
+     */
+    public Future<String> start(Vertx vertx, HostAndPort address, int eventLoops) {
+        return vertx.deployVerticle(
+                        () -> new ListenerVerticle(address), new DeploymentOptions().setInstances(eventLoops))
+                .recover(failure -> Future.failedFuture(new IOException(
+                        "cannot listen for etcd clients on " + address + ": " + SocketFailure.reason(failure)
+                                + "; check that the port is free and that the address belongs to this host",
+                        failure)));
+    }
+
+    /**
+     * Ends all streams, rejects new calls and closes the port.
+     *
+     * @return completes when the remaining calls have ended, or after 10 s
+     */
+    public Future<Void> stop() {
+        return Future.join(listeners.stream().map(Listener::shutDown).toList()).mapEmpty();
+    }
+
+    /** Closes the port and all connections without waiting for calls, as a crash would. */
+    public void abort() {
+        listeners.forEach(Listener::abort);
+    }
+
+    /** One event loop's share of the port. */
+    private record Listener(Context context, NetServer server, CallDispatcher dispatcher) {
+        Future<Void> shutDown() {
+            Promise<Void> closed = Promise.promise();
+            context.runOnContext(nothing -> {
+                dispatcher.stop();
+                server.shutdown(STOP_SECONDS, TimeUnit.SECONDS).onComplete(closed);
+            });
+            return closed.future();
+        }
+
+        void abort() {
+            context.runOnContext(nothing -> {
+                dispatcher.abort();
+                server.close();
+            });
+        }
+    }
+
+    /** Opens a {@link Listener} on the event loop that Vert.x assigns. */
+    private final class ListenerVerticle extends VerticleBase {
+        private final HostAndPort address;
+
+        ListenerVerticle(HostAndPort address) {
+            this.address = address;
+        }
+
+        @Override
+        public Future<?> start() {
+            CallDispatcher dispatcher = new CallDispatcher(environment, calls, context, service);
+            NetServerOptions options = new NetServerOptions()
+                    .setTcpNoDelay(true)
+                    .setTcpKeepAlive(true)
+                    .setAcceptBacklog(1024)
+                    .setReuseAddress(true);
+            NetServer server = vertx.createNetServer(options).connectHandler(dispatcher::connected);
+            vertx.setPeriodic(CallDispatcher.SWEEP_MILLIS, timer -> dispatcher.sweep());
+            return server.listen(address.port(), address.host())
+                    .map(listening -> listeners.add(new Listener(context, server, dispatcher)));
+        }
+    }
+}

@@ -1,0 +1,46 @@
+package io.balsa.etcd.server;
+
+import io.vertx.core.buffer.Buffer;
+import java.nio.ByteBuffer;
+import java.util.Arrays;
+
+/** The received bytes of a call that have not been parsed yet. */
+final class InputBuffer {
+    private static final byte[] EMPTY = new byte[0];
+
+    private byte[] bytes = EMPTY;
+    private int start;
+    private int end;
+
+    void append(Buffer chunk) {
+        int length = chunk.length();
+        if (bytes.length - end < length) {
+            int size = size();
+            bytes = Arrays.copyOfRange(bytes, start, start + size + Math.max(size / 2, length));
+            start = 0;
+            end = size;
+        }
+        chunk.getBytes(bytes, end);
+        end += length;
+    }
+
+    int size() {
+        return end - start;
+    }
+
+    byte get(int index) {
+        return bytes[start + index];
+    }
+
+    /** Removes the first {@code length} bytes. The result is valid until the next {@link #append}. */
+    ByteBuffer take(int length) {
+        ByteBuffer taken = ByteBuffer.wrap(bytes, start, length);
+        start += length;
+        if (start == end) {
+            bytes = EMPTY;
+            start = 0;
+            end = 0;
+        }
+        return taken;
+    }
+}

@@ -1,0 +1,51 @@
+package io.balsa.etcd.server;
+
+/** Finds where a JSON object ends, so that it is parsed only when it is complete. It reads each byte once. */
+final class JsonSplitter {
+    /** Deeper than protobuf accepts. */
+    private static final int DEPTH_MAX = 200;
+
+    private int scanned;
+    private int depth;
+    private boolean inString;
+    private boolean escaped;
+
+    /**
+     * Drops leading whitespace, and returns the length of the object that follows, or -1 if it is incomplete. The caller removes a
+     * complete object before the next call.
+     *
+     * @throws IllegalArgumentException if the input is not an object, or is nested too deeply
+     */
+    int objectLength(InputBuffer input) {
+        while (scanned == 0 && input.size() > 0 && input.get(0) != '{') {
+            if (!Character.isWhitespace(input.take(1).get() & 0xff)) {
+                throw new IllegalArgumentException(
+                        "expected an object that starts with '{', in UTF-8 without a byte order mark");
+            }
+        }
+        while (scanned < input.size()) {
+            scan(input.get(scanned++));
+            if (depth == 0) {
+                int length = scanned;
+                scanned = 0;
+                return length;
+            }
+        }
+        return -1;
+    }
+
+    private void scan(byte next) {
+        if (escaped) {
+            escaped = false;
+        } else if (inString) {
+            escaped = next == '\\';
+            inString = next != '"';
+        } else if (next == '"') {
+            inString = true;
+        } else if (next == '}' || next == ']') {
+            depth--;
+        } else if ((next == '{' || next == '[') && ++depth > DEPTH_MAX) {
+            throw new IllegalArgumentException("nested more than " + DEPTH_MAX + " levels deep");
+        }
+    }
+}

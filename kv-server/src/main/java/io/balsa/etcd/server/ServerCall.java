@@ -1,0 +1,395 @@
+package io.balsa.etcd.server;
+
+import com.google.protobuf.Message;
+import io.balsa.etcd.rpc.Call;
+import io.balsa.etcd.rpc.Errors;
+import io.balsa.etcd.rpc.Method;
+import io.balsa.etcd.rpc.RequestStream;
+import io.balsa.etcd.rpc.RpcError;
+import io.balsa.etcd.rpc.RpcException;
+import io.balsa.etcd.rpc.StatusCode;
+import io.balsa.http.Refused;
+import io.balsa.http.ResponseMemory;
+import io.balsa.kv.Credential;
+import io.balsa.node.Timeouts;
+import io.vertx.core.http.HttpHeaders;
+import io.vertx.core.http.HttpServerRequest;
+import io.vertx.core.http.HttpVersion;
+import java.util.UUID;
+import java.util.concurrent.ScheduledFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import java.util.function.ToLongFunction;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The life cycle of one call. It is <em>open</em> until it succeeds, fails or is cancelled, and then stays registered with its
+ * connection until its responses are sent and its request has ended. Owned by the connection's event loop.
+ */
+final class ServerCall<Q extends Message, R extends Message> implements Call<R> {
+    private static final Logger LOG = LoggerFactory.getLogger(ServerCall.class);
+
+    /** etcd's request timeout with its default election timeout. */
+    private static final long REQUEST_MILLIS_MAX = 7_000;
+    /** The node measures timeouts in ticks, and must not give up before the client does. */
+    private static final long DEADLINE_SLACK_MILLIS = 2L * Timeouts.TICK_MILLIS;
+
+    private static final long STALL_MILLIS_MAX = 30_000;
+    private static final long STALL_MILLIS_WHEN_SCARCE = 2_000;
+    /** How long a client may keep sending after its call has ended, so that it can read the status first. */
+    private static final long LINGER_MILLIS = 2_000;
+    /** Rejecting a client over its rate limit immediately would cost as much as serving it. */
+    private static final long RATE_LIMIT_DELAY_MILLIS = 1_000;
+
+    private static final long NO_DEADLINE = Long.MAX_VALUE;
+    private static final long HTTP2_NO_ERROR = 0;
+    private static final long HTTP2_INTERNAL_ERROR = 2;
+    private static final CharSequence TOKEN = HttpHeaders.createOptimized("token");
+    private static final CharSequence HAS_LEADER = HttpHeaders.createOptimized("hasleader");
+    private static final CharSequence GATEWAY_HAS_LEADER = HttpHeaders.createOptimized("grpc-metadata-hasleader");
+    private static final RpcError CANCELLED = StatusCode.CANCELLED.error("context canceled");
+    private static final RpcError DEADLINE_EXCEEDED = StatusCode.DEADLINE_EXCEEDED.error("context deadline exceeded");
+    private static final RpcError INCOMPLETE =
+            StatusCode.DEADLINE_EXCEEDED.error("timed out waiting for the rest of the request");
+
+    private final ClientConnection connection;
+    private final HttpServerRequest request;
+    private final Route<Q, R> route;
+    private final Method<Q, R> method;
+    private final RequestReader<Q> reader;
+    private final ResponseWriter writer;
+    private final long startNanos = System.nanoTime();
+
+    private long timeoutMillis = NO_DEADLINE;
+    private @Nullable ScheduledFuture<?> deadline;
+    private @Nullable Runnable onWritable;
+    private @Nullable Runnable onClose;
+    private @Nullable Supplier<String> auditTarget;
+    private boolean open = true;
+    private boolean counted;
+    private boolean measured;
+    private boolean paused;
+    private boolean blocked;
+    private boolean disconnected;
+    private int pendingCallbacks;
+    private long lingerSinceMillis = Long.MIN_VALUE;
+
+    ServerCall(ClientConnection connection, HttpServerRequest request, Wire wire, Route<Q, R> route) {
+        this.connection = connection;
+        this.request = request;
+        this.route = route;
+        this.method = route.handler().method();
+        this.reader = new RequestReader<>(this, connection, request, wire, method);
+        this.writer = new ResponseWriter(connection, request.response(), wire, this::sent);
+    }
+
+    /** Opens the handler, or fails the call if there is a {@code refusal}. */
+    void start(@Nullable RpcError refusal) {
+        connection.add(this);
+        request.handler(chunk -> guarded(() -> reader.received(chunk)))
+                .endHandler(nothing -> {
+                    guarded(reader::ended);
+                    unregisterIfDone();
+                })
+                .exceptionHandler(failure -> disconnected());
+        request.response().closeHandler(nothing -> disconnected());
+        if (refusal != null) {
+            fail(refusal);
+        } else {
+            guarded(this::openHandler);
+        }
+    }
+
+    private void openHandler() {
+        counted = connection.dispatcher.calls.tryEnter(method.kind().isLongLived());
+        if (!counted) {
+            throw new RpcException(Errors.TOO_MANY_REQUESTS);
+        }
+        if (!connection.dispatcher.environment.hasLeader().getAsBoolean() && requiresLeader()) {
+            throw new RpcException(Errors.NO_LEADER);
+        }
+        String timeout = request.getHeader(GrpcTimeout.HEADER);
+        if (timeout != null) {
+            timeoutMillis = GrpcTimeout.millis(timeout);
+            if (method.kind().isLongLived()) { // Other calls pass their deadline to the node, which saves a timer.
+                deadline = connection.dispatcher.loop.schedule(
+                        () -> fail(DEADLINE_EXCEEDED), timeoutMillis, TimeUnit.MILLISECONDS);
+            }
+        }
+        RequestStream<Q> handler = route.handler().open().apply(this);
+        if (open) {
+            reader.deliverTo(handler);
+        }
+    }
+
+    private boolean requiresLeader() {
+        return "true".equals(request.getHeader(HAS_LEADER)) || "true".equals(request.getHeader(GATEWAY_HAS_LEADER));
+    }
+
+    /** Runs code of the reader or a service, and fails the call if it throws. */
+    private void guarded(Runnable task) {
+        try {
+            task.run();
+        } catch (RpcException failure) {
+            fail(failure.error());
+        } catch (Refused overLimit) {
+            reader.close();
+            after(overLimit.isLate() ? RATE_LIMIT_DELAY_MILLIS : 0, () -> fail(Errors.TOO_MANY_REQUESTS));
+        } catch (RuntimeException bug) {
+            String id = UUID.randomUUID().toString();
+            LOG.error("{}: {} failed", id, route.name(), bug);
+            fail(StatusCode.INTERNAL.error("internal error; see " + id + " in the server's log"));
+        }
+    }
+
+    void after(long millis, Runnable task) {
+        var unused = connection.dispatcher.loop.schedule(() -> guarded(task), millis, TimeUnit.MILLISECONDS);
+    }
+
+    @Override
+    public <T> Consumer<T> then(ToLongFunction<T> heapBytes, Consumer<T> next) {
+        pendingCallbacks++;
+        ResponseMemory memory = connection.dispatcher.environment.http().memory();
+        return result -> connection.dispatcher.loop.execute(memory.queued(
+                () -> {
+                    pendingCallbacks--;
+                    guarded(() -> next.accept(result));
+                    releaseIfDone();
+                },
+                heapBytes.applyAsLong(result)));
+    }
+
+    @Override
+    public Credential credential() {
+        String token = request.getHeader(TOKEN);
+        return connection.credential(token != null ? token : request.getHeader(HttpHeaders.AUTHORIZATION));
+    }
+
+    @Override
+    public long timeoutMillis() {
+        return Math.min(REQUEST_MILLIS_MAX, Math.max(0, remainingMillis())) + DEADLINE_SLACK_MILLIS;
+    }
+
+    private long remainingMillis() {
+        return timeoutMillis == NO_DEADLINE
+                ? NO_DEADLINE
+                : timeoutMillis - (System.nanoTime() - startNanos) / 1_000_000;
+    }
+
+    @Override
+    public void reply(R response) {
+        if (write(response, true)) {
+            close(null);
+        }
+    }
+
+    @Override
+    public void send(R response) {
+        if (write(response, false)) {
+            measure(null);
+            blocked |= writer.isFull();
+            reader.updateFlow();
+        }
+    }
+
+    private boolean write(R response, boolean last) {
+        if (!open) {
+            return false;
+        }
+        boolean mayRetry = method.effect() == Method.Effect.READ;
+        if (writer.write(response, last, mayRetry)) {
+            return true;
+        }
+        // A write has been applied, and a stream should be resumed: neither may look like a rejection.
+        fail(mayRetry && !method.kind().streamsResponses() ? Errors.TOO_MANY_REQUESTS : Errors.TIMEOUT);
+        return false;
+    }
+
+    @Override
+    public void finish() {
+        if (open) {
+            writer.finish();
+            close(null);
+        }
+    }
+
+    @Override
+    public void fail(RpcError error) {
+        if (open) {
+            RpcError reported =
+                    error.code() == StatusCode.UNAVAILABLE && remainingMillis() <= 0 ? DEADLINE_EXCEEDED : error;
+            writer.fail(reported);
+            close(reported);
+        }
+    }
+
+    /** The stream or its connection has been closed. */
+    void disconnected() {
+        disconnected = true;
+        // Vert.x closes a stream while it writes the last response, before close(null) has been reached.
+        if (open) {
+            connection.dispatcher.loop.execute(() -> close(CANCELLED));
+        }
+        unregisterIfDone();
+    }
+
+    /** The server is shutting down. Short calls are left to complete. */
+    void stop() {
+        if (method.kind().isLongLived()) {
+            fail(Errors.STOPPED);
+        }
+    }
+
+    private void close(@Nullable RpcError error) {
+        if (!open) {
+            return;
+        }
+        open = false;
+        if (deadline != null) {
+            deadline.cancel(false);
+        }
+        measure(error);
+        if (CallAudit.isWanted(method, CallAudit.status(error))) {
+            audit(error);
+        }
+        reader.close();
+        if (onClose != null) {
+            guarded(onClose);
+        }
+        releaseIfDone();
+        unregisterIfDone();
+    }
+
+    /** Records the time to the first response. */
+    private void measure(@Nullable RpcError error) {
+        if (!measured) {
+            measured = true;
+            route.timer().record(CallAudit.status(error), System.nanoTime() - startNanos);
+        }
+    }
+
+    private void audit(@Nullable RpcError error) {
+        CallAudit.record(connection, credential(), route.name(), auditTarget == null ? null : auditTarget.get(), error);
+    }
+
+    /** A cancelled request stays in flight while the node works on it, or cancelling would bypass the limits. */
+    private void releaseIfDone() {
+        if (!open && pendingCallbacks == 0) {
+            reader.release();
+        }
+    }
+
+    private void unregisterIfDone() {
+        if (!open && writer.isIdle() && (disconnected || reader.hasEnded())) {
+            connection.remove(this);
+            if (counted) {
+                counted = false;
+                connection.dispatcher.calls.leave();
+            }
+        }
+    }
+
+    private void sent() {
+        if (blocked && isWritable()) {
+            blocked = false;
+            // Not from inside Netty's write loop, which would otherwise be entered recursively.
+            connection.dispatcher.loop.execute(() -> guarded(this::unblock));
+        }
+        unregisterIfDone();
+    }
+
+    private void unblock() {
+        if (onWritable != null && isWritable()) {
+            onWritable.run();
+        }
+        reader.deliver();
+    }
+
+    /** Enforces timeouts. */
+    void sweep(long nowMillis, boolean leaderless) {
+        boolean scarce = connection.dispatcher.environment.http().memory().isScarce();
+        if (writer.stalledMillis(nowMillis) > (scarce ? STALL_MILLIS_WHEN_SCARCE : STALL_MILLIS_MAX)) {
+            if (disconnected || connection.isCongested()) {
+                connection.abort();
+            } else {
+                reset(HTTP2_INTERNAL_ERROR); // Clients resume a watch after this code, but not after CANCEL.
+            }
+        } else if (!open) {
+            endLingering(nowMillis);
+        } else if (reader.isOverdue(nowMillis)) {
+            fail(INCOMPLETE);
+        } else if (leaderless && method.kind().isLongLived() && requiresLeader()) {
+            fail(Errors.NO_LEADER);
+        }
+    }
+
+    private void endLingering(long nowMillis) {
+        if (lingerSinceMillis == Long.MIN_VALUE || !writer.isIdle()) {
+            lingerSinceMillis = nowMillis;
+        } else if (nowMillis - lingerSinceMillis > LINGER_MILLIS) {
+            reset(HTTP2_NO_ERROR);
+        }
+    }
+
+    private void reset(long code) {
+        if (request.version() == HttpVersion.HTTP_2) {
+            request.response().reset(code).onFailure(alreadyEnded -> connection.abort());
+        } else {
+            connection.abort();
+        }
+        disconnected();
+    }
+
+    boolean acceptsRequests() {
+        return isWritable() && !paused;
+    }
+
+    @Override
+    public boolean isOpen() {
+        return open;
+    }
+
+    @Override
+    public boolean isWritable() {
+        return open && !disconnected && !writer.isFull();
+    }
+
+    @Override
+    public void onWritable(Runnable task) {
+        onWritable = task;
+    }
+
+    @Override
+    public void onClose(Runnable task) {
+        if (open) {
+            onClose = task;
+        } else {
+            task.run();
+        }
+    }
+
+    @Override
+    public void pause() {
+        paused = true;
+        reader.updateFlow();
+    }
+
+    @Override
+    public void resume() {
+        paused = false;
+        guarded(reader::deliver);
+    }
+
+    @Override
+    public void auditTarget(Supplier<String> target) {
+        auditTarget = target;
+    }
+
+    @Override
+    public void auditDenial(RpcError denial) {
+        audit(denial);
+    }
+}

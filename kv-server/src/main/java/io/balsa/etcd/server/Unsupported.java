@@ -1,0 +1,50 @@
+package io.balsa.etcd.server;
+
+import io.balsa.etcd.rpc.RpcError;
+import io.balsa.etcd.rpc.StatusCode;
+import java.util.List;
+
+/** Explains what to use instead of the etcd methods that Balsa does not implement. */
+final class Unsupported {
+    private static final int PATH_CHARS_MAX = 200;
+
+    /** Matches both the gRPC method and the gateway's path. */
+    private record Advice(String grpc, String gateway, String text) {
+        boolean matches(String path) {
+            return path.startsWith("/etcdserverpb." + grpc) || path.startsWith("/v3/" + gateway);
+        }
+    }
+
+    private static final List<Advice> ADVICE = List.of(
+            new Advice("Cluster/MemberAdd", "cluster/member/add", "use 'balsa member add'"),
+            new Advice("Cluster/MemberRemove", "cluster/member/remove", "use 'balsa member remove'"),
+            new Advice(
+                    "Cluster/MemberUpdate",
+                    "cluster/member/update",
+                    "restart the member with 'balsa server --advertise-raft'"),
+            new Advice(
+                    "Cluster/MemberPromote",
+                    "cluster/member/promote",
+                    "'balsa member add' promotes a new member when it has caught up"),
+            new Advice("Maintenance/Snapshot", "maintenance/snapshot", "use 'balsa backup'"),
+            new Advice(
+                    "Maintenance/Hash", "maintenance/hash", "replicas are compared continuously; use 'balsa health'"),
+            new Advice("Maintenance/Downgrade", "maintenance/downgrade", "see docs/COMPATIBILITY.md for downgrades"),
+            new Advice("Auth/AuthEnable", "auth/enable", "use 'balsa access on'"),
+            new Advice("Auth/AuthDisable", "auth/disable", "use 'balsa access off'"),
+            new Advice("Auth/UserChangePassword", "auth/user/changepw", "a password is a token; use 'balsa token'"),
+            new Advice("Auth/User", "auth/user/", "use 'balsa user'"),
+            new Advice("Auth/Role", "auth/role/", "use 'balsa role'"));
+
+    private Unsupported() {}
+
+    static RpcError error(String path) {
+        String shown = path.length() > PATH_CHARS_MAX ? path.substring(0, PATH_CHARS_MAX) + "..." : path;
+        String advice = ADVICE.stream()
+                .filter(candidate -> candidate.matches(path))
+                .map(found -> ": " + found.text())
+                .findFirst()
+                .orElse("");
+        return StatusCode.UNIMPLEMENTED.error("Balsa does not implement " + shown + advice);
+    }
+}

@@ -1,0 +1,62 @@
+package io.balsa.etcd.support;
+
+import io.balsa.raft.NodeId;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.function.Supplier;
+
+/** Derives etcd's 64-bit cluster and member IDs from Balsa's names. They are never 0, and equal on all servers. Not thread-safe. */
+public final class ClusterIds {
+    private final Supplier<String> clusterName;
+    private final Map<NodeId, Long> members = new HashMap<>();
+    private String hashedName = "";
+    private long cluster = hash("");
+
+    ClusterIds(Supplier<String> clusterName) {
+        this.clusterName = clusterName;
+    }
+
+    /**
+     * Returns the ID of the cluster.
+     *
+     * @return the ID, which changes only when a joining server learns its cluster's name
+     */
+    public long cluster() {
+        refresh();
+        return cluster;
+    }
+
+    /**
+     * Returns the ID of a member.
+     *
+     * @param member a server of this cluster
+     * @return its ID
+     */
+    public long member(NodeId member) {
+        refresh();
+        return members.computeIfAbsent(member, id -> hash(hashedName + "/" + id));
+    }
+
+    private void refresh() {
+        String name = clusterName.get();
+        if (!name.equals(hashedName)) {
+            hashedName = name;
+            cluster = hash(name);
+            members.clear();
+        }
+    }
+
+    /** Positive, because some clients read these unsigned numbers as signed ones. */
+    private static long hash(String name) {
+        try {
+            byte[] digest = MessageDigest.getInstance("SHA-256").digest(name.getBytes(StandardCharsets.UTF_8));
+            return Math.max(1, ByteBuffer.wrap(digest).getLong() >>> 1);
+        } catch (NoSuchAlgorithmException impossible) {
+            throw new AssertionError("every Java platform has SHA-256", impossible);
+        }
+    }
+}

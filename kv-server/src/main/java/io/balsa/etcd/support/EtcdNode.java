@@ -1,0 +1,220 @@
+package io.balsa.etcd.support;
+
+import io.balsa.api.support.AuthenticatedNode;
+import io.balsa.api.support.ResultSizes;
+import io.balsa.etcd.proto.ResponseHeader;
+import io.balsa.etcd.rpc.Call;
+import io.balsa.etcd.rpc.Errors;
+import io.balsa.etcd.rpc.RpcError;
+import io.balsa.kv.Access;
+import io.balsa.kv.Command;
+import io.balsa.kv.Credential;
+import io.balsa.kv.Outcome;
+import io.balsa.kv.Query;
+import io.balsa.kv.QueryResult;
+import io.balsa.kv.Role;
+import io.balsa.kv.codec.CommandCodec;
+import io.balsa.node.Consistency;
+import io.balsa.node.Node;
+import io.balsa.node.NodeStatus;
+import io.balsa.node.ReadResult;
+import io.balsa.node.Refusal;
+import io.balsa.node.WriteResult;
+import io.balsa.raft.NodeId;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Submits the commands and queries of calls under the caller's identity, and turns refusals, unknown outcomes and denials into
+ * etcd's errors. Owned by one event loop, on which all continuations run.
+ */
+public final class EtcdNode {
+    private final Node node;
+    private final NodeId self;
+    private final ClusterIds ids;
+
+    /**
+     * Creates the gateway of one event loop.
+     *
+     * @param node this server's node, wrapped so that it forwards writes to the leader
+     * @param clusterName returns the cluster's ID in Balsa
+     */
+    public EtcdNode(Node node, Supplier<String> clusterName) {
+        this.node = node;
+        this.self = node.status().id();
+        this.ids = new ClusterIds(clusterName);
+    }
+
+    public NodeStatus status() {
+        return node.status();
+    }
+
+    public Access access() {
+        return node.access();
+    }
+
+    public ClusterIds ids() {
+        return ids;
+    }
+
+    /**
+     * Builds the header of a response.
+     *
+     * @param revision the revision from the outcome or query result
+     * @return the header
+     */
+    public ResponseHeader header(long revision) {
+        return ResponseHeader.newBuilder()
+                .setClusterId(ids.cluster())
+                .setMemberId(ids.member(self))
+                .setRevision(revision)
+                .setRaftTerm(node.status().term())
+                .build();
+    }
+
+    /**
+     * Returns the identity to authorize a call with.
+     *
+     * @param call the call
+     * @return its credential, or {@link Credential#NOBODY} if that has expired
+     */
+    public Credential caller(Call<?> call) {
+        Credential credential = call.credential();
+        return node.access().hasExpired(credential, System::currentTimeMillis) ? Credential.NOBODY : credential;
+    }
+
+    /**
+     * Returns the node with the given permissions, for work that outlives a call.
+     *
+     * @param caller the identity to attach to commands and queries
+     * @return the node, whose callbacks run on the Raft thread
+     */
+    public Node as(Credential caller) {
+        return new AuthenticatedNode(node, caller);
+    }
+
+    /**
+     * Replicates a command. On a follower, the result may arrive before this server has applied it.
+     *
+     * @param call fails if the command is refused or denied, or if its outcome is unknown
+     * @param command the command
+     * @param next receives any other result
+     */
+    public void write(Call<?> call, Command command, Consumer<WriteResult.Applied> next) {
+        as(caller(call))
+                .write(CommandCodec.encode(command), call.timeoutMillis(), call.then(EtcdNode::heapBytes, result -> {
+                    if (result instanceof WriteResult.NotApplied refused) {
+                        call.fail(error(refused.reason()));
+                    } else if (!(result instanceof WriteResult.Applied applied)) {
+                        call.fail(Errors.TIMEOUT);
+                    } else if (applied.outcome() instanceof Outcome.Denied denied) {
+                        call.fail(denial(call, denied.known()));
+                    } else {
+                        next.accept(applied);
+                    }
+                }));
+    }
+
+    /**
+     * Runs a query on this server.
+     *
+     * @param call fails if the query is refused or denied
+     * @param query the query
+     * @param consistency how recent the result must be
+     * @param next receives any other result
+     */
+    public void read(Call<?> call, Query query, Consistency consistency, Consumer<QueryResult> next) {
+        Query authorized = new Query.By(caller(call), query);
+        node.read(authorized, consistency, call.timeoutMillis(), call.then(EtcdNode::heapBytes, (ReadResult result) -> {
+            if (!(result instanceof ReadResult.Served served)) {
+                call.fail(error(((ReadResult.Refused) result).reason()));
+            } else if (served.result() instanceof QueryResult.Denied denied) {
+                call.fail(denial(call, denied.known()));
+            } else {
+                next.accept(served.result());
+            }
+        }));
+    }
+
+    /**
+     * Waits until this server has applied everything that was committed before the call. It needs no credentials.
+     *
+     * @param call the call
+     * @param next receives null, or the reason why no majority could be reached
+     */
+    public void awaitQuorum(Call<?> call, Consumer<@Nullable RpcError> next) {
+        node.read(
+                new Query.May(Role.OfCluster.NOTHING),
+                Consistency.LINEARIZABLE,
+                call.timeoutMillis(),
+                call.then(result ->
+                        next.accept(result instanceof ReadResult.Refused refused ? error(refused.reason()) : null)));
+    }
+
+    /**
+     * Checks a cluster permission against the state that a majority confirms.
+     *
+     * @param call fails if the caller lacks the permission
+     * @param permission what the caller needs; {@code NOTHING} admits any valid user
+     * @param next runs otherwise
+     */
+    public void require(Call<?> call, Role.OfCluster permission, Runnable next) {
+        read(call, new Query.May(permission), Consistency.LINEARIZABLE, result -> next.run());
+    }
+
+    /**
+     * Like {@link #require}, but trusts the local state if it grants the permission, so that diagnostics work without a leader.
+     *
+     * @param call fails if the caller lacks the permission
+     * @param permission what the caller needs
+     * @param next runs otherwise
+     */
+    public void requireLocally(Call<?> call, Role.OfCluster permission, Runnable next) {
+        if (node.access().may(caller(call), permission)) {
+            next.run();
+        } else {
+            require(call, permission, next);
+        }
+    }
+
+    /**
+     * Returns the error for a denied request.
+     *
+     * @param call the call
+     * @param known whether the caller is a valid user
+     * @return the error; on {@link Errors#INVALID_TOKEN}, clients authenticate again
+     */
+    public static RpcError denial(Call<?> call, boolean known) {
+        return switch (call.credential().kind) {
+            case TOKEN -> known ? Errors.PERMISSION_DENIED : Errors.INVALID_TOKEN;
+            case NOTHING -> Errors.NO_CREDENTIALS;
+            case CERTIFICATE, SERVER -> Errors.PERMISSION_DENIED;
+        };
+    }
+
+    /**
+     * Returns the error for a request that was not applied.
+     *
+     * @param reason why the node refused it
+     * @return the error
+     */
+    public static RpcError error(Refusal reason) {
+        return switch (reason) {
+            case NOT_LEADER, NO_LEADER, TRANSFERRING -> Errors.NO_LEADER;
+            case BUSY -> Errors.TOO_MANY_REQUESTS;
+            case SPACE_QUOTA -> Errors.NO_SPACE;
+            case NOT_KNOWN_TO_ALL -> Errors.NOT_CAPABLE;
+            case TIMEOUT -> Errors.TIMEOUT;
+            case STOPPING -> Errors.STOPPED;
+        };
+    }
+
+    private static long heapBytes(WriteResult result) {
+        return result instanceof WriteResult.Applied applied ? ResultSizes.of(applied.outcome()) : 0;
+    }
+
+    private static long heapBytes(ReadResult result) {
+        return result instanceof ReadResult.Served served ? ResultSizes.of(served.result()) : 0;
+    }
+}

@@ -1,0 +1,36 @@
+package io.balsa.launch;
+
+import io.balsa.server.config.ServerConfig;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+
+/** The options of the etcd port. */
+final class EtcdOptions {
+    private static final int PORT_MAX = 65_535;
+
+    @Option(
+            names = "--etcd-port",
+            paramLabel = "PORT",
+            description = "Also serve etcd's v3 API (gRPC and JSON) on this port of the --http host, with"
+                    + " the same TLS, authentication and client limits. Default: off")
+    private @Nullable Integer port;
+
+    @Option(
+            names = "--advertise-etcd",
+            paramLabel = "URL",
+            description = "URL at which etcd clients reach this server, reported in etcd's member"
+                    + " list. Default: the host of --advertise-http with --etcd-port")
+    private @Nullable String url;
+
+    /** Throws IllegalArgumentException for an invalid value. */
+    ServerConfig.Etcd config() {
+        if (port != null && (port < 0 || port > PORT_MAX)) {
+            throw new IllegalArgumentException("--etcd-port must be between 0 and " + PORT_MAX + ", not " + port);
+        }
+        if (url != null && !url.matches("https?://[^\\s/,]{1,300}")) {
+            throw new IllegalArgumentException("--advertise-etcd: '" + url
+                    + "' is not a valid URL; expected http://HOST:PORT or https://HOST:PORT");
+        }
+        return new ServerConfig.Etcd(port, url);
+    }
+}

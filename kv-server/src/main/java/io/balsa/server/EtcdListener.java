@@ -1,0 +1,71 @@
+package io.balsa.server;
+
+import io.balsa.api.Api;
+import io.balsa.audit.AuditLog;
+import io.balsa.etcd.EtcdPort;
+import io.balsa.etcd.cluster.MemberUrls;
+import io.balsa.http.HttpServer;
+import io.balsa.logging.ServerLog;
+import io.balsa.raft.NodeId;
+import io.balsa.server.cluster.TransportRemoteServers;
+import io.balsa.server.config.Listeners;
+import io.balsa.server.config.ServerConfig;
+import io.balsa.tls.TlsPort;
+import io.balsa.transport.TcpTransport;
+import io.vertx.core.Future;
+import io.vertx.core.Vertx;
+import io.vertx.core.net.HostAndPort;
+import org.jspecify.annotations.Nullable;
+
+/** Opens the etcd port if it is configured. Otherwise, no class of {@code io.balsa.etcd} or protobuf is loaded. */
+final class EtcdListener {
+    private final NodeId id;
+    private final @Nullable HostAndPort address;
+    private final String url;
+    private volatile @Nullable EtcdPort port;
+
+    /** {@code address} is null if the port is off. */
+    EtcdListener(ServerConfig config, @Nullable HostAndPort address) {
+        this.id = config.id();
+        this.address = address;
+        this.url = address == null ? "" : Listeners.etcdUrl(config, address.port());
+    }
+
+    /** Returns the advertised URL, or an empty string if the port is off. */
+    String url() {
+        return url;
+    }
+
+    Future<?> start(
+            Vertx vertx,
+            int eventLoops,
+            Api api,
+            HttpServer http,
+            @Nullable TlsPort tls,
+            AuditLog audit,
+            TcpTransport transport) {
+        if (address == null) {
+            return Future.succeededFuture();
+        }
+        MemberUrls urls =
+                new MemberUrls(api.cluster().node(), url, member -> TransportRemoteServers.etcdUrl(transport, member));
+        EtcdPort opened = new EtcdPort(api, http, tls, audit, urls);
+        port = opened;
+        return opened.start(vertx, address, eventLoops)
+                .onSuccess(listening ->
+                        ServerLog.LOG.info("{} serves etcd's v3 API{} on {}", id, ServerTls.words(tls), address));
+    }
+
+    Future<Void> stop() {
+        EtcdPort opened = port;
+        return opened == null ? Future.succeededFuture() : opened.stop();
+    }
+
+    /** Closes the port and its connections without blocking. */
+    void abort() {
+        EtcdPort opened = port;
+        if (opened != null) {
+            opened.abort();
+        }
+    }
+}
