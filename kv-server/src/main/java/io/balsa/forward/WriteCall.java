@@ -84,8 +84,19 @@ final class WriteCall extends Call<WriteResult> {
     }
 
     private static int returnedBytesMax(List<TxnOperation> branch) {
-        long gets = branch.stream().filter(TxnOperation.Get.class::isInstance).count();
-        return branch.size() * TXN_RESULT_BYTES + (int) Math.min(gets * VALUE_BYTES_MAX, Command.Txn.ANSWER_BYTES_MAX);
+        long valueBytes = 0;
+        int results = 0;
+        for (TxnOperation operation : branch) {
+            boolean isSingle = operation instanceof TxnOperation.OfKey
+                    || (operation instanceof TxnOperation.GetRange get
+                            && get.read().range().singleKey() != null);
+            if (operation.returnsValues()) {
+                valueBytes += isSingle ? VALUE_BYTES_MAX : Command.Txn.ANSWER_BYTES_MAX;
+            }
+            results += operation instanceof TxnOperation.Nested ? Command.Txn.TOTAL_ENTRIES_MAX : 1;
+        }
+        return Math.min(results, Command.Txn.TOTAL_ENTRIES_MAX) * TXN_RESULT_BYTES
+                + (int) Math.min(valueBytes, Command.Txn.ANSWER_BYTES_MAX);
     }
 
     @Override

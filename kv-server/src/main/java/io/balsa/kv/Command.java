@@ -5,6 +5,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 
 /**
  * What a client asks the replicated state machine to do; its bytes ({@code CommandCodec}) travel in the log. A new kind does not
@@ -137,12 +138,27 @@ public sealed interface Command
      * Does all of {@code then} if every condition holds, else all of {@code otherwise}, at one revision; or nothing at all, when one
      * of the operations cannot be done.
      *
-     * <p>Throws IllegalArgumentException for a list of more than {@link #ENTRIES_MAX}, and for a key that is written twice in a
-     * branch: a key has one version for each revision.
+     * <p>Throws IllegalArgumentException beyond {@link #ENTRIES_MAX}, {@link #TOTAL_ENTRIES_MAX} or {@link #DEPTH_MAX}, and for a key
+     * that is written twice in a branch: a key has one version for each revision. With ranges that is a {@link DuplicateKeyException}.
      */
     record Txn(List<TxnCondition> conditions, List<TxnOperation> then, List<TxnOperation> otherwise)
             implements Command {
         public static final int ENTRIES_MAX = 128;
+
+        /** Conditions and operations, including those of nested transactions. */
+        public static final int TOTAL_ENTRIES_MAX = 1_024;
+
+        /** Levels of transactions, including the outermost one. */
+        public static final int DEPTH_MAX = 16;
+
+        /** Keys that all ranges of a transaction may contain together. Reading a past version counts as one more. */
+        public static final int RANGE_KEYS_MAX = 10_000;
+
+        /** Values and history that comparisons, updates and range operations may read. */
+        public static final int READ_BYTES_MAX = 16 << 20;
+
+        /** Has comparisons other than equality, ranges and nesting, and reports changes in the order of the operations. */
+        public static final int FIRST_VERSION_WITH_RANGES = 6;
 
         /** Keys and values that one answers with. */
         public static final int ANSWER_BYTES_MAX = 2 << 20;
@@ -156,14 +172,61 @@ public sealed interface Command
                 throw new IllegalArgumentException(
                         "each list in a transaction can have at most " + ENTRIES_MAX + " entries, got " + longest);
             }
-            checkWrittenOnce("then", then);
-            checkWrittenOnce("else", otherwise);
+            if (hasRanges(conditions, then, otherwise)) {
+                if (conditions.size() + entries(then, 1) + entries(otherwise, 1) > TOTAL_ENTRIES_MAX) {
+                    throw new IllegalArgumentException(
+                            "nested transactions can have at most " + TOTAL_ENTRIES_MAX + " entries in total");
+                }
+                TxnWrites.check(then);
+                TxnWrites.check(otherwise);
+            } else {
+                checkWrittenOnce("then", then);
+                checkWrittenOnce("else", otherwise);
+            }
+        }
+
+        private static boolean hasRanges(
+                List<TxnCondition> conditions, List<TxnOperation> then, List<TxnOperation> otherwise) {
+            for (TxnCondition condition : conditions) {
+                if (!(condition instanceof TxnCondition.OfKey)) {
+                    return true;
+                }
+            }
+            return hasRanges(then) || hasRanges(otherwise);
+        }
+
+        private static boolean hasRanges(List<TxnOperation> operations) {
+            for (TxnOperation operation : operations) {
+                if (!(operation instanceof TxnOperation.OfKey) || operation instanceof TxnOperation.Update) {
+                    return true;
+                }
+            }
+            return false;
+        }
+
+        private static int entries(List<TxnOperation> operations, int depth) {
+            if (depth > DEPTH_MAX) {
+                throw new IllegalArgumentException("transactions can be nested at most " + DEPTH_MAX + " levels deep");
+            }
+            int entries = operations.size();
+            for (TxnOperation operation : operations) {
+                if (operation instanceof TxnOperation.Nested nested) {
+                    Txn txn = nested.txn();
+                    entries += txn.conditions.size() + entries(txn.then, depth + 1) + entries(txn.otherwise, depth + 1);
+                }
+            }
+            return entries;
+        }
+
+        /** Returns the operations of both branches, without descending into nested transactions. */
+        public Stream<TxnOperation> operations() {
+            return Stream.concat(then.stream(), otherwise.stream());
         }
 
         private static void checkWrittenOnce(String branch, List<TxnOperation> operations) {
             Set<Key> written = new TreeSet<>();
             for (int i = 0; i < operations.size(); i++) {
-                TxnOperation operation = operations.get(i);
+                TxnOperation.OfKey operation = (TxnOperation.OfKey) operations.get(i);
                 if (operation.writes() && !written.add(operation.key())) {
                     throw new IllegalArgumentException(
                             branch + "[" + i + "]: the key '" + operation.key() + "' is written twice");
@@ -184,6 +247,9 @@ public sealed interface Command
 
         @Override
         public int version() {
+            if (hasRanges(conditions, then, otherwise)) {
+                return FIRST_VERSION_WITH_RANGES;
+            }
             return leases(then) || leases(otherwise) ? 3 : 2;
         }
 
@@ -263,7 +329,7 @@ public sealed interface Command
 
         /** Who holds a lock may give it up. */
         private static boolean isAboutOtherLeases(Command command) {
-            return command instanceof LeaseCommand && !(command instanceof LeaseCommand.End);
+            return command instanceof LeaseCommand && !(command instanceof LeaseCommand.End end && !end.etcd());
         }
 
         @Override
@@ -278,7 +344,7 @@ public sealed interface Command
 
         @Override
         public int version() {
-            return 3;
+            return Math.max(3, command.version());
         }
     }
 

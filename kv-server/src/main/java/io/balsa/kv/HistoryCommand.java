@@ -46,6 +46,12 @@ public sealed interface HistoryCommand extends Command {
         }
     }
 
+    /**
+     * Prepares the store for the etcd port: turns history on, and raises revision 0 to 1, at which an empty etcd starts. It is the
+     * one exception to the rule that these commands leave the revision alone.
+     */
+    record EnableForEtcd() implements HistoryCommand {}
+
     /** Turns history off and discards it. The limits are kept for the next {@link Enable}. */
     record Disable() implements HistoryCommand {}
 

@@ -34,6 +34,22 @@ public record KeyRange(byte[] start, byte @Nullable [] end) {
         return new KeyRange(key.shared(), Arrays.copyOf(key.shared(), key.length() + 1));
     }
 
+    /** Returns the key if this range is {@link #of} one key, and otherwise null. */
+    public @Nullable Key singleKey() {
+        boolean isSingle = end != null
+                && start.length > 0
+                && start.length <= Key.BYTES_MAX
+                && end.length == start.length + 1
+                && end[start.length] == 0
+                && Arrays.equals(start, 0, start.length, end, 0, start.length);
+        return isSingle ? Key.owning(start) : null;
+    }
+
+    public boolean contains(Key key) {
+        return Arrays.compareUnsigned(start, key.shared()) <= 0
+                && (end == null || Arrays.compareUnsigned(key.shared(), end) < 0);
+    }
+
     /** Whether all keys of {@code other} are here. */
     public boolean contains(KeyRange other) {
         return Arrays.compareUnsigned(start, other.start) <= 0

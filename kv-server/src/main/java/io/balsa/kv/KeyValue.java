@@ -16,4 +16,9 @@ public record KeyValue(Key key, ByteBuffer value, long version, long createRevis
     public KeyValue(Key key, ByteBuffer value, long version, long createRevision, long modRevision) {
         this(key, value, version, createRevision, modRevision, 0);
     }
+
+    /** Returns the same with an empty value. */
+    public KeyValue withoutValue() {
+        return new KeyValue(key, ByteBuffer.allocate(0), version, createRevision, modRevision, lease);
+    }
 }

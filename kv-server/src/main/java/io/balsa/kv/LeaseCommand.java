@@ -5,10 +5,15 @@ import java.nio.ByteBuffer;
 /**
  * A {@link Command} about leases and locks. A lease ends after its time to live unless it is kept alive, and takes its keys with it.
  * A lock is a queue of leases, the first of which holds it; its id is the fence. A lease's id is the revision that made it.
+ *
+ * <p>An <i>etcd lease</i> is granted through the etcd port. It has any ID but 0, and takes a revision only when keys end with it. A
+ * renewal or revocation finds only leases of its own kind.
  */
 public sealed interface LeaseCommand extends Command {
     long TTL_MILLIS_MIN = 1_000;
     long TTL_MILLIS_MAX = 365L * 24 * 60 * 60 * 1_000;
+
+    int FIRST_VERSION_WITH_ETCD_LEASES = 6;
 
     int LEASES_MAX = 1_000_000;
     /** Of one lease: they end at once. */
@@ -50,10 +55,40 @@ public sealed interface LeaseCommand extends Command {
         }
     }
 
+    /**
+     * Creates an etcd lease.
+     *
+     * @param id 0 to let the store choose
+     */
+    record GrantEtcd(long id, long ttlMillis) implements LeaseCommand {
+        public GrantEtcd {
+            checkTtl(ttlMillis);
+        }
+
+        @Override
+        public <R> R giveTo(LeaseHandler<R> handler) {
+            return handler.onGrantEtcd(this);
+        }
+
+        @Override
+        public int version() {
+            return FIRST_VERSION_WITH_ETCD_LEASES;
+        }
+    }
+
     /** The lease has its whole ttl again, behind {@code waitMillis} in which its owner waits for a lock. */
-    record KeepAlive(long lease, long waitMillis) implements LeaseCommand {
+    record KeepAlive(long lease, long waitMillis, boolean etcd) implements LeaseCommand {
         public KeepAlive {
             checkWait(waitMillis);
+        }
+
+        public KeepAlive(long lease, long waitMillis) {
+            this(lease, waitMillis, false);
+        }
+
+        @Override
+        public int version() {
+            return etcd ? FIRST_VERSION_WITH_ETCD_LEASES : 3;
         }
 
         @Override
@@ -63,7 +98,16 @@ public sealed interface LeaseCommand extends Command {
     }
 
     /** Ends a lease, with its keys and its place in a queue. */
-    record End(long lease) implements LeaseCommand {
+    record End(long lease, boolean etcd) implements LeaseCommand {
+        public End(long lease) {
+            this(lease, false);
+        }
+
+        @Override
+        public int version() {
+            return etcd ? FIRST_VERSION_WITH_ETCD_LEASES : 3;
+        }
+
         @Override
         public <R> R giveTo(LeaseHandler<R> handler) {
             return handler.onEnd(this);
@@ -118,6 +162,8 @@ public sealed interface LeaseCommand extends Command {
     /** One method per kind of command. */
     interface LeaseHandler<R> {
         R onGrant(Grant grant);
+
+        R onGrantEtcd(GrantEtcd grant);
 
         R onKeepAlive(KeepAlive keepAlive);
 

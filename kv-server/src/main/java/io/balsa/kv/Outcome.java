@@ -66,7 +66,7 @@ public sealed interface Outcome {
     /** Nothing changed: the key is at {@code modRevision} (0: it does not exist). */
     record PreconditionFailed(long revision, long modRevision) implements Outcome {}
 
-    /** Nothing changed: the range holds more keys than one command may delete. */
+    /** Nothing changed: the ranges hold more keys than one command may delete or examine. */
     record RangeTooLarge(long revision, int keysMax) implements Outcome {}
 
     /** Nothing changed: this idempotency key was used for another command. */
@@ -107,8 +107,14 @@ public sealed interface Outcome {
      */
     record HistoryChanged(long revision, HistoryStatus status) implements Outcome {}
 
-    /** Nothing changed: a {@link HistoryCommand.Compact} named a revision that the store has not reached. */
+    /** Nothing changed: the command named a revision that the store has not reached. */
     record FutureRevision(long revision) implements Outcome {}
+
+    /** Nothing changed: a transaction read at a revision before {@code oldest}. */
+    record Compacted(long revision, long oldest) implements Outcome {}
+
+    /** Nothing changed: a grant asked for the ID of an existing lease. */
+    record LeaseExists(long revision, long lease) implements Outcome {}
 
     /** Nothing changed for clients: the cluster has another membership now. */
     record MembershipRecorded(long revision) implements Outcome {}

@@ -158,8 +158,22 @@ public sealed interface Query {
         }
     }
 
-    /** A lease, as long as its time is not over. */
-    record Lease(long id) implements Query {
+    /**
+     * A lease, as long as its time is not over.
+     *
+     * @param etcd find only an etcd lease; otherwise one of either kind
+     * @param withKeys also return the keys of an etcd lease
+     */
+    record Lease(long id, boolean etcd, boolean withKeys) implements Query {
+        public Lease(long id) {
+            this(id, false, false);
+        }
+
+        @Override
+        public boolean isScan() {
+            return withKeys;
+        }
+
         @Override
         public <R> R giveTo(Handler<R> handler) {
             return handler.onLease(this);
@@ -171,8 +185,13 @@ public sealed interface Query {
      *
      * @param after continue after this id; 0: from the beginning
      * @param limit how many are examined, so a page may have fewer
+     * @param etcd list only etcd leases; otherwise all leases with positive ids
      */
-    record Leases(long after, int limit) implements Query {
+    record Leases(long after, int limit, boolean etcd) implements Query {
+        public Leases(long after, int limit) {
+            this(after, limit, false);
+        }
+
         @Override
         public <R> R giveTo(Handler<R> handler) {
             return handler.onLeases(this);

@@ -30,8 +30,14 @@ public sealed interface QueryResult {
      * @param ttlMillis 0: there is no such lease
      * @param remainingMillis before it ends, unless it is kept alive
      * @param keys how many end with it
+     * @param attached those keys, if {@link Query.Lease#withKeys}
      */
-    record Lease(long revision, long ttlMillis, long remainingMillis, int keys) implements QueryResult {}
+    record Lease(long revision, long ttlMillis, long remainingMillis, int keys, List<Key> attached)
+            implements QueryResult {
+        public Lease(long revision, long ttlMillis, long remainingMillis, int keys) {
+            this(revision, ttlMillis, remainingMillis, keys, List.of());
+        }
+    }
 
     /**
      * Of {@link Query.Leases}.

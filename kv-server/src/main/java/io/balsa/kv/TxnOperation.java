@@ -1,19 +1,32 @@
 package io.balsa.kv;
 
 import java.nio.ByteBuffer;
+import org.jspecify.annotations.Nullable;
 
 /** One thing that a {@link Command.Txn} does; it sees what those before it did. */
 public sealed interface TxnOperation {
-    Key key();
-
     /** Calls the handler's method for this kind of operation. */
     <R> R giveTo(Handler<R> handler);
 
-    /** Whether it changes its key; only one operation of a branch may. */
+    /** Whether it may change a key. */
     boolean writes();
 
     /** Whether it may make the state larger. */
     boolean grows();
+
+    /** Whether its result may contain stored keys or values. */
+    default boolean returnsValues() {
+        return this instanceof Get
+                || (this instanceof GetRange get && get.read().content() != RangeRead.Content.COUNT)
+                || (this instanceof Update update && update.returnPrevious())
+                || (this instanceof DeleteRange delete && delete.returnPrevious())
+                || (this instanceof Nested nested && nested.txn().operations().anyMatch(TxnOperation::returnsValues));
+    }
+
+    /** An operation on one key. */
+    sealed interface OfKey extends TxnOperation {
+        Key key();
+    }
 
     /**
      * Sets the key's value.
@@ -21,7 +34,7 @@ public sealed interface TxnOperation {
      * @param value read-only, position 0 to limit
      * @param lease the one with which the key ends; 0: none
      */
-    record Put(Key key, ByteBuffer value, long lease) implements TxnOperation {
+    record Put(Key key, ByteBuffer value, long lease) implements OfKey {
         public Put {
             if (lease < 0) {
                 throw new IllegalArgumentException("a lease ID must be a positive number, got " + lease);
@@ -49,7 +62,7 @@ public sealed interface TxnOperation {
     }
 
     /** Removes the key; nothing happens when it does not exist. */
-    record Delete(Key key) implements TxnOperation {
+    record Delete(Key key) implements OfKey {
         @Override
         public <R> R giveTo(Handler<R> handler) {
             return handler.onDelete(this);
@@ -67,7 +80,7 @@ public sealed interface TxnOperation {
     }
 
     /** Reads the key. */
-    record Get(Key key) implements TxnOperation {
+    record Get(Key key) implements OfKey {
         @Override
         public <R> R giveTo(Handler<R> handler) {
             return handler.onGet(this);
@@ -85,7 +98,7 @@ public sealed interface TxnOperation {
     }
 
     /** Adds {@code by} to the number in the key's value, which is 0 where there is no key; see {@code Counter}. */
-    record Increment(Key key, long by) implements TxnOperation {
+    record Increment(Key key, long by) implements OfKey {
         @Override
         public <R> R giveTo(Handler<R> handler) {
             return handler.onIncrement(this);
@@ -102,6 +115,85 @@ public sealed interface TxnOperation {
         }
     }
 
+    /**
+     * Sets a key as etcd's put does. If it keeps the value or the lease of a missing key, the transaction is refused with
+     * {@link Outcome.PreconditionFailed}.
+     *
+     * @param value null keeps the current value
+     * @param lease an etcd lease; 0 for none; null keeps the current lease
+     */
+    record Update(
+            Key key, @Nullable ByteBuffer value, @Nullable Long lease, boolean returnPrevious) implements OfKey {
+        @Override
+        public <R> R giveTo(Handler<R> handler) {
+            return handler.onUpdate(this);
+        }
+
+        @Override
+        public boolean writes() {
+            return true;
+        }
+
+        @Override
+        public boolean grows() {
+            return true;
+        }
+    }
+
+    /** Reads or counts the keys of a range. */
+    record GetRange(RangeRead read) implements TxnOperation {
+        @Override
+        public <R> R giveTo(Handler<R> handler) {
+            return handler.onGetRange(this);
+        }
+
+        @Override
+        public boolean writes() {
+            return false;
+        }
+
+        @Override
+        public boolean grows() {
+            return false;
+        }
+    }
+
+    /** Removes the keys of a range. */
+    record DeleteRange(KeyRange range, boolean returnPrevious) implements TxnOperation {
+        @Override
+        public <R> R giveTo(Handler<R> handler) {
+            return handler.onDeleteRange(this);
+        }
+
+        @Override
+        public boolean writes() {
+            return true;
+        }
+
+        @Override
+        public boolean grows() {
+            return false;
+        }
+    }
+
+    /** A transaction within another. Its conditions see the state before the outermost one. */
+    record Nested(Command.Txn txn) implements TxnOperation {
+        @Override
+        public <R> R giveTo(Handler<R> handler) {
+            return handler.onNested(this);
+        }
+
+        @Override
+        public boolean writes() {
+            return txn.operations().anyMatch(TxnOperation::writes);
+        }
+
+        @Override
+        public boolean grows() {
+            return txn.grows();
+        }
+    }
+
     /** One method per kind of operation. */
     interface Handler<R> {
         R onPut(Put put);
@@ -111,5 +203,13 @@ public sealed interface TxnOperation {
         R onGet(Get get);
 
         R onIncrement(Increment increment);
+
+        R onUpdate(Update update);
+
+        R onGetRange(GetRange get);
+
+        R onDeleteRange(DeleteRange delete);
+
+        R onNested(Nested nested);
     }
 }

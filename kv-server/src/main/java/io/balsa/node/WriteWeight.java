@@ -2,8 +2,10 @@ package io.balsa.node;
 
 import io.balsa.kv.AccessCommand;
 import io.balsa.kv.Command;
+import io.balsa.kv.KeyRange;
 import io.balsa.kv.LeaseCommand;
 import io.balsa.kv.MalformedCommandException;
+import io.balsa.kv.TxnCondition;
 import io.balsa.kv.TxnOperation;
 import io.balsa.kv.codec.CommandCodec;
 import java.nio.ByteBuffer;
@@ -48,7 +50,11 @@ public final class WriteWeight {
             return delete.returnPrevious() ? RETURNED_VALUE : 1;
         }
         if (command instanceof Command.Txn txn) {
-            return 1 + txn.conditions().size() + Math.max(of(txn.then()), of(txn.otherwise()));
+            int weight = 1 + Math.max(of(txn.then()), of(txn.otherwise()));
+            for (TxnCondition condition : txn.conditions()) {
+                weight += condition instanceof TxnCondition.OfKey ? 1 : of(condition.range());
+            }
+            return weight;
         }
         if (command instanceof Command.DeleteRange) {
             return RANGE_DELETE;
@@ -60,6 +66,20 @@ public final class WriteWeight {
     }
 
     private static int of(List<TxnOperation> branch) {
-        return branch.size() + (branch.stream().anyMatch(TxnOperation.Get.class::isInstance) ? RETURNED_VALUE : 0);
+        int weight = 0;
+        for (TxnOperation operation : branch) {
+            if (operation instanceof TxnOperation.Nested nested) {
+                weight += of(nested.txn());
+            } else if (operation instanceof TxnOperation.GetRange get) {
+                weight += of(get.read().range());
+            } else {
+                weight += operation instanceof TxnOperation.DeleteRange delete ? of(delete.range()) : 1;
+            }
+        }
+        return weight + (branch.stream().anyMatch(TxnOperation::returnsValues) ? RETURNED_VALUE : 0);
+    }
+
+    private static int of(KeyRange range) {
+        return range.singleKey() != null ? 1 : RANGE_DELETE;
     }
 }

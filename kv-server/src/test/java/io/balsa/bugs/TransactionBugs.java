@@ -20,8 +20,8 @@ final class TransactionBugs {
                                 "TransfersAreWhole")
                         .by(
                                 TRANSACTIONS,
-                                "return Objects.requireNonNull(draft.refusal);",
-                                "keys.setAll(draft.changed); return Objects.requireNonNull(draft.refusal);"),
+                                "return refused.outcome;",
+                                "keys.setAll(draft.changed); return refused.outcome;"),
                 seenByClients("(seen by clients) a late retry of an append is applied twice", "22", "AppendedOnce")
                         .from(600)
                         .by(
@@ -36,12 +36,13 @@ final class TransactionBugs {
                         .by(
                                 new Patch(TRANSACTIONS, "        boolean succeeded = true;", """
                                         boolean succeeded = true;
-                                        Draft early = new Draft();
-                                        txn.then().stream().limit(1).forEach(first -> first.giveTo(early));"""),
+                                        Draft early = new Draft(false);
+                                        try { txn.then().stream().limit(1).forEach(first -> first.giveTo(early)); }
+                                        catch (RefusedException ignored) { }"""),
                                 new Patch(
                                         TRANSACTIONS,
-                                        "keys.satisfies(condition)",
-                                        "condition.holds(early.find(condition.key()))")),
+                                        "succeeded &= holds(condition)",
+                                        "succeeded &= condition.holds(early.find(((TxnCondition.OfKey) condition).key()))")),
                 simulated(
                                 "both branches of a transaction are executed",
                                 "atomicity",

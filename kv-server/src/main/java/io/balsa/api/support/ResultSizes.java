@@ -8,6 +8,7 @@ import io.balsa.kv.Outcome;
 import io.balsa.kv.QueryResult;
 import io.balsa.kv.TxnResult;
 import io.balsa.kv.Waiter;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** Estimates the heap that a result occupies until it is encoded. Results of a small, fixed size count as 0. */
@@ -35,6 +36,11 @@ public final class ResultSizes {
         if (result instanceof QueryResult.Locks locks) {
             return locks.holders().stream().mapToLong(ResultSizes::of).sum();
         }
+        if (result instanceof QueryResult.Lease lease) {
+            return lease.attached().stream()
+                    .mapToLong(key -> OBJECT_BYTES + key.length())
+                    .sum();
+        }
         if (result instanceof QueryResult.Leases leases) {
             return leases.items().size() * (OBJECT_BYTES + LeaseCommand.LOCK_BYTES_MAX);
         }
@@ -51,10 +57,20 @@ public final class ResultSizes {
         if (outcome instanceof Outcome.Deleted deleted) {
             return of(deleted.previous());
         }
+        return outcome instanceof Outcome.Transacted transacted ? of(transacted.results()) : 0;
+    }
+
+    private static long of(List<TxnResult> results) {
         long bytes = 0;
-        if (outcome instanceof Outcome.Transacted transacted) {
-            for (TxnResult result : transacted.results()) {
-                bytes += result instanceof TxnResult.Found found ? of(found.keyValue()) : 0;
+        for (TxnResult result : results) {
+            if (result instanceof TxnResult.Found found) {
+                bytes += of(found.keyValue());
+            } else if (result instanceof TxnResult.Updated updated) {
+                bytes += of(updated.previous());
+            } else if (result instanceof TxnResult.Range range) {
+                bytes += range.items().stream().mapToLong(ResultSizes::of).sum();
+            } else if (result instanceof TxnResult.Nested nested) {
+                bytes += of(nested.results());
             }
         }
         return bytes;

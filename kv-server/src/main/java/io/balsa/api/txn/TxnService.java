@@ -17,6 +17,7 @@ import io.balsa.http.Service;
 import io.balsa.kv.Command;
 import io.balsa.kv.Key;
 import io.balsa.kv.Outcome;
+import io.balsa.kv.TxnCondition;
 import io.balsa.kv.TxnOperation;
 import io.balsa.kv.TxnResult;
 import java.nio.ByteBuffer;
@@ -76,7 +77,11 @@ public final class TxnService implements Service {
         json.field("revision", transacted.revision());
         json.beginArray("results");
         for (int i = 0; i < operations.size(); i++) {
-            result(json, operations.get(i).key(), transacted.results().get(i), transacted.revision());
+            result(
+                    json,
+                    ((TxnOperation.OfKey) operations.get(i)).key(),
+                    transacted.results().get(i),
+                    transacted.revision());
         }
         json.endArray();
         json.endObject();
@@ -110,9 +115,8 @@ public final class TxnService implements Service {
     /** The keys of a transaction, as its target in the audit log. */
     private static Set<Key> keysOf(Command.Txn txn) {
         Set<Key> keys = new LinkedHashSet<>();
-        txn.conditions().forEach(condition -> keys.add(condition.key()));
-        txn.then().forEach(operation -> keys.add(operation.key()));
-        txn.otherwise().forEach(operation -> keys.add(operation.key()));
+        txn.conditions().forEach(condition -> keys.add(((TxnCondition.OfKey) condition).key()));
+        txn.operations().forEach(operation -> keys.add(((TxnOperation.OfKey) operation).key()));
         return keys;
     }
 }

@@ -65,7 +65,7 @@ record TxnFile(Command.Txn parsed) {
     }
 
     private static io.balsa.client.TxnCondition condition(TxnCondition condition) {
-        Key key = Key.of(condition.key().toBytes());
+        Key key = Key.of(((TxnCondition.OfKey) condition).key().toBytes());
         if (condition instanceof TxnCondition.FieldIs is) {
             return switch (is.field()) {
                 case MOD_REVISION -> Txn.modRevision(key, is.expected());
@@ -80,7 +80,7 @@ record TxnFile(Command.Txn parsed) {
     }
 
     private static Step step(TxnOperation operation) {
-        String key = new String(operation.key().toBytes(), StandardCharsets.UTF_8);
+        String key = new String(((TxnOperation.OfKey) operation).key().toBytes(), StandardCharsets.UTF_8);
         if (operation instanceof TxnOperation.Put put) {
             byte[] value = bytes(put.value());
             return new Step(

@@ -22,7 +22,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <pre>
  *   command        version:1 | body             1: kinds 1 to 4; 2: 6 and 9; 3: 5, 10 to 15, and a Put in a Txn with a lease;
- *                                               4: 16 to 23; 5: 24, 25, and a role with the backup permission; 6: 26 to 29
+ *                                               4: 16 to 23; 5: 24, 25, and a role with the backup permission;
+ *                                               6: 26 to 33, and a Txn with a part of RangeCodec
  *
  *   body           kind:1 = 1  Put          precondition | flags:1 | keyLength:2 | key | valueLength:4 | value
  *                  kind:1 = 2  Delete       precondition | flags:1 | keyLength:2 | key
@@ -35,7 +36,8 @@ import org.jspecify.annotations.Nullable;
  *                  kind:1 = 11 to 15        leases and locks (LeaseCodec)
  *                  kind:1 = 16 By           credential (AccessCodec) | body of another kind
  *                  kind:1 = 17 to 25        users, roles and tokens (AccessCodec)
- *                  kind:1 = 26 to 29        history (HistoryCodec)
+ *                  kind:1 = 26 to 30        history (HistoryCodec)
+ *                  kind:1 = 31 to 33        etcd leases (LeaseCodec)
  *
  *   precondition   tag:1  0 none, 1 absent, 2 present, 3 modRevision [ | expected:8 ]
  *   flags          bit 0  return the previous value; the others are 0
@@ -213,15 +215,8 @@ public final class CommandCodec {
 
         @Override
         public ByteBuffer onDeleteRange(Command.DeleteRange delete) {
-            byte[] start = delete.range().start();
-            byte[] end = delete.range().end();
-            ByteBuffer out = begin(DELETE_RANGE, 4L + boundBytes(start) + 1 + (end == null ? 0 : boundBytes(end)));
-            out.putInt(delete.keysMax());
-            writeBound(start, out);
-            out.put((byte) (end == null ? 0 : 1));
-            if (end != null) {
-                writeBound(end, out);
-            }
+            ByteBuffer out = begin(DELETE_RANGE, 4 + rangeBytes(delete.range()));
+            writeRange(delete.range(), out.putInt(delete.keysMax()));
             return out;
         }
 
@@ -314,18 +309,19 @@ public final class CommandCodec {
             }
             case DELETE_RANGE -> {
                 int keysMax = in.getInt();
-                byte[] start = readBytes(in, KeyRange.BOUND_BYTES_MAX);
-                byte[] end = readFlag(in, "hasEnd") ? readBytes(in, KeyRange.BOUND_BYTES_MAX) : null;
-                yield new Command.DeleteRange(new KeyRange(start, end), keysMax);
+                yield new Command.DeleteRange(readRange(in), keysMax);
             }
             case ONCE -> new Command.Once(readId(in), readWithin(ONCE, in));
             case FENCED -> new Command.Fenced(readKey(in), in.getLong(), readWithin(FENCED, in));
-            case TXN -> TxnCodec.read(in);
+            case TXN -> TxnCodec.read(in, 1);
             case APPEND -> new Command.Append(readKey(in), readValue(in));
             case ATTACHED -> new Command.Attached(in.getLong(), in.getLong(), readWithin(ATTACHED, in));
             case BY -> new Command.By(Credential.read(in), readWithin(BY, in));
-            case HistoryCodec.ENABLE, HistoryCodec.DISABLE, HistoryCodec.COMPACT, HistoryCodec.TRIM ->
-                HistoryCodec.read(kind, in);
+            case HistoryCodec.ENABLE,
+                    HistoryCodec.DISABLE,
+                    HistoryCodec.COMPACT,
+                    HistoryCodec.TRIM,
+                    HistoryCodec.ENABLE_FOR_ETCD -> HistoryCodec.read(kind, in);
             default ->
                 kind > BY && kind <= AccessCodec.LAST_KIND ? AccessCodec.read(kind, in) : LeaseCodec.read(kind, in);
         };
@@ -404,6 +400,25 @@ public final class CommandCodec {
         } catch (CharacterCodingException notText) {
             throw new MalformedCommandException("the Idempotency-Key is not UTF-8");
         }
+    }
+
+    static long rangeBytes(KeyRange range) {
+        byte[] end = range.end();
+        return boundBytes(range.start()) + 1L + (end == null ? 0 : boundBytes(end));
+    }
+
+    static void writeRange(KeyRange range, ByteBuffer out) {
+        byte[] end = range.end();
+        writeBound(range.start(), out);
+        out.put((byte) (end == null ? 0 : 1));
+        if (end != null) {
+            writeBound(end, out);
+        }
+    }
+
+    static KeyRange readRange(ByteBuffer in) throws MalformedCommandException {
+        byte[] start = readBytes(in, KeyRange.BOUND_BYTES_MAX);
+        return new KeyRange(start, readFlag(in, "hasEnd") ? readBytes(in, KeyRange.BOUND_BYTES_MAX) : null);
     }
 
     /** Beyond {@link KeyRange#BOUND_BYTES_MAX} a bound cannot tell keys apart: the rest of it is left out. */

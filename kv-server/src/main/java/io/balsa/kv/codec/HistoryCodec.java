@@ -12,6 +12,7 @@ import java.nio.ByteBuffer;
  *   kind:1 = 27  Disable
  *   kind:1 = 28  Compact  revision:8
  *   kind:1 = 29  Trim     elapsedMillis:4
+ *   kind:1 = 30  EnableForEtcd
  * </pre>
  */
 final class HistoryCodec {
@@ -19,6 +20,7 @@ final class HistoryCodec {
     static final byte DISABLE = 27;
     static final byte COMPACT = 28;
     static final byte TRIM = 29;
+    static final byte ENABLE_FOR_ETCD = 30;
 
     private HistoryCodec() {}
 
@@ -33,15 +35,16 @@ final class HistoryCodec {
         }
         return command instanceof HistoryCommand.Trim trim
                 ? out.put(TRIM).putInt(trim.elapsedMillis())
-                : out.put(DISABLE);
+                : out.put(command instanceof HistoryCommand.Disable ? DISABLE : ENABLE_FOR_ETCD);
     }
 
-    /** Reads what follows one of the four kinds. */
+    /** Reads what follows one of these kinds. */
     static HistoryCommand read(byte kind, ByteBuffer in) {
         return switch (kind) {
             case ENABLE -> new HistoryCommand.Enable(in.getLong(), in.getLong());
             case COMPACT -> new HistoryCommand.Compact(in.getLong());
             case TRIM -> new HistoryCommand.Trim(in.getInt());
+            case ENABLE_FOR_ETCD -> new HistoryCommand.EnableForEtcd();
             default -> new HistoryCommand.Disable();
         };
     }

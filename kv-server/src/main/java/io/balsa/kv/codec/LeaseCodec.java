@@ -13,6 +13,9 @@ import java.nio.ByteBuffer;
  *   kind:1 = 13  End        lease:8
  *   kind:1 = 14  Acquire    nameLength:2 | name | ttlMillis:8 | waitMillis:8 | valueLength:4 | value
  *   kind:1 = 15  Elapsed    millis:4
+ *   kind:1 = 31  GrantEtcd  id:8 | ttlMillis:8
+ *   kind:1 = 32  KeepAlive of an etcd lease, as 12
+ *   kind:1 = 33  End of an etcd lease, as 13
  * </pre>
  */
 final class LeaseCodec implements LeaseCommand.LeaseHandler<ByteBuffer> {
@@ -21,6 +24,9 @@ final class LeaseCodec implements LeaseCommand.LeaseHandler<ByteBuffer> {
     private static final byte END = 13;
     private static final byte ACQUIRE = 14;
     private static final byte ELAPSED = 15;
+    private static final byte GRANT_ETCD = 31;
+    private static final byte KEEP_ALIVE_ETCD = 32;
+    private static final byte END_ETCD = 33;
 
     private final byte[] head;
 
@@ -39,13 +45,20 @@ final class LeaseCodec implements LeaseCommand.LeaseHandler<ByteBuffer> {
     }
 
     @Override
+    public ByteBuffer onGrantEtcd(LeaseCommand.GrantEtcd grant) {
+        return begin(GRANT_ETCD, 16).putLong(grant.id()).putLong(grant.ttlMillis());
+    }
+
+    @Override
     public ByteBuffer onKeepAlive(LeaseCommand.KeepAlive keepAlive) {
-        return begin(KEEP_ALIVE, 16).putLong(keepAlive.lease()).putLong(keepAlive.waitMillis());
+        return begin(keepAlive.etcd() ? KEEP_ALIVE_ETCD : KEEP_ALIVE, 16)
+                .putLong(keepAlive.lease())
+                .putLong(keepAlive.waitMillis());
     }
 
     @Override
     public ByteBuffer onEnd(LeaseCommand.End end) {
-        return begin(END, 8).putLong(end.lease());
+        return begin(end.etcd() ? END_ETCD : END, 8).putLong(end.lease());
     }
 
     @Override
@@ -70,8 +83,10 @@ final class LeaseCodec implements LeaseCommand.LeaseHandler<ByteBuffer> {
     static LeaseCommand read(byte kind, ByteBuffer in) throws MalformedCommandException {
         return switch (kind) {
             case GRANT -> new LeaseCommand.Grant(in.getLong());
-            case KEEP_ALIVE -> new LeaseCommand.KeepAlive(in.getLong(), in.getLong());
-            case END -> new LeaseCommand.End(in.getLong());
+            case GRANT_ETCD -> new LeaseCommand.GrantEtcd(in.getLong(), in.getLong());
+            case KEEP_ALIVE, KEEP_ALIVE_ETCD ->
+                new LeaseCommand.KeepAlive(in.getLong(), in.getLong(), kind == KEEP_ALIVE_ETCD);
+            case END, END_ETCD -> new LeaseCommand.End(in.getLong(), kind == END_ETCD);
             case ACQUIRE ->
                 new LeaseCommand.Acquire(
                         CommandCodec.readKey(in), in.getLong(), in.getLong(), CommandCodec.readValue(in));

@@ -14,6 +14,7 @@ import java.nio.ByteBuffer;
  *   kind 14  LeasesFull     max:8 | ofKeys:1
  *   kind 15  LockHeld       fence:8 | value, to the end
  *   kind 16  FenceLost      holder:8
+ *   kind 20  LeaseExists    lease:8
  * </pre>
  */
 final class LeaseOutcomeCodec {
@@ -24,6 +25,7 @@ final class LeaseOutcomeCodec {
     private static final byte LEASES_FULL = 14;
     private static final byte LOCK_HELD = 15;
     private static final byte FENCE_LOST = 16;
+    private static final byte LEASE_EXISTS = 20;
 
     private LeaseOutcomeCodec() {}
 
@@ -35,7 +37,9 @@ final class LeaseOutcomeCodec {
         if (outcome instanceof Outcome.LeasesFull) {
             return 9;
         }
-        if (outcome instanceof Outcome.LeaseNotFound || outcome instanceof Outcome.FenceLost) {
+        if (outcome instanceof Outcome.LeaseNotFound
+                || outcome instanceof Outcome.LeaseExists
+                || outcome instanceof Outcome.FenceLost) {
             return 8;
         }
         boolean hasTwo = outcome instanceof Outcome.Granted
@@ -61,6 +65,8 @@ final class LeaseOutcomeCodec {
                     .put(held.value().duplicate());
         } else if (outcome instanceof Outcome.FenceLost lost) {
             begin(FENCE_LOST, outcome, out).putLong(lost.holder());
+        } else if (outcome instanceof Outcome.LeaseExists exists) {
+            begin(LEASE_EXISTS, outcome, out).putLong(exists.lease());
         } else {
             throw new AssertionError("no format for " + outcome);
         }
@@ -83,6 +89,7 @@ final class LeaseOutcomeCodec {
                         revision, fence, ByteBuffer.wrap(OutcomeCodec.rest(in)).asReadOnlyBuffer());
             }
             case FENCE_LOST -> new Outcome.FenceLost(revision, in.getLong());
+            case LEASE_EXISTS -> new Outcome.LeaseExists(revision, in.getLong());
             default -> throw new AssertionError("unknown stored outcome type " + kind);
         };
     }

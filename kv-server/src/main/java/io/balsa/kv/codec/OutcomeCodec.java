@@ -22,9 +22,10 @@ import org.jspecify.annotations.Nullable;
  *              kind 7  Transacted            succeeded:1 | results (TxnCodec)
  *              kind 8  NotANumber            overflows:1 | key, to the end
  *              kind 9  AnswerTooLarge        bytesMax:4
- *              kind 10 to 16                 of leases and locks (LeaseOutcomeCodec)
+ *              kind 10 to 16, 20             of leases and locks (LeaseOutcomeCodec)
  *              kind 17 HistoryChanged        enabled:1 | the seven numbers of HistoryStatus, 8 each
  *              kind 18 FutureRevision
+ *              kind 19 Compacted             oldest:8
  *
  *   previous   0:1, or
  *              1:1 | version:8 | createRevision:8 | modRevision:8 | keyLength:2 | key | value, to the end, or
@@ -45,6 +46,7 @@ public final class OutcomeCodec {
     private static final byte ANSWER_TOO_LARGE = 9;
     private static final byte HISTORY_CHANGED = 17;
     private static final byte FUTURE_REVISION = 18;
+    private static final byte COMPACTED = 19;
 
     private static final int HEADER_BYTES = 10;
 
@@ -66,7 +68,7 @@ public final class OutcomeCodec {
         if (outcome instanceof Outcome.Invalid invalid) {
             return HEADER_BYTES + invalid.reason().getBytes(StandardCharsets.UTF_8).length;
         }
-        if (outcome instanceof Outcome.PreconditionFailed) {
+        if (outcome instanceof Outcome.PreconditionFailed || outcome instanceof Outcome.Compacted) {
             return HEADER_BYTES + 8;
         }
         if (outcome instanceof Outcome.Transacted transacted) {
@@ -115,6 +117,8 @@ public final class OutcomeCodec {
             HistoryCodec.writeStatus(changed.status(), out.put(HISTORY_CHANGED).putLong(changed.revision()));
         } else if (outcome instanceof Outcome.FutureRevision future) {
             out.put(FUTURE_REVISION).putLong(future.revision());
+        } else if (outcome instanceof Outcome.Compacted compacted) {
+            out.put(COMPACTED).putLong(compacted.revision()).putLong(compacted.oldest());
         } else {
             LeaseOutcomeCodec.encode(outcome, out);
         }
@@ -156,6 +160,7 @@ public final class OutcomeCodec {
             case ANSWER_TOO_LARGE -> new Outcome.AnswerTooLarge(revision, in.getInt());
             case HISTORY_CHANGED -> new Outcome.HistoryChanged(revision, HistoryCodec.readStatus(in));
             case FUTURE_REVISION -> new Outcome.FutureRevision(revision);
+            case COMPACTED -> new Outcome.Compacted(revision, in.getLong());
             default -> LeaseOutcomeCodec.decode(kind, revision, in);
         };
     }

@@ -36,7 +36,12 @@ import org.jspecify.annotations.Nullable;
  *                                              | keyLength:2 | key | valueLength:4 | value
  *                                              or 2:1 | lease:8 | as with 1
  *                  kind:1 = 8  Incremented     value:8 | version:8 | createRevision:8
+ *                  kind:1 = 11 Updated         as Found
+ *                  kind:1 = 12 Range           count:8 | more:1 | items:4 | each as Found
+ *                  kind:1 = 13 Nested          succeeded:1 | results
  * </pre>
+ *
+ * <p>{@link RangeCodec} has the conditions and operations of command version 6.
  */
 final class TxnCodec {
     private static final byte MOD_REVISION = 1;
@@ -50,13 +55,20 @@ final class TxnCodec {
     private static final byte GET = 7;
     private static final byte INCREMENT = 8;
     private static final byte PUT_WITH_LEASE = 10;
+    private static final byte UPDATED = 11;
+    private static final byte RANGE = 12;
+    private static final byte NESTED = 13;
 
     private TxnCodec() {}
 
     static long bytes(Command.Txn txn) {
         long bytes = 3;
         for (TxnCondition condition : txn.conditions()) {
-            bytes += 2 + condition.key().length() + 1;
+            if (!(condition instanceof TxnCondition.OfKey ofKey)) {
+                bytes += RangeCodec.bytes(condition);
+                continue;
+            }
+            bytes += 2 + ofKey.key().length() + 1;
             bytes += condition instanceof TxnCondition.FieldIs
                     ? 8
                     : condition instanceof TxnCondition.ValueIs value
@@ -69,7 +81,11 @@ final class TxnCodec {
     private static long operationBytes(List<TxnOperation> operations) {
         long bytes = 0;
         for (TxnOperation operation : operations) {
-            bytes += 2 + operation.key().length() + 1;
+            if (!(operation instanceof TxnOperation.OfKey ofKey) || operation instanceof TxnOperation.Update) {
+                bytes += RangeCodec.bytes(operation);
+                continue;
+            }
+            bytes += 2 + ofKey.key().length() + 1;
             bytes += operation instanceof TxnOperation.Put put
                     ? (put.lease() == 0 ? 4 : 12) + put.value().remaining()
                     : operation instanceof TxnOperation.Increment ? 8 : 0;
@@ -80,7 +96,11 @@ final class TxnCodec {
     static void write(Command.Txn txn, ByteBuffer out) {
         out.put((byte) txn.conditions().size());
         for (TxnCondition condition : txn.conditions()) {
-            writeKey(condition.key(), out);
+            if (!(condition instanceof TxnCondition.OfKey ofKey)) {
+                RangeCodec.write(condition, out);
+                continue;
+            }
+            writeKey(ofKey.key(), out);
             if (condition instanceof TxnCondition.FieldIs number) {
                 out.put(kind(number.field())).putLong(number.expected());
             } else if (condition instanceof TxnCondition.ValueIs value) {
@@ -104,7 +124,6 @@ final class TxnCodec {
     private static void write(List<TxnOperation> operations, ByteBuffer out) {
         Encoder encoder = new Encoder(out.put((byte) operations.size()));
         for (TxnOperation operation : operations) {
-            writeKey(operation.key(), out);
             operation.giveTo(encoder);
         }
     }
@@ -112,6 +131,7 @@ final class TxnCodec {
     private record Encoder(ByteBuffer out) implements TxnOperation.Handler<ByteBuffer> {
         @Override
         public ByteBuffer onPut(TxnOperation.Put put) {
+            writeKey(put.key(), out);
             ByteBuffer kind =
                     put.lease() == 0 ? out.put(PUT) : out.put(PUT_WITH_LEASE).putLong(put.lease());
             return writeValue(put.value(), kind);
@@ -119,27 +139,54 @@ final class TxnCodec {
 
         @Override
         public ByteBuffer onDelete(TxnOperation.Delete delete) {
+            writeKey(delete.key(), out);
             return out.put(DELETE);
         }
 
         @Override
         public ByteBuffer onGet(TxnOperation.Get get) {
+            writeKey(get.key(), out);
             return out.put(GET);
         }
 
         @Override
         public ByteBuffer onIncrement(TxnOperation.Increment increment) {
+            writeKey(increment.key(), out);
             return out.put(INCREMENT).putLong(increment.by());
+        }
+
+        @Override
+        public ByteBuffer onUpdate(TxnOperation.Update update) {
+            return RangeCodec.write(update, out);
+        }
+
+        @Override
+        public ByteBuffer onGetRange(TxnOperation.GetRange get) {
+            return RangeCodec.write(get.read(), out);
+        }
+
+        @Override
+        public ByteBuffer onDeleteRange(TxnOperation.DeleteRange delete) {
+            return RangeCodec.write(delete, out);
+        }
+
+        @Override
+        public ByteBuffer onNested(TxnOperation.Nested nested) {
+            return RangeCodec.write(nested, out);
         }
     }
 
-    static Command.Txn read(ByteBuffer in) throws MalformedCommandException {
+    /** @param depth 1 for the outermost transaction */
+    static Command.Txn read(ByteBuffer in, int depth) throws MalformedCommandException {
         int conditionCount = count(in);
         List<TxnCondition> conditions = new ArrayList<>(conditionCount);
         for (int i = 0; i < conditionCount; i++) {
-            conditions.add(readCondition(CommandCodec.readKey(in), in.get(), in));
+            conditions.add(
+                    RangeCodec.begins(in)
+                            ? RangeCodec.readCondition(in)
+                            : readCondition(CommandCodec.readKey(in), in.get(), in));
         }
-        return new Command.Txn(conditions, readOperations(in), readOperations(in));
+        return new Command.Txn(conditions, readOperations(in, depth), readOperations(in, depth));
     }
 
     private static int count(ByteBuffer in) throws MalformedCommandException {
@@ -162,10 +209,14 @@ final class TxnCodec {
         };
     }
 
-    private static List<TxnOperation> readOperations(ByteBuffer in) throws MalformedCommandException {
+    private static List<TxnOperation> readOperations(ByteBuffer in, int depth) throws MalformedCommandException {
         int count = count(in);
         List<TxnOperation> operations = new ArrayList<>(count);
         for (int i = 0; i < count; i++) {
+            if (RangeCodec.begins(in)) {
+                operations.add(RangeCodec.readOperation(in, depth));
+                continue;
+            }
             Key key = CommandCodec.readKey(in);
             byte kind = in.get();
             operations.add(
@@ -192,20 +243,29 @@ final class TxnCodec {
         int bytes = 1;
         for (TxnResult result : results) {
             if (result instanceof TxnResult.Found found) {
-                KeyValue keyValue = found.keyValue();
-                bytes += 2;
-                bytes += keyValue == null
-                        ? 0
-                        : (keyValue.lease() == 0 ? 24 : 32)
-                                + 2
-                                + keyValue.key().length()
-                                + 4
-                                + keyValue.value().remaining();
+                bytes += 1 + foundBytes(found.keyValue());
+            } else if (result instanceof TxnResult.Updated updated) {
+                bytes += 1 + foundBytes(updated.previous());
+            } else if (result instanceof TxnResult.Range range) {
+                bytes += 14
+                        + range.items().stream().mapToInt(TxnCodec::foundBytes).sum();
+            } else if (result instanceof TxnResult.Nested nested) {
+                bytes += 2 + resultBytes(nested.results());
             } else {
                 bytes += result instanceof TxnResult.Written ? 17 : result instanceof TxnResult.Deleted ? 9 : 25;
             }
         }
         return bytes;
+    }
+
+    private static int foundBytes(@Nullable KeyValue found) {
+        return found == null
+                ? 1
+                : (found.lease() == 0 ? 25 : 33)
+                        + 2
+                        + found.key().length()
+                        + 4
+                        + found.value().remaining();
     }
 
     static void writeResults(List<TxnResult> results, ByteBuffer out) {
@@ -220,6 +280,14 @@ final class TxnCodec {
             } else if (result instanceof TxnResult.Incremented incremented) {
                 out.put(INCREMENT).putLong(incremented.value());
                 out.putLong(incremented.version()).putLong(incremented.createRevision());
+            } else if (result instanceof TxnResult.Updated updated) {
+                writeFound(updated.previous(), out.put(UPDATED));
+            } else if (result instanceof TxnResult.Range range) {
+                out.put(RANGE).putLong(range.count()).put((byte) (range.more() ? 1 : 0));
+                out.putInt(range.items().size());
+                range.items().forEach(item -> writeFound(item, out));
+            } else if (result instanceof TxnResult.Nested nested) {
+                writeResults(nested.results(), out.put(NESTED).put((byte) (nested.succeeded() ? 1 : 0)));
             }
         }
     }
@@ -251,6 +319,9 @@ final class TxnCodec {
                             case DELETE -> new TxnResult.Deleted(in.getLong());
                             case GET -> new TxnResult.Found(readFound(in.get(), in));
                             case INCREMENT -> new TxnResult.Incremented(in.getLong(), in.getLong(), in.getLong());
+                            case UPDATED -> new TxnResult.Updated(readFound(in.get(), in));
+                            case RANGE -> new TxnResult.Range(in.getLong(), in.get() == 1, readItems(in));
+                            case NESTED -> new TxnResult.Nested(in.get() == 1, readResults(in));
                             default -> throw new AssertionError("unknown stored result type " + kind);
                         });
             }
@@ -258,6 +329,18 @@ final class TxnCodec {
             throw new AssertionError("a stored result is corrupt", broken);
         }
         return List.copyOf(results);
+    }
+
+    private static List<KeyValue> readItems(ByteBuffer in) throws MalformedCommandException {
+        List<KeyValue> items = new ArrayList<>();
+        for (int left = in.getInt(); left > 0; left--) {
+            KeyValue item = readFound(in.get(), in);
+            if (item == null) {
+                throw new MalformedCommandException("a range contains a missing key");
+            }
+            items.add(item);
+        }
+        return List.copyOf(items);
     }
 
     private static @Nullable KeyValue readFound(byte tag, ByteBuffer in) throws MalformedCommandException {
@@ -272,11 +355,11 @@ final class TxnCodec {
         return new KeyValue(key, CommandCodec.readValue(in), version, createRevision, modRevision, lease);
     }
 
-    private static void writeKey(Key key, ByteBuffer out) {
+    static void writeKey(Key key, ByteBuffer out) {
         out.putShort((short) key.length()).put(key.shared());
     }
 
-    private static ByteBuffer writeValue(ByteBuffer value, ByteBuffer out) {
+    static ByteBuffer writeValue(ByteBuffer value, ByteBuffer out) {
         return out.putInt(value.remaining()).put(value.duplicate());
     }
 }

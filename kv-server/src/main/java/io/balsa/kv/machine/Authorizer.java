@@ -105,7 +105,7 @@ final class Authorizer implements Command.Handler<Boolean>, LeaseCommand.LeaseHa
     /** Of both branches: which one is taken tells what the keys are like. */
     @Override
     public Boolean onTxn(Command.Txn txn) {
-        return txn.conditions().stream().allMatch(condition -> may(Role.Right.READ, condition.key()))
+        return txn.conditions().stream().allMatch(condition -> access.mayUser(user, Role.Right.READ, condition.range()))
                 && mayAll(txn.then())
                 && mayAll(txn.otherwise());
     }
@@ -115,7 +115,23 @@ final class Authorizer implements Command.Handler<Boolean>, LeaseCommand.LeaseHa
     }
 
     private boolean may(TxnOperation operation) {
-        Key key = operation.key();
+        if (operation instanceof TxnOperation.Nested nested) {
+            return onTxn(nested.txn());
+        }
+        if (operation instanceof TxnOperation.GetRange get) {
+            return access.mayUser(user, Role.Right.READ, get.read().range());
+        }
+        if (operation instanceof TxnOperation.DeleteRange delete) {
+            return access.mayUser(user, Role.Right.WRITE, delete.range())
+                    && (!delete.returnPrevious() || access.mayUser(user, Role.Right.READ, delete.range()));
+        }
+        Key key = ((TxnOperation.OfKey) operation).key();
+        if (operation instanceof TxnOperation.Update update) {
+            Long lease = update.lease();
+            return may(Role.Right.WRITE, key)
+                    && (!update.returnPrevious() || may(Role.Right.READ, key))
+                    && (lease == null || lease == 0 || mayAttachTo(lease));
+        }
         if (operation instanceof TxnOperation.Get) {
             return may(Role.Right.READ, key);
         }
@@ -163,6 +179,11 @@ final class Authorizer implements Command.Handler<Boolean>, LeaseCommand.LeaseHa
     @Override
     public Boolean onGrant(LeaseCommand.Grant grant) {
         return !rules.corrected() || mayHaveLeases();
+    }
+
+    @Override
+    public Boolean onGrantEtcd(LeaseCommand.GrantEtcd grant) {
+        return mayHaveLeases();
     }
 
     @Override
@@ -228,7 +249,11 @@ final class Authorizer implements Command.Handler<Boolean>, LeaseCommand.LeaseHa
 
     @Override
     public Boolean onLease(Query.Lease lease) {
-        return owns(leases.find(lease.id()));
+        StoredLease found = leases.find(lease.id());
+        return owns(found)
+                && (found == null
+                        || !lease.withKeys()
+                        || leases.keysAreWithin(found, access.rangesOf(user, Role.Right.READ)));
     }
 
     @Override

@@ -127,6 +127,11 @@ final class History {
     Outcome apply(HistoryCommand command) {
         if (command instanceof HistoryCommand.Enable enable) {
             enable(enable);
+        } else if (command instanceof HistoryCommand.EnableForEtcd) {
+            enable(new HistoryCommand.Enable(0, 0));
+            if (revision.last() == 0) {
+                revision.leap(1);
+            }
         } else if (command instanceof HistoryCommand.Trim trim && everEnabled) {
             trim(trim.elapsedMillis());
         } else if (command instanceof HistoryCommand.Disable && enabled) {

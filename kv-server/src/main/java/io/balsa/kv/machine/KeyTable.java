@@ -12,9 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /** The clients' keys, and the commands that change them. Owned by the state machine's thread. */
@@ -126,6 +124,9 @@ final class KeyTable {
     }
 
     Outcome attached(Command.Attached attached) {
+        if (attached.lease() == 0) {
+            leases.skipIdsInUse(revision);
+        }
         Command.Put put =
                 attached.command() instanceof Command.Append append ? putOf(append) : (Command.Put) attached.command();
         long lease = attached.lease();
@@ -151,17 +152,17 @@ final class KeyTable {
         if (!rules.corrected()) {
             return null;
         }
-        Set<Long> targets = new TreeSet<>();
+        Map<Long, Integer> puts = new TreeMap<>();
         for (KeyValue next : changed.values()) {
             if (next != null && next.lease() != 0) {
-                targets.add(next.lease());
+                puts.merge(next.lease(), 1, Integer::sum);
             }
         }
         int max = leases.limits().keys();
-        for (long id : targets) {
-            StoredLease lease = leases.find(id);
+        for (Map.Entry<Long, Integer> target : puts.entrySet()) {
+            StoredLease lease = leases.find(target.getKey());
             if (lease != null
-                    && lease.keys() + changed.size() > max
+                    && lease.keys() + target.getValue() > max
                     && growth(lease, changed) > Math.max(0, max - lease.keys())) {
                 return new Outcome.LeasesFull(revision.last(), max, true);
             }
@@ -194,6 +195,14 @@ final class KeyTable {
                 : null;
     }
 
+    /** Like {@link #refusalOf}, but the lease must be an etcd lease. */
+    @Nullable
+    Outcome refusalOfEtcdLease(long lease, @Nullable KeyValue now) {
+        return leases.findAlive(lease, true) == null
+                ? new Outcome.LeaseNotFound(revision.last(), lease)
+                : refusalOf(lease, now);
+    }
+
     /** The key as it is; null when it does not exist. */
     @Nullable
     KeyValue find(Key key) {
@@ -208,7 +217,7 @@ final class KeyTable {
         return head == null ? null : Tables.keyValue(key, head, false);
     }
 
-    boolean satisfies(TxnCondition condition) {
+    boolean satisfies(TxnCondition.OfKey condition) {
         Key key = condition.key();
         return condition instanceof TxnCondition.ValueIs value
                 ? records.mayHaveValueBytes(

@@ -110,7 +110,7 @@ public final class KvStateMachine {
                 query -> precedent(query.command(), query.since()));
         this.keys = new KeyTable(records, revision, queries, leaseTable, recorder, rules);
         this.leases = new Leases(leaseTable, locks, keys, revision);
-        this.transactions = new Transactions(keys, revision);
+        this.transactions = new Transactions(state, keys, history, revision);
         this.readAhead = new TxnReadAhead(state, records);
         this.idempotency = new IdempotencyTable(records, revision, rules, idempotencyRecordsMax, idempotencyBytesMax);
         reload();
@@ -208,8 +208,9 @@ public final class KvStateMachine {
     /** What leaders write on their own account: that time passes, and that somebody waits for a lock. */
     private static boolean isOfServers(Command command) {
         return command instanceof LeaseCommand.Elapsed
-                || command instanceof LeaseCommand.KeepAlive
-                || command instanceof HistoryCommand.Trim;
+                || (command instanceof LeaseCommand.KeepAlive renewal && !renewal.etcd())
+                || command instanceof HistoryCommand.Trim
+                || command instanceof HistoryCommand.EnableForEtcd;
     }
 
     /** Why a caller's command changes nothing; null: he may do that. */

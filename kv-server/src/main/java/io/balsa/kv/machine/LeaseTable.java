@@ -22,6 +22,9 @@ final class LeaseTable {
     /** Comparing a key with a range takes about as long as copying this many bytes. */
     private static final int RANGE_WORK = 16;
 
+    /** Above all revisions, and with room below 2^53, the limit of exact numbers in JSON. */
+    private static final long ETCD_IDS_FROM = 1L << 52;
+
     private static final byte[] NOTHING = {};
 
     private final Records records;
@@ -36,6 +39,10 @@ final class LeaseTable {
 
     private long now;
     private long count;
+
+    /** 0 until the first etcd lease is granted. */
+    private long lastEtcdId;
+
     private @Nullable String user;
 
     LeaseTable(Records records, MeteredState state, LeaseLimits limits) {
@@ -53,6 +60,8 @@ final class LeaseTable {
         byte[] time = records.get(Tables.LEASE_TIME);
         now = time == null ? 0 : Tables.number(time, 0);
         count = time == null ? 0 : Tables.number(time, 8);
+        byte[] etcdId = records.get(Tables.ETCD_LEASE_ID);
+        lastEtcdId = etcdId == null ? 0 : Tables.number(etcdId, 0);
         deadlines.clear();
         if (count > 0) {
             state.scan(Tables.leasesFrom(), Tables.leasesTo(), false, (key, record) -> {
@@ -103,6 +112,34 @@ final class LeaseTable {
     StoredLease findAlive(long lease) {
         StoredLease found = find(lease);
         return found == null || isOver(found) ? null : found;
+    }
+
+    /** Like {@link #findAlive(long)}, but finds only etcd leases, or only the others. */
+    @Nullable
+    StoredLease findAlive(long lease, boolean etcd) {
+        StoredLease found = findAlive(lease);
+        return found != null && found.etcd() == etcd ? found : null;
+    }
+
+    /**
+     * Returns the ID for a new etcd lease: {@code requested}, or an unused one if that is 0. Adding the revision, which leaps at a
+     * restore, keeps a restored cluster from reissuing the IDs that were granted after its backup.
+     */
+    long takeEtcdId(long requested, long revision) {
+        long id = Math.max(lastEtcdId, ETCD_IDS_FROM + revision);
+        do {
+            id++;
+        } while (requested == 0 && find(id) != null);
+        lastEtcdId = id;
+        records.put(Tables.ETCD_LEASE_ID, Tables.numbers(id));
+        return requested == 0 ? id : requested;
+    }
+
+    /** The next revision is about to become a lease's ID. Skips revisions that a client has chosen as IDs of etcd leases. */
+    void skipIdsInUse(Revision revision) {
+        while (lastEtcdId != 0 && find(revision.next()) != null) {
+            revision.leap(1);
+        }
     }
 
     boolean isOver(StoredLease lease) {
@@ -215,12 +252,20 @@ final class LeaseTable {
         if (lease.keys() > 0) {
             List<byte[]> rows = new ArrayList<>();
             byte[] from = Tables.keyOfLeaseRecord(lease.id(), null);
-            state.scan(from, Tables.keyOfLeaseRecord(lease.id() + 1, null), false, (row, nothing) -> rows.add(row));
+            state.scan(from, Tables.keysOfLeaseTo(lease.id()), false, (row, nothing) -> rows.add(row));
             for (byte[] row : rows) {
                 records.remove(row, NOTHING);
                 keys.add(Tables.keyOfLease(row));
             }
         }
+        return keys;
+    }
+
+    /** Returns the keys of an etcd lease, in order. */
+    List<Key> keysOf(StoredLease lease) {
+        List<Key> keys = new ArrayList<>();
+        byte[] from = Tables.keyOfLeaseRecord(lease.id(), null);
+        state.scan(from, Tables.keysOfLeaseTo(lease.id()), false, (row, nothing) -> keys.add(Tables.keyOfLease(row)));
         return keys;
     }
 
@@ -251,17 +296,18 @@ final class LeaseTable {
 
     private @Nullable Key firstKey(long lease, byte[] from) {
         List<Key> found = new ArrayList<>(1);
-        Queries.scan(state, from, Tables.keyOfLeaseRecord(lease + 1, null), false, 0, (row, nothing) -> {
+        Queries.scan(state, from, Tables.keysOfLeaseTo(lease), false, 0, (row, nothing) -> {
             found.add(Tables.keyOfLease(row));
             return false;
         });
         return found.isEmpty() ? null : found.get(0);
     }
 
-    /** Returns up to {@code max} leases with ids above {@code after}, in order. */
-    List<StoredLease> list(long after, int max) {
+    /** Returns up to {@code max} leases with ids above {@code after}, in unsigned order. Only etcd leases have negative ids. */
+    List<StoredLease> list(long after, int max, boolean withNegative) {
         List<StoredLease> found = new ArrayList<>();
-        state.scan(Tables.leaseRecord(after + 1), Tables.leasesTo(), false, (key, record) -> {
+        byte[] end = withNegative ? Tables.leasesTo() : Tables.leaseRecord(Long.MIN_VALUE);
+        Queries.scan(state, Tables.leaseRecord(after + 1), end, false, Integer.MAX_VALUE, (key, record) -> {
             found.add(StoredLease.read(Tables.number(key, 1), record));
             return found.size() < max;
         });

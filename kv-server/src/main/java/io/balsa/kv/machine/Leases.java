@@ -27,6 +27,7 @@ final class Leases implements LeaseCommand.LeaseHandler<Outcome> {
         if (leases.isFull()) {
             return new Outcome.LeasesFull(revision.last(), leases.limits().leases(), false);
         }
+        leases.skipIdsInUse(revision);
         long id = revision.ofChange();
         long ttl = grant.ttlMillis();
         leases.add(StoredLease.plain(id, leases.deadline(ttl), ttl));
@@ -34,8 +35,21 @@ final class Leases implements LeaseCommand.LeaseHandler<Outcome> {
     }
 
     @Override
+    public Outcome onGrantEtcd(LeaseCommand.GrantEtcd grant) {
+        if (leases.find(grant.id()) != null) {
+            return new Outcome.LeaseExists(revision.last(), grant.id());
+        }
+        if (leases.isFull()) {
+            return new Outcome.LeasesFull(revision.last(), leases.limits().leases(), false);
+        }
+        long id = leases.takeEtcdId(grant.id(), revision.last());
+        leases.add(StoredLease.ofEtcd(id, leases.deadline(grant.ttlMillis()), grant.ttlMillis()));
+        return new Outcome.Granted(revision.last(), id, grant.ttlMillis());
+    }
+
+    @Override
     public Outcome onKeepAlive(LeaseCommand.KeepAlive keepAlive) {
-        StoredLease lease = leases.findAlive(keepAlive.lease());
+        StoredLease lease = leases.findAlive(keepAlive.lease(), keepAlive.etcd());
         if (lease == null) {
             return new Outcome.LeaseNotFound(revision.last(), keepAlive.lease());
         }
@@ -49,10 +63,11 @@ final class Leases implements LeaseCommand.LeaseHandler<Outcome> {
     @Override
     public Outcome onEnd(LeaseCommand.End end) {
         StoredLease lease = leases.find(end.lease());
-        if (lease == null) {
+        if (lease == null || lease.etcd() != end.etcd()) {
             return new Outcome.LeaseNotFound(revision.last(), end.lease());
         }
-        return new Outcome.Ended(revision.ofChange(), 1, end(lease, false));
+        int keysEnded = end(lease, false);
+        return new Outcome.Ended(revision.last(), 1, keysEnded);
     }
 
     @Override
@@ -64,6 +79,7 @@ final class Leases implements LeaseCommand.LeaseHandler<Outcome> {
         if (leases.isFull()) {
             return new Outcome.LeasesFull(revision.last(), leases.limits().leases(), false);
         }
+        leases.skipIdsInUse(revision);
         long id = revision.ofChange();
         long ttl = acquire.ttlMillis();
         long deadline = leases.deadline(holder == 0 ? ttl : acquire.waitMillis() + ttl);
@@ -81,7 +97,6 @@ final class Leases implements LeaseCommand.LeaseHandler<Outcome> {
         StoredLease over = leases.nextOver();
         while (over != null && ended < ENDED_MAX && (ended == 0 || keysEnded + over.keys() <= LeaseCommand.KEYS_MAX)) {
             revision.nextEntry();
-            revision.ofChange();
             keysEnded += end(over, true);
             ended++;
             over = leases.nextOver();
@@ -97,6 +112,9 @@ final class Leases implements LeaseCommand.LeaseHandler<Outcome> {
 
     /** Returns how many keys have ended with it. */
     private int end(StoredLease lease, boolean ranOut) {
+        if (!lease.etcd()) {
+            revision.ofChange();
+        }
         int ended = 0;
         for (Key key : leases.forgetKeys(lease)) {
             keys.end(key, ranOut);

@@ -40,6 +40,8 @@ final class PastReader {
     /** The version at which an unfinished {@link #find} continues. */
     private byte @Nullable [] reached;
 
+    private long blockBytes;
+
     PastReader(MeteredState state, HistoryBlocks blocks, long revision) {
         this.state = state;
         this.blocks = blocks;
@@ -120,6 +122,11 @@ final class PastReader {
         return null;
     }
 
+    /** Returns the size of the blocks read so far, which is the same on every server. */
+    long blockBytes() {
+        return blockBytes;
+    }
+
     private static RecordedChange required(@Nullable RecordedChange change) {
         if (change == null) {
             throw new BrokenChainException();
@@ -134,7 +141,10 @@ final class PastReader {
         int at = (int) (number % CACHED_BLOCKS);
         List<RecordedChange> cached = cache.get(at);
         if (cached.isEmpty() || HistoryBlocks.blockOf(cached.get(0).position()) != number) {
-            cache.set(at, blocks.read(number));
+            List<RecordedChange> changes = blocks.read(number);
+            blockBytes +=
+                    changes.isEmpty() ? 0 : changes.get(changes.size() - 1).end();
+            cache.set(at, changes);
         }
         return cache.get(at);
     }

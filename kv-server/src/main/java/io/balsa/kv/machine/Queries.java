@@ -110,11 +110,15 @@ final class Queries implements Query.Handler<QueryResult> {
 
     @Override
     public QueryResult onLease(Query.Lease query) {
-        StoredLease lease = leases.findAlive(query.id());
+        StoredLease lease = query.etcd() ? leases.findAlive(query.id(), true) : leases.findAlive(query.id());
         return lease == null
                 ? new QueryResult.Lease(revision.last(), 0, 0, 0)
                 : new QueryResult.Lease(
-                        revision.last(), lease.ttlMillis(), leases.remainingMillis(lease), lease.allKeys());
+                        revision.last(),
+                        lease.ttlMillis(),
+                        leases.remainingMillis(lease),
+                        lease.allKeys(),
+                        query.withKeys() ? leases.keysOf(lease) : List.of());
     }
 
     @Override
@@ -123,10 +127,10 @@ final class Queries implements Query.Handler<QueryResult> {
     }
 
     private QueryResult list(Query.Leases query, Predicate<StoredLease> visible) {
-        List<StoredLease> found = leases.list(query.after(), query.limit() + 1);
+        List<StoredLease> found = leases.list(query.after(), query.limit() + 1, query.etcd());
         List<QueryResult.Leases.Item> items = found.stream()
                 .limit(query.limit())
-                .filter(lease -> !leases.isOver(lease) && visible.test(lease))
+                .filter(lease -> !leases.isOver(lease) && (lease.etcd() || !query.etcd()) && visible.test(lease))
                 .map(this::item)
                 .toList();
         return new QueryResult.Leases(

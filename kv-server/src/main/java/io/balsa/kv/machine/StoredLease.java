@@ -14,6 +14,7 @@ import org.jspecify.annotations.Nullable;
  *   deadline:8 | ttlMillis:8 | keys:4 | kind:1 = 0
  *                                       kind:1 = 1  ownKey, to the end; none: it has lost that one, and has others
  *                                       kind:1 = 2  previous:8 | next:8 | nameLength:2 | name | value, to the end
+ *                                       kind:1 = 3  an etcd lease
  *                                       kind:1 + 4  ownerLength:1 | owner | as without the 4
  * </pre>
  *
@@ -23,6 +24,7 @@ import org.jspecify.annotations.Nullable;
  * @param ownKey that key, while it has the lease; null: none
  * @param place in a lock's queue; null: none
  * @param owner the user who alone may keep it alive and end it; null: everybody may
+ * @param etcd whether it was granted through the etcd port
  */
 record StoredLease(
         long id,
@@ -32,10 +34,12 @@ record StoredLease(
         boolean isOfKeys,
         @Nullable Key ownKey,
         @Nullable Place place,
-        @Nullable String owner) {
+        @Nullable String owner,
+        boolean etcd) {
     private static final byte PLAIN = 0;
     private static final byte OF_KEYS = 1;
     private static final byte IN_A_QUEUE = 2;
+    private static final byte ETCD = 3;
     private static final byte IS_OWNED = 4;
     private static final int FIXED_BYTES = 21;
 
@@ -51,15 +55,19 @@ record StoredLease(
     }
 
     static StoredLease plain(long id, long deadline, long ttlMillis) {
-        return new StoredLease(id, deadline, ttlMillis, 0, false, null, null, null);
+        return new StoredLease(id, deadline, ttlMillis, 0, false, null, null, null, false);
+    }
+
+    static StoredLease ofEtcd(long id, long deadline, long ttlMillis) {
+        return new StoredLease(id, deadline, ttlMillis, 0, false, null, null, null, true);
     }
 
     static StoredLease of(Key ownKey, long id, long deadline, long ttlMillis) {
-        return new StoredLease(id, deadline, ttlMillis, 0, true, ownKey, null, null);
+        return new StoredLease(id, deadline, ttlMillis, 0, true, ownKey, null, null, false);
     }
 
     static StoredLease at(Place place, long id, long deadline, long ttlMillis) {
-        return new StoredLease(id, deadline, ttlMillis, 0, false, null, place, null);
+        return new StoredLease(id, deadline, ttlMillis, 0, false, null, place, null, false);
     }
 
     /** How many keys end with it. */
@@ -68,29 +76,29 @@ record StoredLease(
     }
 
     StoredLease until(long newDeadline) {
-        return new StoredLease(id, newDeadline, ttlMillis, keys, isOfKeys, ownKey, place, owner);
+        return new StoredLease(id, newDeadline, ttlMillis, keys, isOfKeys, ownKey, place, owner, etcd);
     }
 
     StoredLease withKeys(int count) {
-        return new StoredLease(id, deadline, ttlMillis, count, isOfKeys, ownKey, place, owner);
+        return new StoredLease(id, deadline, ttlMillis, count, isOfKeys, ownKey, place, owner, etcd);
     }
 
     StoredLease withoutOwnKey() {
-        return new StoredLease(id, deadline, ttlMillis, keys, isOfKeys, null, place, owner);
+        return new StoredLease(id, deadline, ttlMillis, keys, isOfKeys, null, place, owner, etcd);
     }
 
     StoredLease movedTo(Place newPlace) {
-        return new StoredLease(id, deadline, ttlMillis, keys, isOfKeys, ownKey, newPlace, owner);
+        return new StoredLease(id, deadline, ttlMillis, keys, isOfKeys, ownKey, newPlace, owner, etcd);
     }
 
     StoredLease ownedBy(@Nullable String user) {
-        return new StoredLease(id, deadline, ttlMillis, keys, isOfKeys, ownKey, place, user);
+        return new StoredLease(id, deadline, ttlMillis, keys, isOfKeys, ownKey, place, user, etcd);
     }
 
     byte[] toRecord() {
         ByteBuffer record = ByteBuffer.allocate(FIXED_BYTES + restBytes());
         record.putLong(deadline).putLong(ttlMillis).putInt(keys);
-        byte kind = isOfKeys ? OF_KEYS : place == null ? PLAIN : IN_A_QUEUE;
+        byte kind = etcd ? ETCD : isOfKeys ? OF_KEYS : place == null ? PLAIN : IN_A_QUEUE;
         if (owner == null) {
             record.put(kind);
         } else {
@@ -136,9 +144,10 @@ record StoredLease(
     private static StoredLease read(int kind, long id, long deadline, long ttlMillis, int keys, ByteBuffer in) {
         return switch (kind) {
             case PLAIN -> plain(id, deadline, ttlMillis).withKeys(keys);
+            case ETCD -> ofEtcd(id, deadline, ttlMillis).withKeys(keys);
             case OF_KEYS -> {
                 Key ownKey = in.hasRemaining() ? Key.owning(OutcomeCodec.rest(in)) : null;
-                yield new StoredLease(id, deadline, ttlMillis, keys, true, ownKey, null, null);
+                yield new StoredLease(id, deadline, ttlMillis, keys, true, ownKey, null, null, false);
             }
             case IN_A_QUEUE -> {
                 long previous = in.getLong();

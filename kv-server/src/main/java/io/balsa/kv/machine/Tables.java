@@ -31,6 +31,7 @@ import org.jspecify.annotations.Nullable;
  *                      04 | 08                   empty; there while authentication is explicitly turned off
  *                      04 | 09                   history, once it was on: enabled:8 | bytesMax:8 | ageMillisMax:8 | compacted:8 | clock:8
  *                      04 | 0a                   history, likewise: dropped revision:8 | number of the open block:8
+ *                      04 | 0b                   once an etcd lease was granted: the last ID that the store chose:8
  *   leases             05 | lease:8              StoredLease
  *   keys of a lease    06 | lease:8 | key        empty
  *   locks              07 | name, 1 to 255       first lease of the queue, which holds it:8 | last:8
@@ -58,6 +59,7 @@ public final class Tables {
     static final byte[] ACCESS_TURNED_OFF = {4, 8};
     static final byte[] HISTORY_SETTINGS = {4, 9};
     static final byte[] HISTORY_EXTENT = {4, 10};
+    static final byte[] ETCD_LEASE_ID = {4, 11};
 
     static final byte ROLE = 1;
     static final byte USER = 2;
@@ -198,10 +200,15 @@ public final class Tables {
                 .array();
     }
 
+    /** Where a scan of the lease's keys ends. IDs sort as unsigned numbers, so -1 is the last. */
+    static byte[] keysOfLeaseTo(long lease) {
+        return lease == -1 ? new byte[] {KEYS_OF_A_LEASE + 1} : keyOfLeaseRecord(lease + 1, null);
+    }
+
     /** Where a scan of the lease's keys continues after {@code range}. */
     static byte[] keysOfLeaseAfter(long lease, KeyRange range) {
         byte[] end = range.end();
-        return end == null ? keyOfLeaseRecord(lease + 1, null) : keyOfLeaseRecord(lease, Key.owning(end));
+        return end == null ? keysOfLeaseTo(lease) : keyOfLeaseRecord(lease, Key.owning(end));
     }
 
     static Key keyOfLease(byte[] keyOfLeaseRecord) {

@@ -2,12 +2,18 @@ package io.balsa.kv.machine;
 
 import io.balsa.kv.Command;
 import io.balsa.kv.Key;
+import io.balsa.kv.KeyRange;
 import io.balsa.kv.KeyValue;
 import io.balsa.kv.Outcome;
+import io.balsa.kv.RangeRead;
 import io.balsa.kv.TxnCondition;
 import io.balsa.kv.TxnOperation;
 import io.balsa.kv.TxnResult;
+import io.balsa.kv.machine.TxnRanges.RefusedException;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -17,93 +23,228 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Carries out transactions. The operations of a branch work on a draft, which later ones see; only when all of them have gone well
- * does the draft become the state, at one revision. Owned by the state machine's thread.
+ * does the draft become the state, at one revision. Conditions, also nested ones, see the state before the transaction. Owned by the
+ * state machine's thread.
  */
 final class Transactions {
+    /** What an item of a range adds to a result, apart from its key and value. */
+    private static final int ITEM_BYTES = 40;
+
+    private final MeteredState state;
     private final KeyTable keys;
+    private final History history;
     private final Revision revision;
 
-    Transactions(KeyTable keys, Revision revision) {
+    Transactions(MeteredState state, KeyTable keys, History history, Revision revision) {
+        this.state = state;
         this.keys = keys;
+        this.history = history;
         this.revision = revision;
     }
 
     Outcome commit(Command.Txn txn) {
-        boolean succeeded = true;
-        for (TxnCondition condition : txn.conditions()) {
-            succeeded &= keys.satisfies(condition);
+        Draft draft = new Draft(txn.version() >= Command.Txn.FIRST_VERSION_WITH_RANGES);
+        TxnResult.Nested result;
+        try {
+            result = draft.run(txn);
+        } catch (RefusedException refused) {
+            return refused.outcome;
         }
-        Draft draft = new Draft();
-        for (TxnOperation operation : succeeded ? txn.then() : txn.otherwise()) {
-            if (!operation.giveTo(draft)) {
-                return Objects.requireNonNull(draft.refusal);
-            }
-        }
-        Outcome overfull = keys.refusalOfAll(draft.changed);
-        if (overfull != null) {
-            return overfull;
+        Outcome refusal = draft.unreadable != null ? draft.unreadable : keys.refusalOfAll(draft.changed);
+        if (refusal != null) {
+            return refusal;
         }
         keys.setAll(draft.changed);
-        return new Outcome.Transacted(revision.last(), succeeded, List.copyOf(draft.results));
+        return new Outcome.Transacted(revision.last(), result.succeeded(), result.results());
     }
 
-    /** What a branch has done so far. An operation answers false when the whole is refused because of it. */
-    private final class Draft implements TxnOperation.Handler<Boolean> {
-        /** As they are to be; null: gone. */
-        private final Map<Key, @Nullable KeyValue> changed = new TreeMap<>();
+    /** What a transaction has done so far. An operation throws {@link RefusedException} when the whole is refused because of it. */
+    private final class Draft implements TxnOperation.Handler<TxnResult> {
+        /** As they are to be; null: gone. Watches see the changes in this order. */
+        private final Map<Key, @Nullable KeyValue> changed;
 
-        private final List<TxnResult> results = new ArrayList<>();
+        private final List<KeyValue> created = new ArrayList<>();
+        private final TxnRanges ranges = new TxnRanges(state, keys, history, revision.last());
         private long answerBytes;
-        private @Nullable Outcome refusal;
 
-        @Override
-        public Boolean onPut(TxnOperation.Put put) {
-            KeyValue before = findMetadata(put.key());
-            refusal = put.lease() == 0 ? null : keys.refusalOf(put.lease(), before);
-            if (refusal != null) {
-                return false;
+        /** Why a past revision could not be read. As in etcd, the refusal of a later put takes precedence. */
+        private @Nullable Outcome unreadable;
+
+        /** @param inOperationOrder false: in key order, as the transactions of older command versions require */
+        Draft(boolean inOperationOrder) {
+            changed = inOperationOrder ? new LinkedHashMap<>() : new TreeMap<>();
+        }
+
+        TxnResult.Nested run(Command.Txn txn) {
+            boolean succeeded = true;
+            for (TxnCondition condition : txn.conditions()) {
+                succeeded &= holds(condition);
             }
-            KeyValue next = KeyTable.next(put.key(), before, put.value(), revision.next(), put.lease());
-            changed.put(put.key(), next);
-            return results.add(new TxnResult.Written(next.version(), next.createRevision()));
+            List<TxnResult> results = new ArrayList<>();
+            for (TxnOperation operation : succeeded ? txn.then() : txn.otherwise()) {
+                results.add(operation.giveTo(this));
+            }
+            return new TxnResult.Nested(succeeded, List.copyOf(results));
+        }
+
+        private boolean holds(TxnCondition condition) {
+            if (condition instanceof TxnCondition.OfKey ofKey) {
+                return keys.satisfies(ofKey);
+            }
+            List<KeyValue> found = ranges.current(condition.range());
+            boolean needsValues = condition instanceof TxnCondition.CompareValue;
+            for (KeyValue item : found) {
+                if (!condition.holds(needsValues ? ranges.withValue(item) : item)) {
+                    return false;
+                }
+            }
+            return !found.isEmpty() || condition.holds(null);
         }
 
         @Override
-        public Boolean onDelete(TxnOperation.Delete delete) {
+        public TxnResult onNested(TxnOperation.Nested nested) {
+            return run(nested.txn());
+        }
+
+        @Override
+        public TxnResult onPut(TxnOperation.Put put) {
+            KeyValue before = findMetadata(put.key());
+            refuseIf(put.lease() == 0 ? null : keys.refusalOf(put.lease(), before));
+            KeyValue next = write(put.key(), before, put.value(), put.lease());
+            return new TxnResult.Written(next.version(), next.createRevision());
+        }
+
+        @Override
+        public TxnResult onUpdate(TxnOperation.Update update) {
+            Key key = update.key();
+            ByteBuffer value = update.value();
+            Long lease = update.lease();
+            KeyValue before = findMetadata(key);
+            if (before == null && (value == null || lease == null)) {
+                throw new RefusedException(new Outcome.PreconditionFailed(revision.last(), 0));
+            }
+            refuseIf(lease == null || lease == 0 ? null : keys.refusalOfEtcdLease(lease, before));
+            if (before != null && (value == null || update.returnPrevious())) {
+                before = ranges.withValue(before);
+            }
+            write(
+                    key,
+                    before,
+                    value != null ? value : Objects.requireNonNull(before).value(),
+                    lease != null ? lease : Objects.requireNonNull(before).lease());
+            return new TxnResult.Updated(update.returnPrevious() && before != null ? answered(before) : null);
+        }
+
+        @Override
+        public TxnResult onDelete(TxnOperation.Delete delete) {
             if (findMetadata(delete.key()) == null) {
-                return results.add(new TxnResult.Deleted(0));
+                return new TxnResult.Deleted(0);
             }
             changed.put(delete.key(), null);
-            return results.add(new TxnResult.Deleted(1));
+            return new TxnResult.Deleted(1);
         }
 
-        /** The answer may be kept under an idempotency key: it is bounded here, and not where it is sent. */
         @Override
-        public Boolean onGet(TxnOperation.Get get) {
-            KeyValue found = find(get.key());
-            answerBytes +=
-                    found == null ? 0 : get.key().length() + found.value().remaining();
-            if (answerBytes > Command.Txn.ANSWER_BYTES_MAX) {
-                refusal = new Outcome.AnswerTooLarge(revision.last(), Command.Txn.ANSWER_BYTES_MAX);
-                return false;
+        public TxnResult onDeleteRange(TxnOperation.DeleteRange delete) {
+            List<KeyValue> found = list(delete.range());
+            List<KeyValue> previous = new ArrayList<>();
+            for (KeyValue item : found) {
+                if (delete.returnPrevious()) {
+                    previous.add(answered(withValue(item)));
+                }
+                changed.put(item.key(), null);
             }
-            return results.add(new TxnResult.Found(found));
+            return new TxnResult.Range(found.size(), false, List.copyOf(previous));
         }
 
         @Override
-        public Boolean onIncrement(TxnOperation.Increment increment) {
+        public TxnResult onGet(TxnOperation.Get get) {
+            KeyValue found = find(get.key());
+            answer(found == null ? 0 : get.key().length() + found.value().remaining());
+            return new TxnResult.Found(found);
+        }
+
+        @Override
+        public TxnResult onGetRange(TxnOperation.GetRange get) {
+            RangeRead read = get.read();
+            boolean isPast = read.revision() != 0;
+            Outcome unavailable = isPast ? ranges.unavailable(read.revision()) : null;
+            if (unavailable != null) {
+                unreadable = unreadable != null ? unreadable : unavailable;
+                return new TxnResult.Range(0, false, List.of());
+            }
+            boolean returnsValues = read.content() == RangeRead.Content.VALUES;
+            boolean sortsByValue = read.order() == RangeRead.Order.VALUE && read.content() != RangeRead.Content.COUNT;
+            List<KeyValue> found = isPast
+                    ? ranges.past(read.range(), read.revision(), returnsValues || sortsByValue)
+                    : list(read.range());
+            if (read.content() == RangeRead.Content.COUNT) {
+                return new TxnResult.Range(found.size(), false, List.of());
+            }
+            boolean hasValues = isPast || sortsByValue;
+            List<KeyValue> arranged = read.arrange(
+                    sortsByValue && !isPast
+                            ? found.stream().map(this::withValue).toList()
+                            : found);
+            boolean more = read.limit() > 0 && arranged.size() > read.limit();
+            List<KeyValue> items = new ArrayList<>();
+            for (KeyValue item : more ? arranged.subList(0, (int) read.limit()) : arranged) {
+                items.add(answered(!returnsValues ? item.withoutValue() : hasValues ? item : withValue(item)));
+            }
+            return new TxnResult.Range(found.size(), more, List.copyOf(items));
+        }
+
+        @Override
+        public TxnResult onIncrement(TxnOperation.Increment increment) {
             Key key = increment.key();
             KeyValue before = find(key);
             OptionalLong number = before == null ? OptionalLong.of(0) : Counter.read(before.value());
             if (number.isEmpty() || overflows(number.getAsLong(), increment.by())) {
-                refusal = new Outcome.NotANumber(revision.last(), key, number.isPresent());
-                return false;
+                throw new RefusedException(new Outcome.NotANumber(revision.last(), key, number.isPresent()));
             }
             long sum = number.getAsLong() + increment.by();
-            long lease = before == null ? 0 : before.lease();
-            KeyValue next = KeyTable.next(key, before, Counter.write(sum), revision.next(), lease);
+            KeyValue next = write(key, before, Counter.write(sum), before == null ? 0 : before.lease());
+            return new TxnResult.Incremented(sum, next.version(), next.createRevision());
+        }
+
+        private KeyValue write(Key key, @Nullable KeyValue before, ByteBuffer value, long lease) {
+            KeyValue next = KeyTable.next(key, before, value, revision.next(), lease);
             changed.put(key, next);
-            return results.add(new TxnResult.Incremented(sum, next.version(), next.createRevision()));
+            if (before == null) {
+                created.add(next);
+            }
+            return next;
+        }
+
+        /** Returns the draft's keys in order. Only those that it has written have values. */
+        private List<KeyValue> list(KeyRange range) {
+            List<KeyValue> found = new ArrayList<>();
+            for (KeyValue stored : ranges.current(range)) {
+                KeyValue item = changed.getOrDefault(stored.key(), stored);
+                if (item != null) {
+                    found.add(item);
+                }
+            }
+            created.stream().filter(item -> range.contains(item.key())).forEach(found::add);
+            found.sort(Comparator.comparing(KeyValue::key));
+            return found;
+        }
+
+        private KeyValue withValue(KeyValue listed) {
+            return changed.containsKey(listed.key()) ? listed : ranges.withValue(listed);
+        }
+
+        private KeyValue answered(KeyValue item) {
+            answer(ITEM_BYTES + item.key().length() + item.value().remaining());
+            return item;
+        }
+
+        /** The answer may be kept under an idempotency key: it is bounded here, and not where it is sent. */
+        private void answer(int bytes) {
+            answerBytes += bytes;
+            if (answerBytes > Command.Txn.ANSWER_BYTES_MAX) {
+                throw new RefusedException(new Outcome.AnswerTooLarge(revision.last(), Command.Txn.ANSWER_BYTES_MAX));
+            }
         }
 
         private @Nullable KeyValue findMetadata(Key key) {
@@ -112,6 +253,12 @@ final class Transactions {
 
         private @Nullable KeyValue find(Key key) {
             return changed.containsKey(key) ? changed.get(key) : keys.find(key);
+        }
+    }
+
+    private static void refuseIf(@Nullable Outcome refusal) {
+        if (refusal != null) {
+            throw new RefusedException(refusal);
         }
     }
 

@@ -180,7 +180,7 @@ final class ModelAccess {
             needs.add(gives ? need(name, Role.Right.LOCK) : need(name, Role.Right.READ, Role.Right.LOCK));
             gather(fenced.command(), needs, leases);
         } else if (command instanceof Command.Txn txn) {
-            txn.conditions().forEach(condition -> needs.add(need(KeyRange.of(condition.key()), Role.Right.READ)));
+            txn.conditions().forEach(condition -> needs.add(need(condition.range(), Role.Right.READ)));
             txn.then().forEach(operation -> gather(operation, needs, leases));
             txn.otherwise().forEach(operation -> gather(operation, needs, leases));
         } else if (command instanceof LeaseCommand.Acquire acquire) {
@@ -193,7 +193,7 @@ final class ModelAccess {
     }
 
     private static void gather(TxnOperation operation, List<Need> needs, List<Long> leases) {
-        KeyRange key = KeyRange.of(operation.key());
+        KeyRange key = KeyRange.of(((TxnOperation.OfKey) operation).key());
         if (operation instanceof TxnOperation.Get || operation instanceof TxnOperation.Increment) {
             needs.add(need(key, Role.Right.READ));
         }

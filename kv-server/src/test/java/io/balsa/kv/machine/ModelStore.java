@@ -220,12 +220,14 @@ final class ModelStore {
 
     /** Does one thing after the other, and takes all of it back when one cannot be done. */
     private Outcome transact(Command.Txn txn) {
-        boolean succeeded = txn.conditions().stream().allMatch(condition -> condition.holds(keys.get(condition.key())));
+        boolean succeeded = txn.conditions().stream()
+                .allMatch(
+                        condition -> condition.holds(keys.get(condition.range().singleKey())));
         TreeMap<Key, KeyValue> before = new TreeMap<>(keys);
         List<TxnResult> results = new ArrayList<>();
         long bytes = 0;
         for (TxnOperation operation : succeeded ? txn.then() : txn.otherwise()) {
-            Key key = operation.key();
+            Key key = ((TxnOperation.OfKey) operation).key();
             KeyValue old = keys.get(key);
             if (operation instanceof TxnOperation.Get) {
                 results.add(new TxnResult.Found(old));

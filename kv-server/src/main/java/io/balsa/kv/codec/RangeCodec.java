@@ -1,0 +1,185 @@
+package io.balsa.kv.codec;
+
+import io.balsa.kv.Command;
+import io.balsa.kv.Key;
+import io.balsa.kv.KeyRange;
+import io.balsa.kv.MalformedCommandException;
+import io.balsa.kv.RangeRead;
+import io.balsa.kv.TxnCondition;
+import io.balsa.kv.TxnOperation;
+import java.nio.ByteBuffer;
+
+/**
+ * Encodes the transaction parts of command version 6 for {@link TxnCodec}; stateless. Each begins with a key length of 0, which no
+ * older part has. Enumerations are written as their ordinals.
+ *
+ * <pre>
+ *   condition   0:2 | kind:1 = 1  CompareNumber  range | relation:1 | target:1 | operand:8
+ *                     kind:1 = 2  CompareValue   range | relation:1 | valueLength:4 | value
+ *
+ *   operation   0:2 | kind:1 = 1  Update         keyLength:2 | key | returnPrevious:1 | hasValue:1 [ | valueLength:4 | value ]
+ *                                                | hasLease:1 [ | lease:8 ]
+ *                     kind:1 = 2  DeleteRange    range | returnPrevious:1
+ *                     kind:1 = 3  GetRange       range | revision:8 | limit:8 | content:1 | order:1 | descending:1
+ *                                                | modified min:8 | max:8 | created min:8 | max:8
+ *                     kind:1 = 4  Nested         transaction
+ *
+ *   range       startLength:2 | start | hasEnd:1 [ | endLength:2 | end ]
+ * </pre>
+ */
+final class RangeCodec {
+    private static final byte COMPARE_NUMBER = 1;
+    private static final byte COMPARE_VALUE = 2;
+
+    private static final byte UPDATE = 1;
+    private static final byte DELETE_RANGE = 2;
+    private static final byte GET_RANGE = 3;
+    private static final byte NESTED = 4;
+
+    private static final int HEAD_BYTES = 3;
+
+    private RangeCodec() {}
+
+    /** Consumes the key length of 0 if the next part is one of these. */
+    static boolean begins(ByteBuffer in) {
+        if (in.remaining() >= Short.BYTES && in.getShort(in.position()) == 0) {
+            in.position(in.position() + Short.BYTES);
+            return true;
+        }
+        return false;
+    }
+
+    static long bytes(TxnCondition condition) {
+        return HEAD_BYTES
+                + CommandCodec.rangeBytes(condition.range())
+                + 1
+                + (condition instanceof TxnCondition.CompareValue value
+                        ? 4L + value.operand().remaining()
+                        : 9);
+    }
+
+    static void write(TxnCondition condition, ByteBuffer out) {
+        if (condition instanceof TxnCondition.CompareNumber number) {
+            CommandCodec.writeRange(number.range(), begin(COMPARE_NUMBER, out));
+            out.put(ordinal(number.relation())).put(ordinal(number.target())).putLong(number.operand());
+        } else if (condition instanceof TxnCondition.CompareValue value) {
+            CommandCodec.writeRange(value.range(), begin(COMPARE_VALUE, out));
+            TxnCodec.writeValue(value.operand(), out.put(ordinal(value.relation())));
+        }
+    }
+
+    static TxnCondition readCondition(ByteBuffer in) throws MalformedCommandException {
+        byte kind = in.get();
+        KeyRange range = CommandCodec.readRange(in);
+        TxnCondition.Relation relation = constant(TxnCondition.Relation.values(), in);
+        return switch (kind) {
+            case COMPARE_NUMBER ->
+                new TxnCondition.CompareNumber(
+                        range, constant(TxnCondition.Target.values(), in), relation, in.getLong());
+            case COMPARE_VALUE -> new TxnCondition.CompareValue(range, relation, CommandCodec.readValue(in));
+            default -> throw new MalformedCommandException("unknown comparison type " + kind);
+        };
+    }
+
+    static long bytes(TxnOperation operation) {
+        if (operation instanceof TxnOperation.Update update) {
+            ByteBuffer value = update.value();
+            return HEAD_BYTES
+                    + 5L
+                    + update.key().length()
+                    + (value == null ? 0 : 4L + value.remaining())
+                    + (update.lease() == null ? 0 : 8);
+        }
+        if (operation instanceof TxnOperation.DeleteRange delete) {
+            return HEAD_BYTES + CommandCodec.rangeBytes(delete.range()) + 1;
+        }
+        if (operation instanceof TxnOperation.GetRange get) {
+            return HEAD_BYTES + CommandCodec.rangeBytes(get.read().range()) + 3 + 6 * Long.BYTES;
+        }
+        return HEAD_BYTES + TxnCodec.bytes(((TxnOperation.Nested) operation).txn());
+    }
+
+    static ByteBuffer write(TxnOperation.Update update, ByteBuffer out) {
+        TxnCodec.writeKey(update.key(), begin(UPDATE, out));
+        ByteBuffer value = update.value();
+        out.put(flag(update.returnPrevious())).put(flag(value != null));
+        if (value != null) {
+            TxnCodec.writeValue(value, out);
+        }
+        Long lease = update.lease();
+        out.put(flag(lease != null));
+        return lease == null ? out : out.putLong(lease);
+    }
+
+    static ByteBuffer write(TxnOperation.DeleteRange delete, ByteBuffer out) {
+        CommandCodec.writeRange(delete.range(), begin(DELETE_RANGE, out));
+        return out.put(flag(delete.returnPrevious()));
+    }
+
+    static ByteBuffer write(RangeRead read, ByteBuffer out) {
+        CommandCodec.writeRange(read.range(), begin(GET_RANGE, out));
+        out.putLong(read.revision()).putLong(read.limit());
+        out.put(ordinal(read.content())).put(ordinal(read.order())).put(flag(read.descending()));
+        out.putLong(read.modified().min()).putLong(read.modified().max());
+        return out.putLong(read.created().min()).putLong(read.created().max());
+    }
+
+    static ByteBuffer write(TxnOperation.Nested nested, ByteBuffer out) {
+        TxnCodec.write(nested.txn(), begin(NESTED, out));
+        return out;
+    }
+
+    /** @param depth of the transaction that contains the operation */
+    static TxnOperation readOperation(ByteBuffer in, int depth) throws MalformedCommandException {
+        byte kind = in.get();
+        return switch (kind) {
+            case UPDATE -> {
+                Key key = CommandCodec.readKey(in);
+                boolean returnPrevious = CommandCodec.readFlag(in, "returnPrevious");
+                ByteBuffer value = CommandCodec.readFlag(in, "hasValue") ? CommandCodec.readValue(in) : null;
+                Long lease = CommandCodec.readFlag(in, "hasLease") ? in.getLong() : null;
+                yield new TxnOperation.Update(key, value, lease, returnPrevious);
+            }
+            case DELETE_RANGE ->
+                new TxnOperation.DeleteRange(CommandCodec.readRange(in), CommandCodec.readFlag(in, "returnPrevious"));
+            case GET_RANGE ->
+                new TxnOperation.GetRange(new RangeRead(
+                        CommandCodec.readRange(in),
+                        in.getLong(),
+                        in.getLong(),
+                        constant(RangeRead.Content.values(), in),
+                        constant(RangeRead.Order.values(), in),
+                        CommandCodec.readFlag(in, "descending"),
+                        new RangeRead.Revisions(in.getLong(), in.getLong()),
+                        new RangeRead.Revisions(in.getLong(), in.getLong())));
+            case NESTED -> {
+                if (depth >= Command.Txn.DEPTH_MAX) {
+                    throw new MalformedCommandException("transactions are nested too deeply");
+                }
+                yield new TxnOperation.Nested(TxnCodec.read(in, depth + 1));
+            }
+            default -> throw new MalformedCommandException("unknown range operation type " + kind);
+        };
+    }
+
+    private static ByteBuffer begin(byte kind, ByteBuffer out) {
+        return out.putShort((short) 0).put(kind);
+    }
+
+    private static byte flag(boolean value) {
+        return (byte) (value ? 1 : 0);
+    }
+
+    @SuppressWarnings("EnumOrdinal") // The enumerations state that their order is part of the format.
+    private static byte ordinal(Enum<?> constant) {
+        return (byte) constant.ordinal();
+    }
+
+    private static <E> E constant(E[] constants, ByteBuffer in) throws MalformedCommandException {
+        int ordinal = Byte.toUnsignedInt(in.get());
+        if (ordinal >= constants.length) {
+            throw new MalformedCommandException("unknown option " + ordinal + " in a transaction");
+        }
+        return constants[ordinal];
+    }
+}

@@ -1,0 +1,119 @@
+package io.balsa.kv.machine;
+
+import io.balsa.kv.Command;
+import io.balsa.kv.Key;
+import io.balsa.kv.KeyRange;
+import io.balsa.kv.KeyValue;
+import io.balsa.kv.Outcome;
+import io.balsa.kv.State;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Reads ranges for one transaction, from the state before it. The transaction cannot be divided, so the limits here bound its work.
+ * They count only what is equal on all servers. Owned by the state machine's thread.
+ */
+final class TxnRanges {
+    /** The transaction is refused, and changes nothing. */
+    static final class RefusedException extends RuntimeException {
+        private static final long serialVersionUID = 1;
+
+        final transient Outcome outcome;
+
+        RefusedException(Outcome outcome) {
+            super(null, null, false, false);
+            this.outcome = outcome;
+        }
+    }
+
+    private final MeteredState state;
+    private final KeyTable keys;
+    private final History history;
+    private final long revision;
+    private int keysExamined;
+    private long bytesRead;
+
+    TxnRanges(MeteredState state, KeyTable keys, History history, long revision) {
+        this.state = state;
+        this.keys = keys;
+        this.history = history;
+        this.revision = revision;
+    }
+
+    /** Returns the keys of a range in order, without their values. */
+    List<KeyValue> current(KeyRange range) {
+        Key single = range.singleKey();
+        if (single != null) {
+            KeyValue found = keys.findMetadata(single);
+            return found == null ? List.of() : List.of(found);
+        }
+        List<KeyValue> found = new ArrayList<>();
+        byte[] from = Tables.keysFrom(range.start());
+        Queries.scan(state, from, Tables.keysTo(range.end()), false, Tables.KEY_METADATA_BYTES, (record, head) -> {
+            found.add(Tables.keyValue(Tables.key(record), head, false));
+            return keysExamined + found.size() <= Command.Txn.RANGE_KEYS_MAX;
+        });
+        examined(found.size());
+        return found;
+    }
+
+    /** Reads the value of a key that {@link #current} returned. */
+    KeyValue withValue(KeyValue metadata) {
+        KeyValue whole = Objects.requireNonNull(keys.find(metadata.key()));
+        read(whole.value().remaining());
+        return whole;
+    }
+
+    /** Returns why {@link #past} cannot read at this revision, or null if it can. */
+    @Nullable
+    Outcome unavailable(long at) {
+        if (at > revision) {
+            return new Outcome.FutureRevision(revision);
+        }
+        return history.isEnabled() && at >= history.oldestRevision()
+                ? null
+                : new Outcome.Compacted(revision, history.isEnabled() ? history.oldestRevision() : revision);
+    }
+
+    /** Returns the keys that a range had at a retained revision, in order. */
+    List<KeyValue> past(KeyRange range, long at, boolean withValues) {
+        PastReader reader = new PastReader(state, history.blocks, at);
+        PastRange scan =
+                new PastRange(state, reader, Tables.keysFrom(range.start()), Tables.keysTo(range.end()), false);
+        PastReader.Need need = withValues ? PastReader.Need.VALUE : PastReader.Need.METADATA;
+        List<KeyValue> found = new ArrayList<>();
+        State.Visitor collector = (record, version) -> {
+            read(withValues ? Tables.valueBytes(version) : 0);
+            return found.add(Tables.keyValue(Tables.key(record), version, withValues));
+        };
+        try {
+            // Each call handles one key or one version. The measured work cannot be the limit: it differs between
+            // servers.
+            for (long counted = 0;
+                    !scan.proceed(record -> need, collector, Long.MIN_VALUE);
+                    counted = reader.blockBytes()) {
+                examined(1);
+                read(reader.blockBytes() - counted);
+            }
+        } catch (PastReader.BrokenChainException diverged) {
+            throw new RefusedException(new Outcome.Compacted(revision, revision));
+        }
+        return found;
+    }
+
+    private void examined(int count) {
+        keysExamined += count;
+        if (keysExamined > Command.Txn.RANGE_KEYS_MAX) {
+            throw new RefusedException(new Outcome.RangeTooLarge(revision, Command.Txn.RANGE_KEYS_MAX));
+        }
+    }
+
+    private void read(long bytes) {
+        bytesRead += bytes;
+        if (bytesRead > Command.Txn.READ_BYTES_MAX) {
+            throw new RefusedException(new Outcome.AnswerTooLarge(revision, Command.Txn.READ_BYTES_MAX));
+        }
+    }
+}
