@@ -575,6 +575,13 @@
         </dependency>
       </dependencies>
     </profile>
+    <!-- Adds the applications that benchmarks/embedded measures, which depend on Hazelcast. -->
+    <profile>
+      <id>hosts</id>
+      <modules>
+        <module>benchmarks/hosts</module>
+      </modules>
+    </profile>
     <!-- All tests. -->
     <profile>
       <id>full</id>

@@ -39,7 +39,7 @@ public record Address(int number, Path directory, int clientPort, int peerPort, 
     }
 
     /** As many addresses with ports that are free now. */
-    static List<Address> allocate(int members, Path directory) throws IOException {
+    public static List<Address> allocate(int members, Path directory) throws IOException {
         List<Address> addresses = new ArrayList<>();
         List<ServerSocket> held = new ArrayList<>();
         try {

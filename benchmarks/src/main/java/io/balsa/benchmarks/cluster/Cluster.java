@@ -192,7 +192,8 @@ public final class Cluster implements AutoCloseable {
         }
     }
 
-    private static void delete(Path root) throws IOException {
+    /** Deletes a directory and its contents. */
+    public static void delete(Path root) throws IOException {
         Files.walkFileTree(root, new SimpleFileVisitor<>() {
             @Override
             public FileVisitResult visitFile(Path file, BasicFileAttributes attributes) throws IOException {

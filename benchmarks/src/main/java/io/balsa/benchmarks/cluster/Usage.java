@@ -20,7 +20,8 @@ public record Usage(double cpuSeconds, long residentBytes, long writtenBytes) {
 
     static final Usage NONE = new Usage(0, 0, 0);
 
-    static Usage of(long pid) throws IOException {
+    /** Reads the usage of a running process. */
+    public static Usage of(long pid) throws IOException {
         Path proc = Path.of("/proc", Long.toString(pid));
         return new Usage(
                 cpuSeconds(Files.readString(proc.resolve("stat"))),

@@ -76,7 +76,7 @@ public final class Markdown {
     }
 
     /** The median, and the range over the rounds where there is one. */
-    static String spread(Spread spread) {
+    public static String spread(Spread spread) {
         String median = number(spread.median());
         return spread.least() == spread.greatest() || Double.isNaN(spread.median())
                 ? median
