@@ -6,12 +6,16 @@ import io.balsa.etcd.cluster.AuthService;
 import io.balsa.etcd.cluster.ClusterService;
 import io.balsa.etcd.cluster.MaintenanceService;
 import io.balsa.etcd.cluster.MemberUrls;
+import io.balsa.etcd.kv.KvService;
+import io.balsa.etcd.lease.LeaseService;
 import io.balsa.etcd.rpc.Handlers;
 import io.balsa.etcd.rpc.Service;
 import io.balsa.etcd.server.EtcdServer;
 import io.balsa.etcd.server.ServerEnvironment;
 import io.balsa.etcd.support.EtcdNode;
+import io.balsa.etcd.support.StoreSetup;
 import io.balsa.http.HttpServer;
+import io.balsa.http.ResponseMemory;
 import io.balsa.node.Node;
 import io.balsa.tls.TlsPort;
 import io.vertx.core.Future;
@@ -30,6 +34,8 @@ public final class EtcdPort {
     private final Node node;
 
     private final MemberUrls urls;
+    private final StoreSetup setup;
+    private final ResponseMemory memory;
     private final EtcdServer server;
 
     /**
@@ -46,6 +52,8 @@ public final class EtcdPort {
         this.urls = urls;
         Node forwarding = api.others().forwardingNode();
         node = forwarding;
+        setup = new StoreSetup(forwarding);
+        memory = http.memory();
         server = new EtcdServer(
                 new ServerEnvironment(
                         http,
@@ -59,8 +67,10 @@ public final class EtcdPort {
 
     /** Creates the services of one event loop, on that loop. */
     private void register(Handlers handlers) {
-        EtcdNode gateway = new EtcdNode(node, api.cluster()::id);
+        EtcdNode gateway = new EtcdNode(node, api.cluster()::id, setup);
         List<Service> services = List.of(
+                new KvService(gateway, memory),
+                new LeaseService(gateway, memory),
                 new ClusterService(gateway, urls),
                 new MaintenanceService(gateway, api.store(), api.others().forwardingTransfer()),
                 new AuthService(gateway));
@@ -77,6 +87,7 @@ public final class EtcdPort {
      */
     public Future<?> start(Vertx vertx, HostAndPort address, int eventLoops) {
         vertx.setPeriodic(MEMBER_URLS_MILLIS, timer -> urls.refresh());
+        vertx.setPeriodic(StoreSetup.INTERVAL_MILLIS, timer -> setup.check());
         return server.start(vertx, address, eventLoops);
     }
 

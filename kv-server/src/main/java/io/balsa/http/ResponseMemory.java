@@ -30,7 +30,12 @@ public final class ResponseMemory {
     /** Counts a batch's result; returns false, and counts nothing, if it does not fit. */
     public boolean tryCollect(int bytes) {
         // Large results leave room for small ones.
-        return tryAdd(collected, bytes, bytes < LARGE_BYTES ? unsentBytesMax / 3 : unsentBytesMax / 4);
+        return tryAdd(collected, bytes, bytes < LARGE_BYTES ? unsentBytesMax / 3 : collectedBytesMax());
+    }
+
+    /** Returns how much {@link #tryCollect} admits of large results. */
+    public long collectedBytesMax() {
+        return unsentBytesMax / 4;
     }
 
     public void releaseCollected(long bytes) {

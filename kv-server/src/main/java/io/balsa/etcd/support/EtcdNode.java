@@ -33,14 +33,17 @@ public final class EtcdNode {
     private final Node node;
     private final NodeId self;
     private final ClusterIds ids;
+    private final StoreSetup setup;
 
     /**
      * Creates the gateway of one event loop.
      *
      * @param node this server's node, wrapped so that it forwards writes to the leader
      * @param clusterName returns the cluster's ID in Balsa
+     * @param setup shared by the port's event loops
      */
-    public EtcdNode(Node node, Supplier<String> clusterName) {
+    public EtcdNode(Node node, Supplier<String> clusterName, StoreSetup setup) {
+        this.setup = setup;
         this.node = node;
         this.self = node.status().id();
         this.ids = new ClusterIds(clusterName);
@@ -95,6 +98,41 @@ public final class EtcdNode {
     }
 
     /**
+     * Continues once history is on and the revision is at least 1, which is normally at once.
+     *
+     * @param call fails if the store cannot be prepared, for example because a member runs an older release
+     * @param next runs otherwise
+     */
+    public void whenReady(Call<?> call, Runnable next) {
+        if (setup.isReady()) {
+            next.run();
+            return;
+        }
+        setup.prepare(call.timeoutMillis(), call.then(result -> {
+            if (result instanceof WriteResult.Applied applied) {
+                written(applied);
+                next.run();
+            } else {
+                call.fail(
+                        result instanceof WriteResult.NotApplied refused ? error(refused.reason()) : Errors.NO_LEADER);
+            }
+        }));
+    }
+
+    /**
+     * Returns the newest revision that this port has reported for a write. A local read must not show an older one.
+     *
+     * @return the revision, which a follower may not have applied yet
+     */
+    public long writtenRevision() {
+        return setup.writtenRevision.get();
+    }
+
+    private void written(WriteResult.Applied applied) {
+        setup.writtenRevision.accumulateAndGet(applied.outcome().revision(), Math::max);
+    }
+
+    /**
      * Replicates a command. On a follower, the result may arrive before this server has applied it.
      *
      * @param call fails if the command is refused or denied, or if its outcome is unknown
@@ -111,6 +149,7 @@ public final class EtcdNode {
                     } else if (applied.outcome() instanceof Outcome.Denied denied) {
                         call.fail(denial(call, denied.known()));
                     } else {
+                        written(applied);
                         next.accept(applied);
                     }
                 }));

@@ -1,0 +1,178 @@
+package io.balsa.etcd.kv;
+
+import com.google.protobuf.Message;
+import io.balsa.etcd.proto.CompactionRequest;
+import io.balsa.etcd.proto.CompactionResponse;
+import io.balsa.etcd.proto.DeleteRangeRequest;
+import io.balsa.etcd.proto.DeleteRangeResponse;
+import io.balsa.etcd.proto.PutRequest;
+import io.balsa.etcd.proto.PutResponse;
+import io.balsa.etcd.proto.RangeRequest;
+import io.balsa.etcd.proto.RangeResponse;
+import io.balsa.etcd.proto.TxnRequest;
+import io.balsa.etcd.proto.TxnResponse;
+import io.balsa.etcd.rpc.Call;
+import io.balsa.etcd.rpc.Errors;
+import io.balsa.etcd.rpc.Handlers;
+import io.balsa.etcd.rpc.Methods;
+import io.balsa.etcd.rpc.RpcException;
+import io.balsa.etcd.rpc.Service;
+import io.balsa.etcd.support.EtcdNode;
+import io.balsa.etcd.support.Failures;
+import io.balsa.http.ResponseMemory;
+import io.balsa.kv.Command;
+import io.balsa.kv.HistoryCommand;
+import io.balsa.kv.Outcome;
+import io.balsa.kv.Precondition;
+import io.balsa.kv.Query;
+import io.balsa.kv.QueryResult;
+import io.balsa.kv.RangeRead;
+import io.balsa.kv.TxnOperation;
+import io.balsa.kv.TxnResult;
+import io.balsa.node.Consistency;
+import java.nio.ByteBuffer;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+
+/** Serves Range, Put, DeleteRange, Txn and Compact. Owned by one event loop. */
+public final class KvService implements Service {
+    /** etcd's default limit. */
+    private static final int REQUEST_BYTES_MAX = 3 << 19;
+
+    private static final int REMEMBERED_COUNTS = 64;
+
+    private final EtcdNode node;
+    private final ResponseMemory memory;
+
+    @SuppressWarnings("serial") // Never serialized.
+    private final Map<RangeScan.Counted, Long> counts = new LinkedHashMap<>() {
+        @Override
+        protected boolean removeEldestEntry(Map.Entry<RangeScan.Counted, Long> eldest) {
+            return size() > REMEMBERED_COUNTS;
+        }
+    };
+
+    public KvService(EtcdNode node, ResponseMemory memory) {
+        this.node = node;
+        this.memory = memory;
+    }
+
+    @Override
+    public void register(Handlers handlers) {
+        handlers.unary(Methods.RANGE, this::range);
+        handlers.unary(Methods.PUT, this::put);
+        handlers.unary(Methods.DELETE_RANGE, this::delete);
+        handlers.unary(Methods.TXN, this::txn);
+        handlers.unary(Methods.COMPACT, this::compact);
+    }
+
+    private void range(RangeRequest request, Call<RangeResponse> call) {
+        RangeRead read = Requests.range(request);
+        call.auditTarget(request.getKey()::toStringUtf8);
+        Consistency consistency = request.getSerializable() ? Consistency.STALE : Consistency.LINEARIZABLE;
+        node.whenReady(call, () -> new RangeScan(node, memory, counts, call, read).start(consistency));
+    }
+
+    private void put(PutRequest request, Call<PutResponse> call) {
+        TxnOperation.Update update = Requests.put(request);
+        call.auditTarget(request.getKey()::toStringUtf8);
+        ByteBuffer value = update.value();
+        if (value != null && request.getLease() == 0 && !request.getIgnoreLease()) {
+            Command put = new Command.Put(update.key(), value, Precondition.NONE, update.returnPrevious());
+            write(
+                    request,
+                    call,
+                    put,
+                    Outcome.Written.class,
+                    written -> call.reply(TxnResponses.put(node.header(written.revision()), written.previous())));
+        } else {
+            write(request, call, txnOf(update), Outcome.Transacted.class, done -> {
+                TxnResult.Updated updated = (TxnResult.Updated) done.results().get(0);
+                call.reply(TxnResponses.put(node.header(done.revision()), updated.previous()));
+            });
+        }
+    }
+
+    private void delete(DeleteRangeRequest request, Call<DeleteRangeResponse> call) {
+        TxnOperation.DeleteRange delete = Requests.delete(request);
+        call.auditTarget(request.getKey()::toStringUtf8);
+        if (delete.returnPrevious() || delete.range().singleKey() != null) {
+            write(request, call, txnOf(delete), Outcome.Transacted.class, done -> {
+                TxnResult.Range deleted = (TxnResult.Range) done.results().get(0);
+                call.reply(TxnResponses.delete(node.header(done.revision()), deleted.count(), deleted.items()));
+            });
+        } else {
+            Command command = new Command.DeleteRange(delete.range(), Command.DeleteRange.KEYS_MAX);
+            write(
+                    request,
+                    call,
+                    command,
+                    Outcome.Deleted.class,
+                    done -> call.reply(TxnResponses.delete(node.header(done.revision()), done.deleted(), List.of())));
+        }
+    }
+
+    private static Command.Txn txnOf(TxnOperation operation) {
+        return new Command.Txn(List.of(), List.of(operation), List.of());
+    }
+
+    /** A transaction without writes also goes through the log, where its work is paced like that of any other. */
+    private void txn(TxnRequest request, Call<TxnResponse> call) {
+        Command.Txn txn = Requests.txn(request);
+        call.auditTarget(() -> firstKey(request));
+        write(
+                request,
+                call,
+                txn,
+                Outcome.Transacted.class,
+                done -> call.reply(TxnResponses.of(txn, done, node.header(done.revision()))));
+    }
+
+    private static String firstKey(TxnRequest request) {
+        if (request.getCompareCount() > 0) {
+            return request.getCompare(0).getKey().toStringUtf8();
+        }
+        return request.getSuccessList().stream()
+                .map(first -> first.getRequestPut()
+                        .getKey()
+                        .concat(first.getRequestRange().getKey())
+                        .concat(first.getRequestDeleteRange().getKey())
+                        .toStringUtf8())
+                .findFirst()
+                .orElse("");
+    }
+
+    private void compact(CompactionRequest request, Call<CompactionResponse> call) {
+        long revision = request.getRevision();
+        call.auditTarget(() -> "revision " + revision);
+        node.whenReady(
+                call,
+                () -> node.read(call, new Query.History(), Consistency.LINEARIZABLE, result -> {
+                    // Only an earlier Compact counts. Clients do not know what the size and age limits have dropped.
+                    long compacted = ((QueryResult.History) result).status().compactedRevision();
+                    if (revision < 0 || (compacted > 0 && revision <= compacted)) {
+                        throw new RpcException(Errors.COMPACTED);
+                    }
+                    write(
+                            request,
+                            call,
+                            new HistoryCommand.Compact(revision),
+                            Outcome.HistoryChanged.class,
+                            done -> call.reply(CompactionResponse.newBuilder()
+                                    .setHeader(node.header(done.revision()))
+                                    .build()));
+                }));
+    }
+
+    private <T extends Outcome> void write(
+            Message request, Call<?> call, Command command, Class<T> expected, Consumer<T> next) {
+        if (request.getSerializedSize() > REQUEST_BYTES_MAX) {
+            throw new RpcException(Errors.REQUEST_TOO_LARGE);
+        }
+        node.whenReady(
+                call,
+                () -> node.write(call, command, applied -> next.accept(Failures.expect(expected, applied.outcome()))));
+    }
+}

@@ -1,0 +1,56 @@
+package io.balsa.etcd.support;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.UnsafeByteOperations;
+import io.balsa.etcd.proto.KeyValue;
+import io.balsa.etcd.rpc.Errors;
+import io.balsa.etcd.rpc.RpcException;
+import io.balsa.etcd.rpc.StatusCode;
+import io.balsa.kv.Key;
+import io.balsa.kv.KeyRange;
+import java.util.Arrays;
+
+/** Converts keys and ranges between etcd's messages and the state machine. */
+public final class Keys {
+    private Keys() {}
+
+    /** Returns a key to write. Throws {@link RpcException} if it is empty or too long. */
+    public static Key key(ByteString key) {
+        if (key.isEmpty()) {
+            throw new RpcException(Errors.EMPTY_KEY);
+        }
+        if (key.size() > Key.BYTES_MAX) {
+            throw new RpcException(StatusCode.INVALID_ARGUMENT.error(
+                    "balsa: a key can have at most " + Key.BYTES_MAX + " bytes, got " + key.size()));
+        }
+        return Key.owning(key.toByteArray());
+    }
+
+    /** Returns one key if {@code end} is empty, and all keys from {@code key} on if it is a zero byte. */
+    public static KeyRange range(ByteString key, ByteString end) {
+        if (key.isEmpty()) {
+            throw new RpcException(Errors.EMPTY_KEY);
+        }
+        byte[] start = key.toByteArray();
+        if (end.isEmpty()) {
+            return new KeyRange(start, Arrays.copyOf(start, start.length + 1));
+        }
+        return new KeyRange(start, end.size() == 1 && end.byteAt(0) == 0 ? null : end.toByteArray());
+    }
+
+    public static ByteString bytes(Key key) {
+        return UnsafeByteOperations.unsafeWrap(key.shared());
+    }
+
+    /** Returns the message for a stored key. It shares the key's bytes. */
+    public static KeyValue message(io.balsa.kv.KeyValue item) {
+        return KeyValue.newBuilder()
+                .setKey(bytes(item.key()))
+                .setValue(UnsafeByteOperations.unsafeWrap(item.value()))
+                .setCreateRevision(item.createRevision())
+                .setModRevision(item.modRevision())
+                .setVersion(item.version())
+                .setLease(item.lease())
+                .build();
+    }
+}
