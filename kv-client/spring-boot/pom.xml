@@ -11,20 +11,29 @@
   </parent>
   <artifactId>balsa-spring-boot-starter</artifactId>
   <name>Balsa Spring Boot starter</name>
-  <description>The Java client of Balsa as a bean of Spring Boot, with its properties, health and metrics</description>
+  <description>Balsa for Spring Boot 3.5 and 4: the client as a bean, leader-only scheduled methods and an embedded node</description>
   <properties>
     <maven.javadoc.skip>false</maven.javadoc.skip>
     <maven.deploy.skip>false</maven.deploy.skip>
+    <!-- Each fork pays for starting Spring Boot and a server. -->
+    <forkCount>2</forkCount>
+    <spring-boot-3.version>3.5.16</spring-boot-3.version>
   </properties>
   <dependencyManagement>
     <dependencies>
-      <!-- Applications have these versions, and not those of the server's libraries. -->
+      <!-- The starter is compiled against the oldest supported version. An application's own version overrides it. -->
       <dependency>
         <groupId>org.springframework.boot</groupId>
         <artifactId>spring-boot-dependencies</artifactId>
-        <version>${spring-boot.version}</version>
+        <version>${spring-boot-3.version}</version>
         <type>pom</type>
         <scope>import</scope>
+      </dependency>
+      <!-- Spring Boot's version. The parent's entry for the server would override the import. -->
+      <dependency>
+        <groupId>ch.qos.logback</groupId>
+        <artifactId>logback-classic</artifactId>
+        <version>1.5.34</version>
       </dependency>
     </dependencies>
   </dependencyManagement>
@@ -42,10 +51,22 @@
       <groupId>org.springframework.boot</groupId>
       <artifactId>spring-boot-starter</artifactId>
     </dependency>
-    <!-- What comes with spring-boot-starter-actuator or others, and is used if it is there. -->
+    <dependency>
+      <groupId>io.balsa</groupId>
+      <artifactId>balsa-embedded</artifactId>
+      <version>${project.version}</version>
+      <optional>true</optional>
+    </dependency>
+    <!-- The health APIs of Spring Boot 3 and 4. An application gets one of them from spring-boot-starter-actuator. -->
+    <dependency>
+      <groupId>org.springframework.boot</groupId>
+      <artifactId>spring-boot-actuator-autoconfigure</artifactId>
+      <optional>true</optional>
+    </dependency>
     <dependency>
       <groupId>org.springframework.boot</groupId>
       <artifactId>spring-boot-health</artifactId>
+      <version>${spring-boot.version}</version>
       <optional>true</optional>
     </dependency>
     <!-- The compiler warns of annotations that it cannot find, and those of Health are these. -->
@@ -67,6 +88,11 @@
     <dependency>
       <groupId>org.springframework.boot</groupId>
       <artifactId>spring-boot-starter-actuator</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.awaitility</groupId>
+      <artifactId>awaitility</artifactId>
       <scope>test</scope>
     </dependency>
     <dependency>
@@ -110,7 +136,7 @@
             <path>
               <groupId>org.springframework.boot</groupId>
               <artifactId>spring-boot-configuration-processor</artifactId>
-              <version>${spring-boot.version}</version>
+              <version>${spring-boot-3.version}</version>
             </path>
           </annotationProcessorPaths>
         </configuration>
@@ -126,15 +152,59 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-failsafe-plugin</artifactId>
+        <configuration>
+          <argLine>${balsa.jvmArgs} -Xmx1g</argLine>
+          <skipITs>${balsa.skipFastTests}</skipITs>
+          <redirectTestOutputToFile>true</redirectTestOutputToFile>
+        </configuration>
+        <!-- The same jar and the same tests run with each major version. -->
         <executions>
           <execution>
+            <id>spring-boot-3</id>
             <goals>
               <goal>integration-test</goal>
               <goal>verify</goal>
             </goals>
             <configuration>
-              <argLine>${balsa.jvmArgs} -Xmx1g</argLine>
-              <skipITs>${balsa.skipFastTests}</skipITs>
+              <classpathDependencyExcludes>
+                <exclude>org.springframework.boot:spring-boot-health</exclude>
+              </classpathDependencyExcludes>
+              <!-- Slower tests that exercise nothing specific to a version run only once. -->
+              <excludedGroups>version-independent</excludedGroups>
+              <systemPropertyVariables>
+                <expected.spring-boot.version>${spring-boot-3.version}</expected.spring-boot.version>
+              </systemPropertyVariables>
+            </configuration>
+          </execution>
+          <execution>
+            <id>spring-boot-4</id>
+            <goals>
+              <goal>integration-test</goal>
+              <goal>verify</goal>
+            </goals>
+            <configuration>
+              <reportNameSuffix>spring-boot-4</reportNameSuffix>
+              <summaryFile>${project.build.directory}/failsafe-reports/failsafe-summary-spring-boot-4.xml</summaryFile>
+              <classpathDependencyExcludes>
+                <exclude>org.springframework*:*</exclude>
+                <exclude>io.micrometer:*</exclude>
+                <exclude>ch.qos.logback:*</exclude>
+                <exclude>org.slf4j:*</exclude>
+                <exclude>org.apache.logging.log4j:*</exclude>
+                <exclude>com.fasterxml.jackson*:*</exclude>
+                <exclude>jakarta.annotation:*</exclude>
+                <exclude>org.yaml:*</exclude>
+              </classpathDependencyExcludes>
+              <additionalClasspathDependencies>
+                <additionalClasspathDependency>
+                  <groupId>org.springframework.boot</groupId>
+                  <artifactId>spring-boot-starter-actuator</artifactId>
+                  <version>${spring-boot.version}</version>
+                </additionalClasspathDependency>
+              </additionalClasspathDependencies>
+              <systemPropertyVariables>
+                <expected.spring-boot.version>${spring-boot.version}</expected.spring-boot.version>
+              </systemPropertyVariables>
             </configuration>
           </execution>
         </executions>

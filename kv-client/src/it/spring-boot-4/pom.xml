@@ -22,7 +22,7 @@
     </dependency>
     <dependency>
       <groupId>io.balsa</groupId>
-      <artifactId>kv-client</artifactId>
+      <artifactId>balsa-spring-boot-starter</artifactId>
       <version>${balsa.version}</version>
     </dependency>
   </dependencies>
@@ -49,7 +49,8 @@
               <arguments>
                 <argument>-jar</argument>
                 <argument>${project.build.directory}/${project.build.finalName}.jar</argument>
-                <argument>--balsa.url=${balsa.url}</argument>
+                <argument>--balsa.endpoints=${balsa.url}</argument>
+                <argument>--balsa.deadline=1m</argument>
               </arguments>
             </configuration>
           </execution>

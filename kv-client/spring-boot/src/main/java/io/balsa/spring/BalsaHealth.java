@@ -1,32 +1,67 @@
 package io.balsa.spring;
 
 import io.balsa.client.BalsaClient;
+import io.balsa.client.BalsaException;
 import io.balsa.client.CallOption;
 import io.balsa.client.Consistency;
 import io.balsa.client.ForbiddenException;
-import org.springframework.boot.health.contributor.AbstractHealthIndicator;
-import org.springframework.boot.health.contributor.Health;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.BiConsumer;
 
-/** Up when the store answers this application: when a majority of the servers is there, and knows who asks. */
-final class BalsaHealth extends AbstractHealthIndicator {
+/**
+ * The health check, independent of the Spring Boot version. It passes if the embedded node has not failed, no election
+ * rejects this instance, and a majority of the servers responds and accepts the client's credentials.
+ */
+final class BalsaHealth {
+    static final String FAILURE_MESSAGE = "Balsa health check failed";
+
     /** Whether it exists does not matter. */
     private static final String KEY = "health";
 
-    private final BalsaClient client;
-
-    BalsaHealth(BalsaClient client) {
-        super("Balsa health check failed");
-        this.client = client;
+    /** An additional check, which reports details and throws if it fails. */
+    @FunctionalInterface
+    interface Check {
+        void run(BiConsumer<String, Object> details);
     }
 
-    @Override
-    protected void doHealthCheck(Health.Builder health) {
+    private final BalsaClient client;
+    private final LeaderElections elections;
+    private final List<Check> checks;
+
+    BalsaHealth(BalsaClient client, LeaderElections elections, List<Check> checks) {
+        this.client = client;
+        this.elections = elections;
+        this.checks = checks;
+    }
+
+    /** Reports details, and throws if the application is unhealthy. */
+    void check(BiConsumer<String, Object> details) {
+        checks.forEach(check -> check.run(details));
+        checkElections(details);
         try {
             // The client may default to stale reads, which succeed without a majority.
             var unused = client.get(KEY, CallOption.consistency(Consistency.LINEARIZABLE));
         } catch (ForbiddenException answered) {
-            // That key is none of its business, which took the same servers to say.
+            // A denial also takes a majority and valid credentials.
         }
-        health.up();
+    }
+
+    private void checkElections(BiConsumer<String, Object> details) {
+        Map<String, Candidate> candidates = elections.candidates();
+        if (candidates.isEmpty()) {
+            return;
+        }
+        Map<String, String> roles = new LinkedHashMap<>();
+        candidates.forEach((name, candidate) -> roles.put(name, candidate.term().isPresent() ? "leader" : "candidate"));
+        details.accept("elections", roles);
+        for (Candidate candidate : candidates.values()) {
+            Optional<BalsaException> rejection = candidate.rejection();
+            if (rejection.isPresent()) {
+                throw rejection.get();
+            }
+        }
     }
 }

@@ -20,15 +20,15 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.springframework.boot.SpringBootConfiguration;
+import org.springframework.boot.SpringBootVersion;
 import org.springframework.boot.WebApplicationType;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.builder.SpringApplicationBuilder;
-import org.springframework.boot.health.contributor.HealthIndicator;
-import org.springframework.boot.health.contributor.Status;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 
@@ -91,17 +91,17 @@ class BalsaStarterIT {
                         failure -> assertThat(failure.code()).isEqualTo("closed"));
     }
 
-    private static Status status(HealthIndicator indicator) {
-        return Objects.requireNonNull(indicator.health()).getStatus();
+    @Test
+    void theTestsRunWithTheIntendedSpringBoot() {
+        assertThat(SpringBootVersion.getVersion()).isEqualTo(System.getProperty("expected.spring-boot.version"));
     }
 
     @Test
     void healthIsThatOfTheStore(TestCluster cluster) {
         try (ConfigurableApplicationContext context = run(Application.class, cluster, "balsa.deadline=1s")) {
-            HealthIndicator health = context.getBean("balsaHealthIndicator", HealthIndicator.class);
-            assertThat(status(health)).isEqualTo(Status.UP);
+            Instance.eventually(() -> Health.of(context).status().equals("UP"));
             cluster.kill("n1");
-            assertThat(status(health)).isEqualTo(Status.DOWN);
+            assertThat(Health.of(context).status()).isEqualTo("DOWN");
         }
         try (ConfigurableApplicationContext context =
                 run(Application.class, cluster, "management.health.balsa.enabled=false")) {
@@ -110,6 +110,7 @@ class BalsaStarterIT {
     }
 
     @Test
+    @Tag("version-independent")
     void healthNeedsAMajorityEvenIfReadsAreStale() {
         try (TestCluster pair = TestCluster.start(2);
                 ConfigurableApplicationContext context =
@@ -118,12 +119,12 @@ class BalsaStarterIT {
             BalsaClient client = context.getBean(BalsaClient.class);
             CallOption patiently = CallOption.deadline(Duration.ofMinutes(1));
             assertThat(client.get("health", patiently)).isEmpty();
-            HealthIndicator health = context.getBean("balsaHealthIndicator", HealthIndicator.class);
-            assertThat(status(health)).isEqualTo(Status.DOWN);
+            assertThat(Health.of(context).status()).isEqualTo("DOWN");
         }
     }
 
     @Test
+    @Tag("version-independent")
     void theTokenComesFromItsFile(TestCluster cluster, @TempDir Path directory) throws Exception {
         String token = cluster.client().access().enable().orElseThrow().secret();
         try (BalsaClient operator =
@@ -133,6 +134,16 @@ class BalsaStarterIT {
                 try (ConfigurableApplicationContext context =
                         run(Application.class, cluster, "balsa.token-file=" + file)) {
                     context.getBean(BalsaClient.class).put("greeting", "hello");
+                }
+                operator.access().putUser("guest", List.of());
+                String guest = operator.access().newToken("guest").secret();
+                try (ConfigurableApplicationContext context = run(Application.class, cluster, "balsa.token=" + guest)) {
+                    assertThat(Health.of(context).status()).isEqualTo("UP");
+                    context.getBean(LeaderElections.class).join("forbidden");
+                    Instance.eventually(() -> Health.of(context).status().equals("DOWN"));
+                    assertThat(Health.of(context).details().get("error"))
+                            .asString()
+                            .contains("ForbiddenException");
                 }
                 try (ConfigurableApplicationContext context = run(Application.class, cluster)) {
                     assertThatThrownBy(() -> context.getBean(BalsaClient.class).get("greeting"))
@@ -145,6 +156,7 @@ class BalsaStarterIT {
     }
 
     @Test
+    @Tag("version-independent")
     void filesForTlsReachTheClient(TestCluster cluster) {
         assertThatThrownBy(() -> run(Application.class, cluster, "balsa.tls.trust=/missing/ca.pem"))
                 .rootCause()
@@ -171,6 +183,7 @@ class BalsaStarterIT {
             String text = new String(Objects.requireNonNull(metadata).readAllBytes(), StandardCharsets.UTF_8);
             assertThat(text)
                     .contains("\"balsa.endpoints\"", "\"balsa.token-file\"", "\"balsa.tls.trust\"")
+                    .contains("\"balsa.election.ttl\"", "\"balsa.embedded.data-dir\"", "\"balsa.embedded.tls.ca\"")
                     .contains("Timeout of each call, including all retries.");
         }
     }

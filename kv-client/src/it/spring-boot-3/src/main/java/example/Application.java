@@ -1,33 +1,39 @@
 package example;
 
 import io.balsa.client.BalsaClient;
-import java.time.Duration;
-import org.springframework.beans.factory.annotation.Value;
-import org.springframework.boot.CommandLineRunner;
+import io.balsa.client.CallOption;
+import io.balsa.spring.LeaderContext;
+import io.balsa.spring.LeaderOnly;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import org.springframework.boot.SpringApplication;
 import org.springframework.boot.SpringBootVersion;
 import org.springframework.boot.autoconfigure.SpringBootApplication;
-import org.springframework.context.annotation.Bean;
+import org.springframework.scheduling.annotation.EnableScheduling;
+import org.springframework.scheduling.annotation.Scheduled;
 
+/** Uses the starter from a fat jar, with none of its optional dependencies. */
 @SpringBootApplication
+@EnableScheduling
 public class Application {
-    public static void main(String... arguments) {
-        SpringApplication.run(Application.class, arguments).close();
+    private static final CompletableFuture<String> READ = new CompletableFuture<>();
+
+    private final BalsaClient balsa;
+
+    Application(BalsaClient balsa) {
+        this.balsa = balsa;
     }
 
-    @Bean
-    BalsaClient balsa(@Value("${balsa.url}") String url) {
-        return BalsaClient.builder()
-                .endpoints(url)
-                .deadline(Duration.ofMinutes(1))
-                .build();
+    public static void main(String... arguments) throws Exception {
+        try (var context = SpringApplication.run(Application.class, arguments)) {
+            System.out.println(READ.get(2, TimeUnit.MINUTES) + ": put and got");
+        }
     }
 
-    @Bean
-    CommandLineRunner putAndGet(BalsaClient balsa) {
-        return arguments -> {
-            balsa.put("tried-in", "Spring Boot " + SpringBootVersion.getVersion());
-            System.out.println(balsa.get("tried-in").orElseThrow().valueText() + ": put and got");
-        };
+    @Scheduled(fixedDelay = 100)
+    @LeaderOnly("frameworks")
+    void putAndGet() {
+        balsa.put("tried-in", "Spring Boot " + SpringBootVersion.getVersion(), CallOption.fence(LeaderContext.held()));
+        READ.complete(balsa.get("tried-in").orElseThrow().valueText());
     }
 }

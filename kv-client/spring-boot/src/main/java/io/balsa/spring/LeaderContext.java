@@ -1,0 +1,38 @@
+package io.balsa.spring;
+
+import io.balsa.client.Held;
+
+/**
+ * Provides the leadership under which the current thread runs. It is available in a {@link LeaderOnly} method, in a
+ * task of {@link LeaderElections#runIfLeader}, and in a synchronous listener of {@link LeadershipGainedEvent}.
+ *
+ * <p>The result stays the same for a whole run, even if leadership is lost. A late write therefore carries the old
+ * fencing token and is rejected.
+ */
+public final class LeaderContext {
+    private LeaderContext() {}
+
+    /**
+     * Returns the leadership, for use with {@link io.balsa.client.CallOption#fence(Held)}. Do not close it.
+     *
+     * @return the lock that represents the leadership
+     * @throws IllegalStateException if the current thread does not run as a leader
+     */
+    public static Held held() {
+        return Term.ofCurrentThread()
+                .orElseThrow(() -> new IllegalStateException("The current thread is not running a @LeaderOnly method."
+                        + " Call the method through its Spring bean, and pass LeaderContext.held() to other threads"
+                        + " as an argument."))
+                .held();
+    }
+
+    /**
+     * Returns the fencing token, which is greater than that of every previous leader of the election.
+     *
+     * @return the fencing token
+     * @throws IllegalStateException if the current thread does not run as a leader
+     */
+    public static long fence() {
+        return held().fence();
+    }
+}

@@ -1,0 +1,188 @@
+package io.balsa.spring;
+
+import io.balsa.client.BalsaClient;
+import io.balsa.client.Held;
+import java.lang.management.ManagementFactory;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.springframework.context.ApplicationEventPublisher;
+import org.springframework.context.SmartLifecycle;
+import org.springframework.core.env.Environment;
+import org.springframework.util.StringUtils;
+
+/**
+ * The elections in which this application instance takes part. The starter provides this bean, which is thread-safe.
+ *
+ * <p>The instance joins its elections in the last lifecycle phase, without waiting for the cluster. It leaves them in
+ * the first phase of shutdown, while the client and all other beans are still available.
+ */
+public final class LeaderElections implements SmartLifecycle {
+    private final ElectionProperties properties;
+    private final Environment environment;
+    private final Supplier<BalsaClient> client;
+    private final ApplicationEventPublisher events;
+    private final Set<String> names = ConcurrentHashMap.newKeySet();
+    private final Map<String, Candidate> candidates = new ConcurrentHashMap<>();
+    private volatile boolean running;
+
+    /** The client is looked up only for an election, because an application without elections may have several. */
+    LeaderElections(
+            ElectionProperties properties,
+            Environment environment,
+            Supplier<BalsaClient> client,
+            ApplicationEventPublisher events) {
+        this.properties = properties;
+        this.environment = environment;
+        this.client = client;
+        this.events = events;
+        if (StringUtils.hasText(properties.name())) {
+            names.add(defaultName());
+        }
+    }
+
+    /**
+     * Joins an election, now or when the application starts. Joining it again has no effect. The elections of
+     * {@link LeaderOnly} methods are joined automatically.
+     *
+     * @param election the name of the election
+     * @throws IllegalArgumentException if the name is blank
+     */
+    public void join(String election) {
+        if (!StringUtils.hasText(election)) {
+            throw new IllegalArgumentException("The name of an election must not be blank");
+        }
+        names.add(election);
+        if (running) {
+            startCandidate(election);
+        }
+    }
+
+    /**
+     * Checks whether this instance leads the default election. See {@link #isLeader(String)}.
+     *
+     * @return whether this instance is the leader
+     * @throws IllegalStateException if there is no default election, or this instance has not joined it
+     */
+    public boolean isLeader() {
+        return isLeader(defaultName());
+    }
+
+    /**
+     * Checks whether this instance leads an election, without sending a request. Leadership can end at any time, so use
+     * {@link #runIfLeader} to act on it.
+     *
+     * @param election the name of the election
+     * @return whether this instance is the leader
+     * @throws IllegalStateException if this instance has not joined the election
+     */
+    public boolean isLeader(String election) {
+        return term(election).isPresent();
+    }
+
+    /**
+     * Runs a task on the calling thread if this instance is the leader. As with a {@link LeaderOnly} method, the thread
+     * is interrupted if leadership is lost, and shutdown waits for the task.
+     *
+     * @param election the name of the election
+     * @param task receives the leadership, which provides the fencing token and must not be closed
+     * @return whether the task was run
+     * @throws IllegalStateException if this instance has not joined the election
+     */
+    public boolean runIfLeader(String election, Consumer<Held> task) {
+        Objects.requireNonNull(task, "task is null");
+        return run(election, () -> task.accept(LeaderContext.held()));
+    }
+
+    <X extends Throwable> boolean run(String election, Term.Task<X> task) throws X {
+        Optional<Term.Run> run = term(election).flatMap(Term::tryEnter);
+        if (run.isPresent()) {
+            run.get().execute(task);
+        }
+        return run.isPresent();
+    }
+
+    private Optional<Term> term(String election) {
+        if (!names.contains(election)) {
+            throw new IllegalStateException("This instance has not joined the election '" + election
+                    + "'. Call LeaderElections.join, or set balsa.election.name.");
+        }
+        return Optional.ofNullable(candidates.get(election)).flatMap(Candidate::term);
+    }
+
+    /** There is no constant default: two applications that shared an election would suppress each other's jobs. */
+    String defaultName() {
+        String name = StringUtils.hasText(properties.name())
+                ? properties.name()
+                : environment.getProperty("spring.application.name");
+        if (name == null || name.isBlank()) {
+            throw new IllegalStateException("The default election has no name. Set spring.application.name or"
+                    + " balsa.election.name, or name the election, as in @LeaderOnly(\"reports\").");
+        }
+        return name;
+    }
+
+    /** The candidates by election, in alphabetical order. */
+    Map<String, Candidate> candidates() {
+        return new TreeMap<>(candidates);
+    }
+
+    @Override
+    public void start() {
+        synchronized (this) {
+            if (running) {
+                return;
+            }
+            candidates.clear();
+            running = true;
+        }
+        names.forEach(this::startCandidate);
+    }
+
+    private void startCandidate(String election) {
+        if (!properties.enabled()) {
+            return;
+        }
+        BalsaClient balsa = client.get(); // May create beans, so no lock must be held.
+        synchronized (this) {
+            if (running && !candidates.containsKey(election)) {
+                candidates.put(
+                        election,
+                        new Candidate(balsa.lock(election).ttl(properties.ttl()).value(value()), events));
+            }
+        }
+    }
+
+    private String value() {
+        String value = properties.value() != null ? properties.value() : environment.getProperty("balsa.embedded.id");
+        return value != null ? value : ManagementFactory.getRuntimeMXBean().getName();
+    }
+
+    @Override
+    public void stop() {
+        leaveAll().join();
+    }
+
+    @Override
+    public void stop(Runnable callback) {
+        var unused = leaveAll().whenComplete((result, failure) -> callback.run());
+    }
+
+    private synchronized CompletableFuture<Void> leaveAll() {
+        running = false;
+        return CompletableFuture.allOf(candidates.values().stream()
+                .map(candidate -> candidate.stop(properties.shutdownGracePeriod()))
+                .toArray(CompletableFuture<?>[]::new));
+    }
+
+    @Override
+    public boolean isRunning() {
+        return running;
+    }
+}

@@ -1,0 +1,32 @@
+package io.balsa.spring;
+
+import java.util.Map;
+import org.springframework.boot.autoconfigure.condition.ConditionOutcome;
+import org.springframework.boot.autoconfigure.condition.SpringBootCondition;
+import org.springframework.boot.context.properties.bind.Bindable;
+import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.context.annotation.ConditionContext;
+import org.springframework.core.type.AnnotatedTypeMetadata;
+import org.springframework.util.ClassUtils;
+
+/** Matches if the properties ask for an embedded node. Never falls back to an external cluster if the library is missing. */
+final class OnEmbeddedNode extends SpringBootCondition {
+    private static final String NODE_CLASS = "io.balsa.embedded.BalsaNode";
+
+    @Override
+    public ConditionOutcome getMatchOutcome(ConditionContext context, AnnotatedTypeMetadata metadata) {
+        Binder binder = Binder.get(context.getEnvironment());
+        boolean enabled = binder.bind(EmbeddedProperties.PREFIX + ".enabled", Boolean.class)
+                .orElseGet(() -> !binder.bind(EmbeddedProperties.PREFIX, Bindable.mapOf(String.class, Object.class))
+                        .orElseGet(Map::of)
+                        .isEmpty());
+        if (!enabled) {
+            return ConditionOutcome.noMatch("balsa.embedded.* is not set, or balsa.embedded.enabled is false");
+        }
+        if (!ClassUtils.isPresent(NODE_CLASS, context.getClassLoader())) {
+            throw new IllegalStateException("balsa.embedded.* is set, but the embedded node is not on the class path."
+                    + " Add the dependency io.balsa:balsa-embedded, or set balsa.embedded.enabled=false.");
+        }
+        return ConditionOutcome.match("balsa.embedded.* is set");
+    }
+}

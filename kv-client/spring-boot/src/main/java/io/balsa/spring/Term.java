@@ -1,0 +1,145 @@
+package io.balsa.spring;
+
+import io.balsa.client.Held;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import org.apache.commons.logging.Log;
+import org.apache.commons.logging.LogFactory;
+import org.jspecify.annotations.Nullable;
+
+/** One uninterrupted period of leadership, and the threads that run under it. Thread-safe. */
+final class Term {
+    private static final Log LOG = LogFactory.getLog(Term.class);
+    private static final ThreadLocal<Term.@Nullable Run> INNERMOST = new ThreadLocal<>();
+
+    @FunctionalInterface
+    interface Task<X extends Throwable> {
+        void run() throws X;
+    }
+
+    private final Held held;
+
+    // Guarded by this.
+    private final Set<Run> runs = new HashSet<>();
+    private boolean draining;
+    private boolean ended;
+
+    Term(Held held) {
+        this.held = held;
+    }
+
+    static Optional<Term> ofCurrentThread() {
+        return Optional.ofNullable(INNERMOST.get()).map(Run::term);
+    }
+
+    Held held() {
+        return held;
+    }
+
+    synchronized boolean isActive() {
+        return !ended && held.isAlive();
+    }
+
+    /** Admits the current thread, unless the term is over or draining. A run may still make nested calls while it drains. */
+    synchronized Optional<Run> tryEnter() {
+        Thread thread = Thread.currentThread();
+        boolean admitted = isActive() && (!draining || runs.stream().anyMatch(run -> run.thread == thread));
+        return admitted ? Optional.of(enter(thread)) : Optional.empty();
+    }
+
+    /** Admits a thread unconditionally. That thread must call {@link Run#execute}. */
+    synchronized Run enter(Thread thread) {
+        Run run = new Run(thread);
+        runs.add(run);
+        return run;
+    }
+
+    /** Stops admitting runs, and lets the current ones continue. */
+    synchronized void drain() {
+        draining = true;
+    }
+
+    /** Stops admitting runs, and interrupts the current ones. */
+    synchronized void end() {
+        ended = true;
+        for (Run run : runs) {
+            run.interrupted = true;
+            run.thread.interrupt();
+        }
+    }
+
+    /** Waits until nothing runs, even if the thread is interrupted. Returns false on timeout. */
+    synchronized boolean awaitIdle(Duration timeout) {
+        long start = System.nanoTime();
+        long limit = TimeUnit.NANOSECONDS.convert(timeout);
+        while (!runs.isEmpty()) {
+            long left = limit - (System.nanoTime() - start);
+            if (left <= 0) {
+                return false;
+            }
+            try {
+                TimeUnit.NANOSECONDS.timedWait(this, left);
+            } catch (InterruptedException ignored) {
+                // Only election threads wait here, and they must not resign while something runs.
+            }
+        }
+        return true;
+    }
+
+    private synchronized void leave(Run run) {
+        runs.remove(run);
+        notifyAll();
+    }
+
+    /** One execution of a method or listener. */
+    final class Run {
+        private final Thread thread;
+        private volatile boolean interrupted;
+        private @Nullable Run outer;
+
+        private Run(Thread thread) {
+            this.thread = thread;
+        }
+
+        private Term term() {
+            return Term.this;
+        }
+
+        /** Runs the task. An {@link InterruptedException} caused by the end of the term is a normal way to stop. */
+        <X extends Throwable> void execute(Task<X> task) throws X {
+            outer = INNERMOST.get();
+            INNERMOST.set(this);
+            try {
+                task.run();
+            } catch (Throwable failure) {
+                if (!(interrupted && failure instanceof InterruptedException)) {
+                    throw failure;
+                }
+                LOG.debug("Interrupted a task because leadership of '" + held.name() + "' ended", failure);
+            } finally {
+                leave(this);
+                restoreThread();
+            }
+        }
+
+        /** The interrupt must not reach the thread's next task, but must still reach an enclosing run that has ended. */
+        private void restoreThread() {
+            if (outer == null) {
+                INNERMOST.remove();
+            } else {
+                INNERMOST.set(outer);
+            }
+            if (interrupted) {
+                boolean unused = Thread.interrupted();
+                for (Run run = outer; run != null; run = run.outer) {
+                    if (run.interrupted) {
+                        thread.interrupt();
+                    }
+                }
+            }
+        }
+    }
+}
