@@ -8,16 +8,19 @@ import io.balsa.etcd.cluster.MaintenanceService;
 import io.balsa.etcd.cluster.MemberUrls;
 import io.balsa.etcd.kv.KvService;
 import io.balsa.etcd.lease.LeaseService;
+import io.balsa.etcd.lock.LockService;
 import io.balsa.etcd.rpc.Handlers;
 import io.balsa.etcd.rpc.Service;
 import io.balsa.etcd.server.EtcdServer;
 import io.balsa.etcd.server.ServerEnvironment;
 import io.balsa.etcd.support.EtcdNode;
 import io.balsa.etcd.support.StoreSetup;
+import io.balsa.etcd.watch.WatchService;
 import io.balsa.http.HttpServer;
 import io.balsa.http.ResponseMemory;
 import io.balsa.node.Node;
 import io.balsa.tls.TlsPort;
+import io.balsa.watch.WatchLoop;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.net.HostAndPort;
@@ -68,9 +71,12 @@ public final class EtcdPort {
     /** Creates the services of one event loop, on that loop. */
     private void register(Handlers handlers) {
         EtcdNode gateway = new EtcdNode(node, api.cluster()::id, setup);
+        WatchLoop watches = api.watches().on(handlers.loop(), node);
         List<Service> services = List.of(
                 new KvService(gateway, memory),
                 new LeaseService(gateway, memory),
+                new WatchService(gateway, watches, memory),
+                new LockService(gateway, watches),
                 new ClusterService(gateway, urls),
                 new MaintenanceService(gateway, api.store(), api.others().forwardingTransfer()),
                 new AuthService(gateway));

@@ -46,8 +46,13 @@ public record KeyRange(byte[] start, byte @Nullable [] end) {
     }
 
     public boolean contains(Key key) {
-        return Arrays.compareUnsigned(start, key.shared()) <= 0
-                && (end == null || Arrays.compareUnsigned(key.shared(), end) < 0);
+        return contains(key.shared(), 0, key.length());
+    }
+
+    /** Whether the key between {@code from} and {@code to} of {@code source} is here. */
+    public boolean contains(byte[] source, int from, int to) {
+        return Arrays.compareUnsigned(start, 0, start.length, source, from, to) <= 0
+                && (end == null || Arrays.compareUnsigned(source, from, to, end, 0, end.length) < 0);
     }
 
     /** Whether all keys of {@code other} are here. */

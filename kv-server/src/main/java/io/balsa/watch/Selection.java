@@ -9,6 +9,7 @@ import io.balsa.kv.machine.ChangeReader;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** What a watch is about: some keys, all that begin with one of some texts, and some locks. */
 public final class Selection {
@@ -19,18 +20,28 @@ public final class Selection {
         LOCK
     }
 
-    /** One key, one beginning of keys, or one lock. */
+    /** One key, one beginning of keys, or one lock. With an {@code interval}, only those keys of the prefix. */
     @SuppressWarnings("ArrayRecordComponent") // Never compared.
-    record Selector(byte[] bytes, Kind kind) {
+    record Selector(byte[] bytes, Kind kind, @Nullable KeyRange interval) {
+        Selector(byte[] bytes, Kind kind) {
+            this(bytes, kind, null);
+        }
+
         boolean isPrefix() {
             return kind == Kind.PREFIX;
         }
 
         KeyRange range() {
+            if (interval != null) {
+                return interval;
+            }
             return isPrefix() ? KeyRange.ofPrefix(bytes) : KeyRange.of(Key.of(bytes));
         }
 
         boolean matches(byte[] source, int from, int length) {
+            if (interval != null) {
+                return interval.contains(source, from, from + length);
+            }
             return (isPrefix() ? length >= bytes.length : length == bytes.length)
                     && Arrays.equals(source, from, from + bytes.length, bytes, 0, bytes.length);
         }
@@ -38,6 +49,9 @@ public final class Selection {
 
     final List<Selector> selectors = new ArrayList<>(1);
     private final Credential caller;
+
+    /** Whether {@link WatchIndex} also finds this selection for keys that it does not match. */
+    boolean hasInterval;
 
     /** @param prefixes an empty one: all keys */
     public Selection(List<byte[]> keys, List<byte[]> prefixes) {
@@ -54,6 +68,24 @@ public final class Selection {
         keys.forEach(key -> selectors.add(new Selector(key, Kind.KEY)));
         prefixes.forEach(prefix -> selectors.add(new Selector(prefix, Kind.PREFIX)));
         locks.forEach(lock -> selectors.add(new Selector(lock, Kind.LOCK)));
+    }
+
+    /** Selects any range of keys, for a watch that does not begin with the present keys. */
+    public static Selection ofRange(KeyRange range, Credential caller) {
+        Selection selection = new Selection(List.of(), List.of(), List.of(), caller);
+        byte[] start = range.start();
+        byte[] end = range.end();
+        if (range.singleKey() != null) {
+            selection.selectors.add(new Selector(start, Kind.KEY));
+        } else if (range.equals(KeyRange.ofPrefix(start))) {
+            selection.selectors.add(new Selector(start, Kind.PREFIX));
+        } else {
+            // It is indexed under the prefix that all of its keys share.
+            int shared = end == null ? 0 : Math.max(0, Arrays.mismatch(start, end));
+            selection.selectors.add(new Selector(Arrays.copyOf(start, shared), Kind.PREFIX, range));
+            selection.hasInterval = true;
+        }
+        return selection;
     }
 
     /** Whether who asks may know all of it. */

@@ -124,6 +124,9 @@ final class SyncedWatchers {
         if (watch.phase != Watch.Phase.LIVE) {
             return;
         }
+        if (watch.selection.hasInterval && !watch.selection.matches(reader)) {
+            return;
+        }
         WatchEvent change = found;
         if (change == null) {
             change = new WatchEvent(reader.change(), reader.position());

@@ -19,6 +19,7 @@ import io.balsa.etcd.rpc.RpcException;
 import io.balsa.etcd.rpc.Service;
 import io.balsa.etcd.support.EtcdNode;
 import io.balsa.etcd.support.Failures;
+import io.balsa.etcd.support.Keys;
 import io.balsa.http.ResponseMemory;
 import io.balsa.kv.Command;
 import io.balsa.kv.HistoryCommand;
@@ -38,9 +39,6 @@ import java.util.function.Consumer;
 
 /** Serves Range, Put, DeleteRange, Txn and Compact. Owned by one event loop. */
 public final class KvService implements Service {
-    /** etcd's default limit. */
-    private static final int REQUEST_BYTES_MAX = 3 << 19;
-
     private static final int REMEMBERED_COUNTS = 64;
 
     private final EtcdNode node;
@@ -168,7 +166,7 @@ public final class KvService implements Service {
 
     private <T extends Outcome> void write(
             Message request, Call<?> call, Command command, Class<T> expected, Consumer<T> next) {
-        if (request.getSerializedSize() > REQUEST_BYTES_MAX) {
+        if (request.getSerializedSize() > Keys.REQUEST_BYTES_MAX) {
             throw new RpcException(Errors.REQUEST_TOO_LARGE);
         }
         node.whenReady(

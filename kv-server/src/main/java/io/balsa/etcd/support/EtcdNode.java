@@ -22,6 +22,7 @@ import io.balsa.node.Refusal;
 import io.balsa.node.WriteResult;
 import io.balsa.raft.NodeId;
 import java.util.function.Consumer;
+import java.util.function.LongConsumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -189,6 +190,26 @@ public final class EtcdNode {
                 call.timeoutMillis(),
                 call.then(result ->
                         next.accept(result instanceof ReadResult.Refused refused ? error(refused.reason()) : null)));
+    }
+
+    /**
+     * Reads the revision as a majority confirms it. It needs no credentials.
+     *
+     * @param call fails if no majority can be reached
+     * @param next receives the revision
+     */
+    public void currentRevision(Call<?> call, LongConsumer next) {
+        node.read(
+                new Query.May(Role.OfCluster.NOTHING),
+                Consistency.LINEARIZABLE,
+                call.timeoutMillis(),
+                call.then(result -> {
+                    if (result instanceof ReadResult.Served served) {
+                        next.accept(served.result().revision());
+                    } else {
+                        call.fail(error(((ReadResult.Refused) result).reason()));
+                    }
+                }));
     }
 
     /**

@@ -8,10 +8,14 @@ import io.balsa.etcd.rpc.RpcException;
 import io.balsa.etcd.rpc.StatusCode;
 import io.balsa.kv.Key;
 import io.balsa.kv.KeyRange;
+import io.balsa.kv.TxnOperation;
 import java.util.Arrays;
 
 /** Converts keys and ranges between etcd's messages and the state machine. */
 public final class Keys {
+    /** etcd's default limit for a write. */
+    public static final int REQUEST_BYTES_MAX = 3 << 19;
+
     private Keys() {}
 
     /** Returns a key to write. Throws {@link RpcException} if it is empty or too long. */
@@ -36,6 +40,14 @@ public final class Keys {
             return new KeyRange(start, Arrays.copyOf(start, start.length + 1));
         }
         return new KeyRange(start, end.size() == 1 && end.byteAt(0) == 0 ? null : end.toByteArray());
+    }
+
+    /** Returns the operation that puts a value. Throws {@link RpcException} if the value is too large. */
+    public static TxnOperation update(Key key, ByteString value, long lease) {
+        if (key.length() + value.size() > REQUEST_BYTES_MAX) {
+            throw new RpcException(Errors.REQUEST_TOO_LARGE);
+        }
+        return new TxnOperation.Update(key, value.asReadOnlyByteBuffer().slice(), lease, false);
     }
 
     public static ByteString bytes(Key key) {

@@ -1,0 +1,58 @@
+package io.balsa.etcd.watch;
+
+import io.balsa.etcd.rpc.Handlers;
+import io.balsa.etcd.rpc.Methods;
+import io.balsa.etcd.rpc.Service;
+import io.balsa.etcd.support.EtcdNode;
+import io.balsa.http.ResponseMemory;
+import io.balsa.watch.WatchLoop;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+
+/** Serves watch streams, and drives their timers. Owned by one event loop. */
+public final class WatchService implements Service {
+    private static final int TICKS_PER_NOTIFICATION = 5_000 / WatchLoop.TICK_MILLIS;
+
+    private final EtcdNode node;
+    private final WatchLoop loop;
+    private final ResponseMemory memory;
+    private final Set<WatchStream> streams = new LinkedHashSet<>();
+    private long ticks;
+
+    /** @param loop the watches of this event loop, which this service ticks */
+    public WatchService(EtcdNode node, WatchLoop loop, ResponseMemory memory) {
+        this.node = node;
+        this.loop = loop;
+        this.memory = memory;
+    }
+
+    @Override
+    public void register(Handlers handlers) {
+        var unused = handlers.loop()
+                .scheduleWithFixedDelay(
+                        this::tick, WatchLoop.TICK_MILLIS, WatchLoop.TICK_MILLIS, TimeUnit.MILLISECONDS);
+        handlers.stream(Methods.WATCH, call -> {
+            WatchStream stream = new WatchStream(node, loop, memory, call);
+            streams.add(stream);
+            call.onWritable(stream::proceed);
+            call.onClose(() -> {
+                streams.remove(stream);
+                stream.close();
+            });
+            return stream;
+        });
+    }
+
+    private void tick() {
+        loop.tick();
+        boolean notifies = ++ticks % TICKS_PER_NOTIFICATION == 0;
+        for (WatchStream stream : List.copyOf(streams)) {
+            stream.answerProgressRequest();
+            if (notifies) {
+                stream.notifyIdleWatches();
+            }
+        }
+    }
+}
