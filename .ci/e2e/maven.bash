@@ -1,6 +1,6 @@
 # shellcheck shell=bash
-# Functions shared by client-frameworks and client-release. Sourced, not run.
-# shellcheck disable=SC2154 # They set `work`, a folder for logs.
+# Functions for building projects outside the reactor. Sourced, not run.
+# shellcheck disable=SC2154 # Callers set `work`, a folder for logs.
 
 # maven NAME REPOSITORY FOLDER ARGUMENT …: with nothing on the console unless it fails; all of it is in the log NAME.log, also
 # what programs say.
@@ -22,4 +22,17 @@ copy_repository() {
     cp -al "$original" "$1" 2>/dev/null || { rm -rf "$1" && cp -a "$original" "$1"; }
   fi
   rm -rf "$1/io/balsa"
+}
+
+# install_built REPOSITORY MODULE...: copies the modules' jars and POMs, which `mvn install` would rebuild first.
+install_built() {
+  local repository=$1 module artifact version destination
+  for module in "${@:2}"; do
+    artifact=$(sed -n 's/^artifactId=//p' "$module/target/maven-archiver/pom.properties")
+    version=$(sed -n 's/^version=//p' "$module/target/maven-archiver/pom.properties")
+    destination=$repository/io/balsa/$artifact/$version
+    mkdir -p "$destination"
+    cp "$module/target/$artifact-$version.jar" "$destination"
+    cp "$module/target/.flattened-pom.xml" "$destination/$artifact-$version.pom"
+  done
 }

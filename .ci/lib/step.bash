@@ -113,6 +113,18 @@ need_packages() {
   need_build deploy/package deploy/package/target/balsa.deb "${sources[@]}"
 }
 
+# library_jar MODULE ARTIFACT
+library_jar() { echo "$1/target/$2-$(sed -n 's|^  <version>\(.*\)</version>|\1|p' pom.xml).jar"; }
+
+need_embedding_jars() {
+  need_build kv-server/embedded "$(library_jar kv-server/embedded balsa-embedded)" kv-server/embedded/{pom.xml,src/main}
+  need_build kv-client/spring-boot "$(library_jar kv-client/spring-boot balsa-spring-boot-starter)" \
+    kv-client/{spring-boot,telemetry}/{pom.xml,src/main}
+}
+
+# Maven does not rewrite an unchanged jar. Without this, need_embedding_jars could start a build in a lane.
+mark_embedding_jars_built() { touch -c {kv-server/embedded,kv-client/spring-boot}/target/*.jar; }
+
 # The test launchers rebuild the jar if a source is newer than these files, which Maven does not always rewrite. That must not
 # happen while the other lane uses the jar.
 mark_harness_built() {

@@ -63,6 +63,9 @@
     <fileSet>
       <directory>${root}/deploy/examples</directory>
       <outputDirectory>share/examples</outputDirectory>
+      <excludes>
+        <exclude>embedded/target/**</exclude>
+      </excludes>
     </fileSet>
     <fileSet>
       <directory>${root}/deploy/monitoring</directory>

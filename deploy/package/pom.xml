@@ -206,7 +206,7 @@
                 <data>
                   <src>${root}/deploy/examples</src>
                   <type>directory</type>
-                  <excludes>redis-failover/lead,redis-failover/node</excludes>
+                  <excludes>redis-failover/lead,redis-failover/node,embedded/target/**</excludes>
                   <mapper>
                     <type>perm</type>
                     <prefix>/usr/share/doc/balsa/examples</prefix>

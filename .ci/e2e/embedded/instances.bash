@@ -1,0 +1,70 @@
+# shellcheck shell=bash
+# Runs instances 1 to 3 of the example, each in a network namespace that is attached to a bridge. Sourced, not run.
+# shellcheck disable=SC2154 # The caller sets `jar`, `work` and `javas`.
+
+INSTANCES=(1 2 3)
+SUBNET=10.43.0
+namespaces=() # By instance: the process that keeps its namespace alive.
+pids=()       # By instance: its JVM, while it should be running.
+starts=(0 0 0 0)
+
+url() { echo "http://$SUBNET.$1:8081"; }
+
+has_own_network() { [[ ! /proc/$1/ns/net -ef /proc/$$/ns/net ]]; }
+
+create_network() {
+  local i
+  ip link set lo up
+  ip link add switch type bridge
+  ip address add "$SUBNET.254/24" dev switch
+  ip link set switch up
+  for i in "${INSTANCES[@]}"; do
+    unshare --net tail --pid $$ -f /dev/null &
+    namespaces[i]=$!
+    await "a network namespace" has_own_network $!
+    ip link add "port$i" type veth peer name eth0 netns $!
+    ip link set "port$i" master switch up
+    nsenter --net --target $! sh -ec "ip link set lo up; ip address add $SUBNET.$i/24 dev eth0; ip link set eth0 up"
+  done
+}
+
+# Packets are then dropped silently, in both directions.
+disconnect() { ip link set "port$1" nomaster; }
+reconnect() { ip link set "port$1" master switch; }
+
+# start INSTANCE: neighbours use different JDKs, and each restart switches to the next one.
+start() {
+  local i=$1
+  local java=${javas[(i + starts[i]++) % ${#javas[@]}]}
+  nsenter --net --target "${namespaces[i]}" "$java" -Xmx256m -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -jar "$jar" \
+    --instance="$i" \
+    --balsa.embedded.data-dir="$work/n$i" \
+    --balsa.embedded.http="$SUBNET.$i:8081" \
+    --balsa.embedded.peers="n1=$SUBNET.1:9081,n2=$SUBNET.2:9081,n3=$SUBNET.3:9081" \
+    --balsa.election.ttl=3s \
+    --balsa.deadline=60s \
+    --meter.source="$work/meter" \
+    --meter.interval=200ms </dev/null >>"$work/n$i.log" 2>&1 &
+  pids[i]=$!
+}
+
+has_exited() { ! kill -0 "$1" 2>/dev/null; }
+
+# stop INSTANCE SIGNAL
+stop() {
+  local pid=${pids[$1]}
+  unset "pids[$1]"
+  disown "$pid" # Otherwise, bash reports the signal.
+  stopping=$pid
+  kill "-$2" "$pid"
+  await "n$1 to exit after SIG$2" has_exited "$pid"
+  stopping=
+}
+
+stop_everything() {
+  local pid
+  for pid in "${pids[@]}" "${namespaces[@]}" ${stopping:+"$stopping"}; do
+    disown "$pid" 2>/dev/null || true
+    kill -KILL "$pid" 2>/dev/null || true
+  done
+}
