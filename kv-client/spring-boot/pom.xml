@@ -157,13 +157,12 @@
           <skipITs>${balsa.skipFastTests}</skipITs>
           <redirectTestOutputToFile>true</redirectTestOutputToFile>
         </configuration>
-        <!-- The same jar and the same tests run with each major version. -->
+        <!-- The same jar and the same tests run with each major version. One "verify" checks the results of both. -->
         <executions>
           <execution>
             <id>spring-boot-3</id>
             <goals>
               <goal>integration-test</goal>
-              <goal>verify</goal>
             </goals>
             <configuration>
               <classpathDependencyExcludes>
@@ -184,7 +183,6 @@
             </goals>
             <configuration>
               <reportNameSuffix>spring-boot-4</reportNameSuffix>
-              <summaryFile>${project.build.directory}/failsafe-reports/failsafe-summary-spring-boot-4.xml</summaryFile>
               <classpathDependencyExcludes>
                 <exclude>org.springframework*:*</exclude>
                 <exclude>io.micrometer:*</exclude>
