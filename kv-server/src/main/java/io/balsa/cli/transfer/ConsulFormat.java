@@ -62,7 +62,8 @@ final class ConsulFormat {
             }
         }
         if (key == null || value == null) {
-            throw new InvalidFileException(position + ": \"" + (key == null ? "key" : "value") + "\" is missing");
+            throw new InvalidFileException(position + ": \"" + (key == null ? "key" : "value")
+                    + "\" is missing; a JSON array must be the output of consul kv export");
         }
         if (flags == null) { // Plain text such as "blue" can be valid base64, so do not guess.
             throw new InvalidFileException(position + ": \"flags\" is missing, so this is not a Consul export; add"

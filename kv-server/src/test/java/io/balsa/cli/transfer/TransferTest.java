@@ -205,6 +205,7 @@ final class TransferTest {
 
     @Test
     void onePrefixIsRestoredFromABackup() throws IOException {
+        server.client.history().enable(); // Its records in the backup must not be exported.
         // The first backup waits for a checkpoint, so the second contains obsolete records and removals.
         server.load(line("app/color", "obsolete") + line("app/empty", "obsolete") + line("app/gone", "x"))
                 .succeeded();
@@ -214,6 +215,7 @@ final class TransferTest {
         server.client.put("app/worker", "7", CallOption.ttl(Duration.ofHours(1)), CallOption.exactlyOnce());
         long revision = server.client.put("other", "old").modRevision();
         server.balsa("backup", file("backup")).succeeded();
+        server.client.history().disable();
         List<String> live = server.balsa("export").succeeded().out().lines().toList();
         server.clear();
         server.client.put("other", "new");
@@ -243,6 +245,55 @@ final class TransferTest {
         Files.write(directory.resolve("corrupt"), bytes);
         server.balsa("export", "--backup", file("corrupt"), file("out")).failed(4, "invalid checksum");
         assertThat(directory).isDirectoryNotContaining("glob:**/out*");
+    }
+
+    /** Exports all keys, and runs the action while the first page is being written. */
+    private static Result exportDuring(Runnable action) {
+        ByteArrayOutputStream err = new ByteArrayOutputStream();
+        ByteArrayOutputStream out = new ByteArrayOutputStream() {
+            @Override
+            public synchronized void write(byte[] bytes, int from, int length) {
+                if (size() == 0) {
+                    action.run();
+                }
+                super.write(bytes, from, length);
+            }
+        };
+        int exit = Balsa.commandLine(
+                        InputStream.nullInputStream(),
+                        new PrintStream(out, true, UTF_8),
+                        new PrintStream(err, true, UTF_8))
+                .execute("export", "--endpoints", server.url, "--timeout", "1m");
+        return new Result(exit, out.toString(UTF_8), err.toString(UTF_8));
+    }
+
+    @Test
+    void onlyWithHistoryIsAnExportOfSeveralPagesASnapshot() {
+        server.load(lines(1_010, "v".repeat(100))).succeeded();
+        assertThat(exportDuring(() -> server.client.put("z", "first"))
+                        .succeeded()
+                        .out())
+                .contains(line("z", "first"))
+                .doesNotContain("revision");
+        server.balsa("export", "--revision", "1").failed(4, "balsa history on");
+        long revision = server.client.history().enable().revision();
+        try {
+            String pinned = exportDuring(() -> server.client.put("z", "second"))
+                    .succeeded()
+                    .out();
+            assertThat(pinned)
+                    .endsWith(line("z", "first") + "{\"balsa\":\"end\",\"keys\":1011,\"revision\":" + revision + "}\n");
+            assertThat(server.balsa("export", "--revision", Long.toString(revision))
+                            .succeeded()
+                            .out())
+                    .isEqualTo(pinned);
+            exportDuring(() -> server.client
+                            .history()
+                            .compact(server.client.put("z", "third").modRevision()))
+                    .failed(4, "before the export finished");
+        } finally {
+            server.client.history().disable();
+        }
     }
 
     @Test
