@@ -34,6 +34,7 @@
    ["commits are not flushed" "register" [:power]]
    ["a transaction looks at its last condition alone" "txn" []]
    ["a client may go on amid a revision" "watch" []]
+   ["a delete leaves no tombstone" "history" [] {:anomalies [:wrong-reads]}]
    ["whoever has held a lock may go on writing" "lock" []]
    ["a leader counts the time since it last led" "lease" [:pause]]])
 
@@ -41,10 +42,14 @@
   "Each as [bug workload nemesis options]."
   (into server-controls client-bugs/controls))
 
+(def ^:private history-patches
+  {"a delete leaves no tombstone"
+   [["kv/machine/HistoryBlocks.java" "if (kind == ChangeLog.REMOVED || kind == ChangeLog.EXPIRED) {" "if (false) {"]]})
+
 (defn- planted
   "All planted bugs, by name, with their patches as [file snippet replacement]."
   []
-  (into client-bugs/patches
+  (into (merge client-bugs/patches history-patches)
         (concat
          (for [^Bug bug (BugZoo/all)]
            [(.name bug) (map (fn [^Bug$Patch patch] [(.file patch) (.snippet patch) (.replacement patch)])

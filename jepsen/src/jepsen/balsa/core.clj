@@ -11,6 +11,7 @@
             [jepsen.balsa.kv :as kv]
             [jepsen.balsa.nemesis :as nemesis]
             [jepsen.balsa.nemesis.members]
+            [jepsen.balsa.nemesis.snapshot]
             [jepsen.balsa.net.namespaces :as namespaces]
             [jepsen.balsa.net.proxies :as proxies]
             [jepsen.balsa.perf :as perf]

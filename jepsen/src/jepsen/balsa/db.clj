@@ -43,6 +43,7 @@
                            "--log-map-gb" "2"
                            "--state-map-gb" "2"]
                           (when (= "proxy" via) ["--advertise-http" (unreachable-url! (str host ":" http))])
+                          (when (:snapshot faults) ["--compact-entries" "60" "--compact-tail" "10"])
                           arguments
                           server-args)]
     (ServerProcess. node http (net/command net node java) arguments

@@ -15,7 +15,7 @@
            (java.util.concurrent Semaphore)))
 
 (def faults
-  "By name, the operations that begin and end a fault. Those of members are in jepsen.balsa.nemesis.members."
+  "By name, the operations that begin and end a fault. Some are in the namespaces below jepsen.balsa.nemesis."
   {:kill [:kill :start]
    :kill-all [:kill-all :start]
    :pause [:pause :resume]
@@ -25,6 +25,7 @@
    :transfer [:transfer-leadership]
    :clock [:turn-clocks :correct-clocks]
    :power [:cut-power :start]
+   :snapshot [:leave-behind :catch-up]
    :member [:remove-member :add-member]
    :wipe [:wipe-disk :refill-disk]})
 

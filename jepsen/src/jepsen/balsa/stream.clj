@@ -7,7 +7,7 @@
   (:import (java.io BufferedReader IOException InputStreamReader)
            (java.net HttpURLConnection URI)))
 
-(defn- lines
+(defn lines
   "What a GET answers, line by line, until there are enough, or the time is over; whatever came by then. The connection is
   closed, wherever the server was."
   [url headers {:keys [lines-max ms]}]

@@ -15,6 +15,7 @@
             [jepsen.balsa.long-fork :as long-fork]
             [jepsen.balsa.member :as member]
             [jepsen.balsa.nemesis :as nemesis]
+            [jepsen.balsa.past.workload :as past]
             [jepsen.balsa.queue :as queue]
             [jepsen.balsa.recipes.cache :as cache]
             [jepsen.balsa.recipes.lock :as client-lock]
@@ -36,6 +37,7 @@
    "client-election" (partial client-lock/workload :election)
    "client-lock" (partial client-lock/workload :lock)
    "election" lock/election
+   "history" past/workload
    "idempotency" idempotency/workload
    "lease" expiry/workload
    "lease-read" lease/workload
@@ -69,6 +71,7 @@
    ["long-fork" [:partition]]
    ["queue" [:kill]]
    ["watch" [:kill :partition]]
+   ["history" [:kill-all :partition]]
    ["lock" [:pause :partition]]
    ["election" [:kill :transfer]]
    ["lease" [:pause :kill]]

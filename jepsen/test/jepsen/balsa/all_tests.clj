@@ -21,6 +21,7 @@
             [jepsen.balsa.long-fork-test]
             [jepsen.balsa.nemesis-test]
             [jepsen.balsa.net-test]
+            [jepsen.balsa.past-test]
             [jepsen.balsa.program-test]
             [jepsen.balsa.queue-test]
             [jepsen.balsa.report-test]

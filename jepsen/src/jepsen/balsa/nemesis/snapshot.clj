@@ -1,0 +1,52 @@
+(ns jepsen.balsa.nemesis.snapshot
+  "A fault that forces a snapshot: a follower stays down until the leader has compacted the entries that it lacks."
+  (:require [jepsen.balsa.db :as db]
+            [jepsen.balsa.nemesis :as nemesis]
+            [jepsen.balsa.random :as random]
+            [jepsen.balsa.stream :as stream]))
+
+(def ^:private timeout-ms 120000)
+
+(defn- within-timeout
+  "Returns the first result of (f), or nil if another fault prevents one for too long."
+  [f]
+  (let [deadline (+ (System/currentTimeMillis) timeout-ms)]
+    (loop []
+      (or (f)
+          (when (< (System/currentTimeMillis) deadline)
+            (Thread/sleep 200)
+            (recur))))))
+
+(defn- leader-status
+  "Returns a field of the leader's status, or nil."
+  [test field]
+  (some->> (db/leader test) (db/status test) field))
+
+(defn- await-compaction
+  "Waits until the leader's log starts after its current end. Returns nil, because this is no proof yet."
+  [test]
+  (when-let [end (within-timeout #(leader-status test :lastLogIndex))]
+    (within-timeout #(< (inc end) (or (leader-status test :firstLogIndex) 0))))
+  nil)
+
+(defn- installed-snapshot?
+  "Whether the node's metrics count a snapshot since its start."
+  [test node]
+  (some #(re-matches #"balsa_snapshots_installed_seconds_count [1-9].*" %)
+        (stream/lines (str (db/url test node) "/metrics") {} {:ms 10000, :lines-max Long/MAX_VALUE})))
+
+(defmethod nemesis/invoke! :leave-behind [{:keys [nodes] :as test} op]
+  (if-let [leader (and (every? #(db/alive? test %) nodes) (db/leader test))]
+    (let [node (random/one-of (remove #{leader} nodes))]
+      (db/kill! test node)
+      (swap! (get-in test [:db :away]) assoc :behind [node])
+      (assoc op :value node :await #(await-compaction test)))
+    (assoc op :value :refused)))
+
+(defmethod nemesis/invoke! :catch-up [test op]
+  (if-let [[node] (:behind @(get-in test [:db :away]))]
+    (do (db/start! test node)
+        (swap! (get-in test [:db :away]) dissoc :behind)
+        (assoc op :value node :await (fn [] (within-timeout #(when (installed-snapshot? test node)
+                                                               {node :installed-snapshot})))))
+    op))

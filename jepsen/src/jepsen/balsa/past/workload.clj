@@ -1,0 +1,153 @@
+(ns jepsen.balsa.past.workload
+  "The workload `history`: with history on, clients write keys, read them at past revisions, and replay the changes between
+  two listings. Every page of a listing and every part of a watch goes to a random server."
+  (:require [jepsen.balsa.checker :as checker]
+            [jepsen.balsa.client :as client]
+            [jepsen.balsa.db :as db]
+            [jepsen.balsa.kv :as kv]
+            [jepsen.balsa.past.checker :as past]
+            [jepsen.balsa.random :as random]
+            [jepsen.balsa.revisions :as revisions]
+            [jepsen.balsa.stream :as stream])
+  (:import (clojure.lang ExceptionInfo)))
+
+(def ^:private prefix "h/")
+(def ^:private key-count 12)
+(def ^:private page-size 4)
+(def ^:private span-max "The usual number of revisions in a replay, at most." 100)
+(def ^:private setup-attempts 1800)
+
+(defn- enable-history!
+  "Turns history on once the cluster is up, and returns the oldest readable revision."
+  [server]
+  (loop [attempt 1]
+    (or (try
+          (:oldest (kv/request! server "PUT" "/v1/history" {:body {:enabled true}}))
+          (catch ExceptionInfo failure
+            (when (= setup-attempts attempt)
+              (throw failure))))
+        (do (Thread/sleep 100)
+            (recur (inc attempt))))))
+
+(defn- read!
+  "Returns the body of a GET. A read has no effect, so one without a response has failed."
+  [server target]
+  (try
+    (kv/request! server "GET" (str target "&timeout=" kv/*timeout-ms* "ms") {})
+    (catch ExceptionInfo failure
+      (throw (ex-info (ex-message failure) (assoc (ex-data failure) :type :fail))))))
+
+(defn- version
+  "Converts a key's JSON to [revision value]."
+  [item]
+  (when item
+    [(:modRevision item) (:value item)]))
+
+(defn- get-at
+  "Returns the version of a key at a revision, or nil if it did not exist."
+  [server {:keys [key revision consistency]}]
+  (try
+    (version (read! server (str "/v1/kv/" key "?revision=" revision "&consistency=" consistency)))
+    (catch ExceptionInfo failure
+      (when-not (= :key_not_found (:error (ex-data failure)))
+        (throw failure)))))
+
+(defn- list-at
+  "Lists all keys at a revision, or at \"now\". Returns the revision and the versions by key."
+  [next-server revision]
+  (loop [query (str "&revision=" revision), pinned nil, state {}]
+    (let [page (read! (next-server) (str "/v1/kv?prefix=" prefix "&limit=" page-size query))
+          pinned (or pinned (:revision page))
+          state (into state (map (juxt :key version)) (:items page))]
+      (if (:more page)
+        (recur (str "&cursor=" (:cursor page)) pinned state)
+        [pinned state]))))
+
+(defn- changes-between
+  "Watches from one revision to another, reconnecting as needed. Returns the changes as [revision key value previous]."
+  [next-server from to]
+  (let [deadline (+ (System/currentTimeMillis) kv/*timeout-ms*)
+        fail #(throw (ex-info "the watch did not finish" {:type :fail, :error %}))]
+    (loop [after from, changes []]
+      (cond
+        (<= to after) (filterv #(<= (first %) to) changes)
+        (< deadline (System/currentTimeMillis)) (fail :watch-timeout)
+        :else (let [events (stream/watch (next-server) [(str "prefix=" prefix) "previous"] after
+                                         (random/one-of [:poll :lines :server-sent])
+                                         {:ms 200, :lines-max (random/between 10 500)})
+                    complete (reverse (drop-while (complement :whole) (reverse events)))]
+                (when (some #(= "compacted" (:type %)) events)
+                  (fail :compacted))
+                (recur (long (:revision (last complete) after))
+                       (into changes (for [{:keys [revision key value previous]} complete :when key]
+                                       [revision key value (version previous)]))))))))
+
+(defn- replay
+  "Lists the keys at two revisions, and watches the changes in between."
+  [next-server {:keys [from to] :as request}]
+  (let [[_ before] (list-at next-server from)
+        [to after] (list-at next-server to)]
+    (assoc request :to to, :before before, :after after, :changes (changes-between next-server from to))))
+
+(defn- write!
+  "Sets the keys to their values at one revision; nil deletes. Returns the :revision and the keys that :changed."
+  [server writes]
+  (let [[[key value] & others] (seq writes)]
+    (cond
+      others (let [operations (for [[key value] writes] (if value {:put {:key key, :value value}} {:delete {:key key}}))
+                   {:keys [revision results]} (kv/txn! server {:then operations})]
+               {:revision revision
+                :changed (vec (keep (fn [[key result]] (when-not (= 0 (:deleted result)) key))
+                                    (map vector (keys writes) results)))})
+      value {:revision (:revision (kv/put! server key value)), :changed [key]}
+      :else (let [{:keys [revision deleted]} (kv/delete! server key)]
+              {:revision revision, :changed (if (zero? deleted) [] [key])}))))
+
+(defrecord PastClient [server known]
+  client/Client
+  (open! [client test node]
+    (let [server (db/url test node)
+          oldest (enable-history! server)]
+      (swap! known #(or % {:oldest oldest, :newest oldest}))
+      (assoc client :server server)))
+
+  (invoke! [_ test {:keys [f value] :as op}]
+    (let [next-server #(db/url test (or (:node value) (random/one-of (:nodes test))))
+          ok #(assoc op :type :ok :value %)]
+      (case f
+        :write (let [result (write! server (:writes value))]
+                 (swap! known update :newest max (:revision result))
+                 (ok (merge value result)))
+        :read (ok (assoc value :found (get-at (next-server) value)))
+        :replay (ok (replay next-server value))))))
+
+(defn- generator
+  "Writes of unique values, and reads and replays of recent and of old revisions that are known to exist."
+  [known]
+  (let [values (atom 0)
+        some-key #(str prefix (random/below key-count))
+        value-or-delete #(when (pos? (random/below 3)) (str (swap! values inc)))
+        writes #(zipmap (repeatedly % some-key) (repeatedly value-or-delete))]
+    (fn [_test _ctx]
+      (let [{:keys [oldest newest]} @known
+            recent (max oldest (- newest (random/below span-max)))
+            old (random/between oldest newest)]
+        (case (int (random/below 16))
+          0 {:f :replay, :value {:from recent, :to "now"}}
+          1 {:f :replay, :value {:from old, :to (min newest (+ old (random/below span-max)))}}
+          (2 3 4 5) {:f :read, :value {:key (some-key)
+                                       :revision (random/one-of [newest recent old])
+                                       :consistency (random/one-of ["linearizable" "stale"])}}
+          (6 7 8) {:f :write, :value {:writes (writes 4)}}
+          {:f :write, :value {:writes (writes 1)}})))))
+
+(defn workload
+  "At the end, each server alone replays the complete history."
+  [{:keys [nodes]}]
+  (let [known (atom nil)]
+    {:client (->PastClient nil known)
+     :generator (generator known)
+     :enough past/enough
+     :checker (checker/compose {:history past/check, :revisions revisions/checker})
+     :early-checker past/check
+     :final-generator (delay (for [node nodes] {:f :replay, :value {:from (:oldest @known), :to "now", :node node}}))}))
