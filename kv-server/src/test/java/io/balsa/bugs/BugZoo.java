@@ -35,6 +35,7 @@ public final class BugZoo {
         bugs.addAll(LockBugs.all());
         bugs.addAll(AccessBugs.all());
         bugs.addAll(UpgradeBugs.all());
+        bugs.addAll(HistoryBugs.all());
         bugs.addAll(ClientBugs.all());
         bugs.addAll(histories());
         return List.copyOf(bugs);

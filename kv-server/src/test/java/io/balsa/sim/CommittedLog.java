@@ -2,6 +2,7 @@ package io.balsa.sim;
 
 import static io.balsa.sim.SimulationFailure.unless;
 
+import io.balsa.kv.HistoryStatus;
 import io.balsa.kv.Key;
 import io.balsa.kv.KeyValue;
 import io.balsa.kv.Outcome;
@@ -111,6 +112,11 @@ final class CommittedLog {
         keysAtRevision.add(reference.present(keys));
     }
 
+    /** See {@link Reference#history}. */
+    HistoryStatus history() {
+        return reference.history();
+    }
+
     boolean hasLease(long lease) {
         return reference.hasLease(lease);
     }
@@ -147,7 +153,7 @@ final class CommittedLog {
                 proposed.id(),
                 committed.entry().id());
         unless(
-                outcome.equals(committed.outcome()),
+                Reference.predictable(outcome).equals(committed.outcome()),
                 "OutcomesFollowTheLog",
                 "%s gave %s instead of %s",
                 proposed.id(),

@@ -64,6 +64,7 @@ final class Recovery {
         }
         if (!world.blind) {
             leasesEnd();
+            historyEnds();
             catchUp();
             await(
                     STANDSTILL_SECONDS_MAX * Simulation.SECOND,
@@ -104,6 +105,16 @@ final class Recovery {
                         + 2 * Simulation.SECOND,
                 () -> world.committed.leases() == 0);
         unless(world.committed.leases() == 0, "LeasesEnd", "a lease lives on that nobody keeps alive");
+    }
+
+    /** Its operator has turned it off, and the leader must remove every block. */
+    private void historyEnds() {
+        BooleanSupplier isGone = () -> !world.committed.history().enabled()
+                && world.members().stream()
+                        .noneMatch(server -> server.isLeader()
+                                && status(server).state().history().bytes() > 0);
+        await(FILL_STEPS_MAX * FILL_STEP_MICROS, isGone);
+        unless(isGone.getAsBoolean(), "HistoryIsBounded", "history remains after it was turned off");
     }
 
     private void awaitLeader() {

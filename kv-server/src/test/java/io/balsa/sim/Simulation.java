@@ -62,6 +62,9 @@ public final class Simulation {
     final History history;
     final Answers answers = new Answers();
 
+    /** Null: history is never turned on. */
+    final @Nullable HistoryClients historyClients;
+
     final long seed;
     private final SplittableRandom random;
     private final Membership first;
@@ -119,6 +122,7 @@ public final class Simulation {
         tenants = SimulatedTenant.of(this, seed);
         candidates = new Candidates(this, seed);
         office = SimulatedOffice.of(this, seed);
+        historyClients = HistoryClients.of(this, seed);
     }
 
     private static Membership first(int voters) {
@@ -169,6 +173,9 @@ public final class Simulation {
             candidates.start();
             if (office != null) {
                 office.start();
+            }
+            if (historyClients != null) {
+                historyClients.start();
             }
             new Adversary(this, random.split()).start();
             divergences.start();

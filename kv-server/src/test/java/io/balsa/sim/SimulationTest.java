@@ -32,6 +32,19 @@ class SimulationTest {
                         "lease denied under version 5");
     }
 
+    /** See {@link HistoryClients}. */
+    @Test
+    @Tag("simulation")
+    void soDoSeedsWithHistory() throws InterruptedException {
+        assertThat(run(HistoryClients.FIRST_SEED, HistoryClients.FIRST_SEED + 59))
+                .containsKeys(
+                        "history Disable",
+                        "history Compact",
+                        "history COMPACTED",
+                        "list and changes equal a later list",
+                        "change told from history");
+    }
+
     @Test
     void aRemovalMayWaitForASlowVoterAfterHealing() throws InterruptedException {
         assertThat(run(122_602_301, 122_602_301)).containsKeys("write", "read");

@@ -1,6 +1,7 @@
 package io.balsa.sim;
 
 import io.balsa.kv.ChangeListener;
+import io.balsa.kv.HistoryStatus;
 import io.balsa.kv.machine.KvStateMachine;
 import io.balsa.watch.JudgedWatcher;
 import io.balsa.watch.MachineNode;
@@ -164,6 +165,10 @@ final class WatchedServer {
         @Override
         public void changed(WatchEvent change, boolean more) {
             world.count("change told to a watch");
+            if (watcher.place() >= 0
+                    && change.change().revision() <= watches.log().forgottenRevision()) {
+                world.count("change told from history");
+            }
             unlessWrong(() -> watcher.changed(change, more));
         }
 
@@ -175,6 +180,13 @@ final class WatchedServer {
         @Override
         public void lost(long oldest) {
             world.count("changes lost to a watch");
+            HistoryStatus history = Objects.requireNonNull(machine).history();
+            SimulationFailure.unless(
+                    isWrong() || !history.enabled() || watcher.place() < history.changesAfter(),
+                    "HistoryIsKept",
+                    "a watch at revision %d was lost despite %s",
+                    watcher.place(),
+                    history);
             unlessWrong(() -> watcher.lost(oldest));
         }
 

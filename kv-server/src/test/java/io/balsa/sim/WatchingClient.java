@@ -110,11 +110,21 @@ final class WatchingClient {
             place = -1;
             selection = selection();
         }
+        HistoryClients.Listing listing = world.historyClients == null ? null : world.historyClients.lastListing();
+        if (listing != null && random.nextInt(3) == 0) {
+            place = listing.revision();
+            selection = new Selection(List.of(), List.of(listing.range().start()), List.of(), world.caller());
+        } else {
+            listing = null;
+        }
         boolean initial = random.nextBoolean();
         long from = place < 0 ? -1 : place + 1;
         server = next.watched;
         readyMicros = world.scheduler.nowMicros();
         watcher = new JudgedWatcher(selection, from, initial, world.committed::keysAt);
+        if (listing != null) {
+            watcher.startFrom(listing.items());
+        }
         watcher.credit(1_000);
         watch = next.watched.open(selection, from, initial, watcher);
     }

@@ -4,6 +4,7 @@ import com.google.errorprone.annotations.FormatMethod;
 import io.balsa.kv.Change;
 import io.balsa.kv.Key;
 import io.balsa.kv.KeyValue;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
@@ -60,6 +61,12 @@ public final class JudgedWatcher implements Watcher {
         this.listing = initial && from < 0;
     }
 
+    /** Applies the changes to a list from the revision before the watch's first, and compares the result with the store. */
+    public void startFrom(List<KeyValue> listed) {
+        listed.forEach(item -> keys.put(item.key(), item));
+        whole = true;
+    }
+
     /** From here on it takes so many more changes. */
     public void credit(int more) {
         credit = more;
@@ -110,6 +117,10 @@ public final class JudgedWatcher implements Watcher {
         unless(wants(change.key()), "%s is none of its keys", change.key());
         KeyValue then = keysAt.apply(change.revision()).get(change.key());
         unless(Objects.equals(then, change.now()), "%s was told, it was %s", change, then);
+        if (change.previousKnown()) {
+            KeyValue before = keysAt.apply(change.revision() - 1).get(change.key());
+            unless(Objects.equals(before, change.previous()), "%s was told, before it was %s", change, before);
+        }
         if (listing) {
             unless(more, "%s was told as a place to go on from, amid the present keys", change);
             keep(change.key(), change.now());

@@ -1,0 +1,47 @@
+package io.balsa.bugs;
+
+import static io.balsa.bugs.Bug.simulated;
+import static io.balsa.bugs.Bug.tested;
+
+import java.util.List;
+
+/** Mistakes in recording, bounding and reading history: a part of {@link BugZoo}. */
+final class HistoryBugs {
+    private static final String BLOCKS = "kv/machine/HistoryBlocks.java";
+    private static final String HISTORY = "kv/machine/History.java";
+    private static final String TEST = "kv.machine.HistoryLimitsTest.";
+    private static final long FIRST_SEED = 11_001;
+
+    private HistoryBugs() {}
+
+    static List<Bug> all() {
+        return List.of(
+                simulated("a delete leaves no tombstone", "history", "PastReadsFollowTheLog")
+                        .from(FIRST_SEED)
+                        .by(BLOCKS, "if (kind == ChangeLog.REMOVED || kind == ChangeLog.EXPIRED) {", "if (false) {"),
+                tested(
+                                "dropping a delete removes a newer tombstone",
+                                "history",
+                                TEST + "droppingAnOldDeleteKeepsTheTombstoneOfANewerOne")
+                        .by(BLOCKS, "Arrays.equals(tombstone, change.after())", "tombstone != null"),
+                tested(
+                                "the oldest revision is one too low after a block is dropped",
+                                "history",
+                                TEST + "changesExpireAfterTheAgeLimitAndNotBefore")
+                        .by(
+                                BLOCKS,
+                                "discardThrough(block.lastRevision());",
+                                "discardThrough(block.lastRevision() - 1);"),
+                tested(
+                                "compaction drops the changes of its own revision",
+                                "history",
+                                TEST + "compactionKeepsTheChangesOfItsOwnRevision")
+                        .by(HISTORY, "compacted - 1", "compacted"),
+                simulated("a restart loses the open block", "history", "EqualStates", "NoDivergence", "HistoryIsKept")
+                        .from(FIRST_SEED)
+                        .by(BLOCKS, "while (slotsUsed < slots.size() &&", "while (slotsUsed < 0 &&"),
+                simulated("a revision is published before its deletes are recorded", "history", "WatchesTellTheLog")
+                        .from(FIRST_SEED)
+                        .by("node/RaftLoop.java", "!stateMachine.hasUnreportedChanges()", "true"));
+    }
+}

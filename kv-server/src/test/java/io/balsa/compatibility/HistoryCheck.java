@@ -1,0 +1,57 @@
+package io.balsa.compatibility;
+
+import io.balsa.process.ServerProcess;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Turns history on in a cluster whose data a released build wrote, and reads a deleted key back. */
+final class HistoryCheck {
+    private static final String KEY = "/v1/kv/history-check";
+    private static final Exchange ENABLE = Exchange.of("PUT /v1/history?forward", "{\"enabled\":true}");
+
+    private HistoryCheck() {}
+
+    /** Returns the violation, if history can be turned on although a member runs a release without it. */
+    static List<String> isRefused(ServerProcess server, String... headers) throws IOException, InterruptedException {
+        Exchange answer = send(server, ENABLE.requestLine(), ENABLE.body(), headers);
+        return answer.status() == 200 ? List.of("history was turned on in a mixed cluster") : List.of();
+    }
+
+    /** Returns the violations found on any of the servers. */
+    static List<String> run(List<ServerProcess> servers, String... headers) throws IOException, InterruptedException {
+        ServerProcess first = servers.get(0);
+        succeed(first, "PUT " + KEY + "?forward", "before", headers);
+        String revision =
+                succeed(first, ENABLE.requestLine(), ENABLE.body(), headers).field("oldest");
+        succeed(first, "DELETE " + KEY + "?forward", "", headers);
+        List<String> violations = new ArrayList<>();
+        for (ServerProcess server : servers) {
+            String value = succeed(server, "GET " + KEY + "?raw&revision=" + revision, "", headers)
+                    .answer();
+            if (!value.equals("before")) {
+                violations.add(server + " read '" + value + "' at revision " + revision);
+            }
+        }
+        return violations;
+    }
+
+    /** Retries through elections; each request can be repeated. */
+    private static Exchange succeed(ServerProcess server, String request, String body, String... headers)
+            throws IOException, InterruptedException {
+        List<Exchange> answers = new ArrayList<>();
+        Build.await(request, () -> {
+            Exchange answer = send(server, request, body, headers);
+            if (answer.status() / 100 == 4) {
+                throw new AssertionError(request + " failed: " + answer.answer());
+            }
+            return answer.status() / 100 == 2 && answers.add(answer);
+        });
+        return answers.get(0);
+    }
+
+    private static Exchange send(ServerProcess server, String request, String body, String... headers)
+            throws IOException, InterruptedException {
+        return Exchange.of(request, body, headers).sendTo(server);
+    }
+}

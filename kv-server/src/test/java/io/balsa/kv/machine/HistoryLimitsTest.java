@@ -1,0 +1,303 @@
+package io.balsa.kv.machine;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.balsa.kv.AccessCommand;
+import io.balsa.kv.Change;
+import io.balsa.kv.Command;
+import io.balsa.kv.Credential;
+import io.balsa.kv.HistoryCommand;
+import io.balsa.kv.Key;
+import io.balsa.kv.KeyRange;
+import io.balsa.kv.KeyValue;
+import io.balsa.kv.MemoryState;
+import io.balsa.kv.Outcome;
+import io.balsa.kv.Precondition;
+import io.balsa.kv.Query;
+import io.balsa.kv.QueryResult;
+import io.balsa.kv.QueryResult.NoHistory.Reason;
+import io.balsa.kv.Role;
+import io.balsa.kv.codec.CommandCodec;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+
+/** The limits and edges of history, one at a time. {@link HistoryModelTest} covers their combinations. */
+class HistoryLimitsTest {
+    private static final KeyRange ALL = KeyRange.ofPrefix(new byte[0]);
+    private static final Command ENABLE = new HistoryCommand.Enable(0, 0);
+
+    private final MemoryState state = new MemoryState();
+    private final ChangeLog ring = new ChangeLog(1 << 20);
+    private final KvStateMachine machine = new KvStateMachine(state, ring);
+
+    private Outcome apply(Command command) {
+        return machine.apply(machine.lastApplied() + 1, CommandCodec.encode(command));
+    }
+
+    private long put(String key, int valueBytes) {
+        return apply(new Command.Put(Key.of(key), ByteBuffer.allocate(valueBytes), Precondition.NONE, false))
+                .revision();
+    }
+
+    private long delete(String key) {
+        return apply(new Command.Delete(Key.of(key), Precondition.NONE, false)).revision();
+    }
+
+    private QueryResult read(long revision, Query query) {
+        QueryResult result = machine.query(new Query.At(revision, query));
+        return result instanceof QueryResult.At at ? at.result() : result;
+    }
+
+    private @Nullable KeyValue get(String key, long revision) {
+        return ((QueryResult.One) read(revision, new Query.Get(Key.of(key)))).keyValue();
+    }
+
+    private static Query.Page page(byte @Nullable [] after) {
+        return new Query.Page(ALL, after, 10_000, Long.MAX_VALUE, false, false, null, 0);
+    }
+
+    private long historyRecords() {
+        List<byte[]> keys = new ArrayList<>();
+        state.scan(Tables.historyBlocksFrom(), null, false, (key, value) -> keys.add(key));
+        return keys.size();
+    }
+
+    @Test
+    void nothingIsStoredUntilHistoryIsTurnedOn() {
+        put("a", 1);
+        delete("a");
+        long hash = machine.stateHash();
+        apply(new HistoryCommand.Disable());
+        apply(new HistoryCommand.Compact(1));
+        apply(new HistoryCommand.Trim(1_000));
+
+        assertThat(machine.stateHash()).isEqualTo(hash);
+        assertThat(state.size()).as("the revision and the hash").isEqualTo(2);
+        assertThat(machine.hasEverHadHistory()).isFalse();
+        assertThat(machine.millisBetweenTrims()).isEqualTo(Long.MAX_VALUE);
+    }
+
+    @Test
+    void aDeletedKeyIsReadableAtEarlierRevisions() {
+        long created = put("a", 1);
+        apply(ENABLE);
+        long deleted = delete("a");
+        long again = put("a", 2);
+
+        assertThat(get("a", created)).extracting(KeyValue::modRevision).isEqualTo(created);
+        assertThat(get("a", deleted)).isNull();
+        assertThat(get("a", again)).extracting(KeyValue::modRevision).isEqualTo(again);
+    }
+
+    @Test
+    void droppingAnOldDeleteKeepsTheTombstoneOfANewerOne() {
+        apply(ENABLE);
+        put("a", 1);
+        delete("a");
+        apply(new HistoryCommand.Trim(0));
+        long again = put("a", 2);
+        delete("a");
+        apply(new HistoryCommand.Compact(again));
+
+        assertThat(get("a", again)).isNotNull();
+    }
+
+    @Test
+    void compactionKeepsTheChangesOfItsOwnRevision() {
+        apply(ENABLE);
+        long created = put("a", 1);
+        long deleted = delete("a");
+        apply(new HistoryCommand.Compact(deleted));
+
+        assertThat(read(created, page(null))).isEqualTo(new QueryResult.NoHistory(deleted, Reason.COMPACTED, deleted));
+        QueryResult changes = machine.query(new Query.Changes(created, 0, List.of(ALL), List.of(), 1_000, false));
+        assertThat(((QueryResult.Changes) changes).items()).containsExactly(new Change(deleted, Key.of("a"), null));
+    }
+
+    @Test
+    void theOpenBlockSurvivesAReload() {
+        apply(ENABLE);
+        long first = put("a", 1);
+        put("a", 2);
+        machine.reload();
+        put("a", 3);
+
+        assertThat(get("a", first)).extracting(KeyValue::version).isEqualTo(1L);
+    }
+
+    @Test
+    void theNumberOfRecordsLevelsOffUnderCreatesAndDeletes() {
+        apply(new HistoryCommand.Enable(64 << 10, 0));
+        for (int i = 0; i < 5_000; i++) {
+            put("k" + i, 100);
+            delete("k" + i);
+            assertThat(machine.history().bytes()).isLessThanOrEqualTo(64 << 10);
+        }
+        assertThat(machine.history().bytes()).isGreaterThan(56 << 10);
+        assertThat(historyRecords()).isLessThan(300);
+    }
+
+    @Test
+    void changesExpireAfterTheAgeLimitAndNotBefore() {
+        apply(new HistoryCommand.Enable(0, 60_000));
+        long first = put("a", 1);
+        long second = put("a", 2);
+        for (int i = 0; i < 10; i++) {
+            apply(new HistoryCommand.Trim((int) machine.millisBetweenTrims()));
+            machine.reload();
+        }
+        assertThat(get("a", first)).isNotNull();
+        assertThat(machine.history().oldestAgeMillis()).isEqualTo(60_000);
+
+        apply(new HistoryCommand.Trim((int) machine.millisBetweenTrims()));
+
+        assertThat(machine.history().oldestRevision()).isEqualTo(second);
+        assertThat(get("a", second)).isNotNull();
+        assertThat(historyRecords()).isZero();
+    }
+
+    @Test
+    void aLoweredLimitIsReachedInBoundedSteps() {
+        apply(ENABLE);
+        for (int i = 0; i < 100; i++) {
+            put("a", 50_000);
+        }
+        apply(new HistoryCommand.Enable(1 << 20, 0));
+        long before = machine.history().bytes();
+        put("a", 50_000);
+        assertThat(machine.history().bytes()).isBetween(before - 200_000, before);
+        int trims = 0;
+        for (; machine.hasHistoryToDrop(); trims++) {
+            apply(new HistoryCommand.Trim(0));
+        }
+        assertThat(trims).isGreaterThan(5);
+        assertThat(machine.history().bytes()).isBetween(900_000L, 1L << 20);
+    }
+
+    @Test
+    void aDeleteOfMoreThanTheEntryLimitSucceedsAndDiscardsHistory() {
+        for (int i = 0; i < 20; i++) {
+            put("k" + i, 1 << 20);
+        }
+        apply(ENABLE);
+        ChangeReader reader = new ChangeReader(ring);
+        ring.publish(20);
+        reader.moveTo(ring.end());
+
+        assertThat(apply(new Command.DeleteRange(ALL, 100))).isEqualTo(new Outcome.Deleted(21, 20, null));
+
+        assertThat(read(20, page(null))).isEqualTo(new QueryResult.NoHistory(21, Reason.COMPACTED, 21));
+        assertThat(machine.history().bytes()).isLessThanOrEqualTo(History.ENTRY_BYTES_MAX);
+        ring.publish(21);
+        List<Boolean> known = new ArrayList<>();
+        while (reader.next(ring.end())) {
+            known.add(reader.change().previousKnown());
+        }
+        assertThat(known).hasSize(20).startsWith(true).endsWith(false);
+        long next = put("k0", 1);
+        put("k0", 2);
+        assertThat(get("k0", 21)).isNull();
+        assertThat(get("k0", next)).isNotNull();
+    }
+
+    @Test
+    void listingWhatOneRevisionDeletedTakesLinearWork() {
+        int keys = Command.DeleteRange.KEYS_MAX;
+        for (int i = 0; i < keys; i++) {
+            put("k" + i, 100);
+        }
+        apply(ENABLE);
+        apply(new Command.DeleteRange(ALL, keys));
+        long before = machine.work();
+
+        assertThat(((QueryResult.Page) read(keys, page(null))).items()).hasSize(keys);
+        assertThat(machine.work() - before).isLessThan(keys * 2_000L);
+    }
+
+    @Test
+    void aPageOfBusyKeysEndsEarlyAndContinues() {
+        apply(ENABLE);
+        for (int i = 0; i < 10_000; i++) {
+            put("k" + i % 200, 256);
+        }
+        List<KeyValue> items = new ArrayList<>();
+        int pages = 0;
+        for (byte[] after = null; pages == 0 || after != null; pages++) {
+            Query query = new Query.At(200, page(after));
+            QueryResult result = null;
+            while (result == null) {
+                result = machine.querySlice(query, 4 << 20);
+            }
+            QueryResult.Page page = (QueryResult.Page) ((QueryResult.At) result).result();
+            items.addAll(page.items());
+            after = page.last();
+        }
+        assertThat(pages).isGreaterThan(1);
+        assertThat(items).hasSize(200).doesNotHaveDuplicates().allMatch(item -> item.version() == 1);
+    }
+
+    @Test
+    void aRestoreClearsHistoryAndKeepsItsSettings() {
+        apply(new HistoryCommand.Enable(1 << 20, 5_000));
+        long old = put("a", 40_000);
+        delete("a");
+        put("b", 1);
+
+        machine.beginAnew(machine.lastApplied() + 1, 1_000);
+
+        assertThat(historyRecords()).isZero();
+        assertThat(machine.stateHash()).isEqualTo(StateHash.of(state));
+        assertThat(machine.history().bytesMax()).isEqualTo(1 << 20);
+        assertThat(machine.history().ageMillisMax()).isEqualTo(5_000);
+        assertThat(read(old, page(null))).isEqualTo(new QueryResult.NoHistory(1_000, Reason.COMPACTED, 1_000));
+        delete("b");
+        assertThat(get("b", 1_000)).isNotNull();
+    }
+
+    @Test
+    void pastReadsNeedPresentPermissionsAndSettingsNeedAnOperator() {
+        apply(ENABLE);
+        long revision = put("a", 1);
+        byte[] hash = new byte[Credential.HASH_BYTES];
+        apply(new AccessCommand.Switch(true, Credential.ofToken(hash.clone())));
+        hash[0] = 1;
+        Credential user = Credential.ofToken(hash);
+        Role.Grant grant = new Role.Grant(new byte[] {'a'}, Role.Right.READ.bit | Role.Right.WATCH.bit);
+        apply(new Command.By(
+                Credential.SERVER, new AccessCommand.PutRole(new Role("r", List.of(grant), Role.OfCluster.BACKUP))));
+        apply(new Command.By(Credential.SERVER, new AccessCommand.PutUser("u", List.of("r"))));
+        apply(new Command.By(Credential.SERVER, new AccessCommand.PutToken(user, "u")));
+        Key key = Key.of("a");
+        List<Query> queries = List.of(
+                new Query.At(revision, new Query.Get(key)),
+                new Query.Versions(key, Query.At.NOW, 10, 1_000, false),
+                new Query.Changes(0, 0, List.of(KeyRange.of(key)), List.of(), 1_000, true));
+
+        assertThat(queries).noneMatch(query -> isDenied(user, query));
+        assertThat(isDenied(user, new Query.At(revision, page(null)))).isTrue();
+        assertThat(isDenied(Credential.NOBODY, new Query.History())).isTrue();
+        for (Command command : List.of(
+                ENABLE, new HistoryCommand.Disable(), new HistoryCommand.Compact(1), new HistoryCommand.Trim(1))) {
+            assertThat(apply(new Command.By(user, command))).isInstanceOf(Outcome.Denied.class);
+        }
+        assertThat(apply(new HistoryCommand.Disable())).isInstanceOf(Outcome.Denied.class);
+        assertThat(apply(new HistoryCommand.Trim(1))).isInstanceOf(Outcome.HistoryChanged.class);
+
+        apply(new Command.By(Credential.SERVER, new AccessCommand.PutUser("u", List.of())));
+        assertThat(queries).allMatch(query -> isDenied(user, query));
+    }
+
+    private boolean isDenied(Credential caller, Query query) {
+        return machine.query(new Query.By(caller, query)) instanceof QueryResult.Denied;
+    }
+
+    @Test
+    void requiringVersion6AlsoStartsTheRulesOfVersion5() {
+        machine.applyMembership(1, ByteBuffer.allocate(0), HistoryCommand.VERSION);
+
+        assertThat(state.get(Tables.CORRECTED_RULES)).isNotNull();
+    }
+}
