@@ -2,6 +2,7 @@ package io.balsa.compatibility;
 
 import io.balsa.process.ServerProcess;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -12,10 +13,28 @@ final class HistoryCheck {
 
     private HistoryCheck() {}
 
-    /** Returns the violation, if history can be turned on although a member runs a release without it. */
-    static List<String> isRefused(ServerProcess server, String... headers) throws IOException, InterruptedException {
-        Exchange answer = send(server, ENABLE.requestLine(), ENABLE.body(), headers);
-        return answer.status() == 200 ? List.of("history was turned on in a mixed cluster") : List.of();
+    /** Returns a violation if history can be turned on although a member runs a release without it. */
+    static List<String> isRefused(ServerProcess server) throws IOException, InterruptedException {
+        return ENABLE.sendTo(server).status() == 200 ? List.of("history was turned on in a mixed cluster") : List.of();
+    }
+
+    /** Returns a violation unless the released build refuses the server's backup because of its format. */
+    static List<String> backupIsRefused(ServerProcess server, Build released, Build today, Path work)
+            throws IOException, InterruptedException {
+        Path backup = work.resolve("history.backup");
+        today.run(
+                work.resolve("backup.log"),
+                "backup",
+                backup.toString(),
+                "--endpoints",
+                server.http().toString());
+        try {
+            released.restore(backup, work);
+            return List.of(released.name() + " restored a backup with history");
+        } catch (AssertionError refused) {
+            String message = String.valueOf(refused.getMessage());
+            return message.contains("format 2") ? List.of() : List.of(message);
+        }
     }
 
     /** Returns the violations found on any of the servers. */

@@ -18,7 +18,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * Data directories that released servers wrote, stopped and killed, open with everything in them: each has a file with what the
- * server that wrote it answers about them. Released backups are checked in the same way.
+ * server that wrote it answers about them. Released backups are checked in the same way. History can then be turned on.
  */
 final class ReleasedDataTest {
     @TempDir
@@ -45,7 +45,7 @@ final class ReleasedDataTest {
                 Files.readString(folder.resolve("restored.http")).replace("1000000000025", revision));
         ServerProcess server = new Build("today", ServerProcess.java())
                 .restore(folder.resolve("all.backup"), work, "--min-revision=" + revision);
-        assertThat(missing(Exchange.read(expected), server)).isEmpty();
+        assertThat(missing(Exchange.read(expected), server, true)).isEmpty();
     }
 
     @ParameterizedTest
@@ -62,23 +62,29 @@ final class ReleasedDataTest {
         assertThat(address.find()).isTrue();
         ServerProcess server = new Build("today", ServerProcess.java())
                 .server(id, data, work.resolve("log"), "--advertise-raft=" + address.group(1));
-        assertThat(missing(questions, server)).as("at the first start").isEmpty();
+        assertThat(missing(questions, server, false)).as("at the first start").isEmpty();
         // Now it is today's own directory, and its log has gone on.
         List<Exchange> aboutData = new ArrayList<>(questions);
         aboutData.removeIf(question -> question.requestLine().matches("GET /v1/(cluster|status)"));
         if (!Releases.hasOnlyKeys(commit)) {
             aboutData.addAll(Exchange.read(packed.resolveSibling(name + "-writes.http")));
         }
-        assertThat(missing(aboutData, server)).as("at the second start").isEmpty();
+        assertThat(missing(aboutData, server, true)).as("at the second start").isEmpty();
     }
 
-    private static List<String> missing(List<Exchange> questions, ServerProcess server) throws Exception {
+    private static List<String> missing(List<Exchange> questions, ServerProcess server, boolean thenHistory)
+            throws Exception {
         Build.start(server);
         List<String> missing = new ArrayList<>();
         try {
             List<Exchange> answers = Exchange.repeat(questions, server);
             for (int i = 0; i < questions.size(); i++) {
                 missing.addAll(questions.get(i).missingIn(answers.get(i)));
+            }
+            if (thenHistory) {
+                // The first question carries the operator's token, if there is one.
+                missing.addAll(HistoryCheck.run(
+                        List.of(server), questions.get(0).headers().toArray(String[]::new)));
             }
         } finally {
             server.terminate();

@@ -15,7 +15,7 @@ import java.util.stream.Collectors;
  * Three servers of a released build, restarted one after the other under load: first as they are, to see how long clients wait for
  * that, then with today's build. On the way one goes back, as an operator would who has doubts. One of each build comes back
  * without its data, and is filled by a leader of the other one, with a snapshot since the logs are short. If the
- * release has leases and locks, one of each is held throughout.
+ * release has leases and locks, one of each is held throughout. History is turned on at the end.
  */
 final class RollingUpgrade implements AutoCloseable {
     private static final List<String> IDS = List.of("n1", "n2", "n3");
@@ -95,6 +95,9 @@ final class RollingUpgrade implements AutoCloseable {
                     new Step("n2", today, false),
                     new Step("n3", today, false));
             for (Step step : steps) {
+                if (step.id().equals("n3")) {
+                    violations.addAll(HistoryCheck.isRefused(server(today, "n1")));
+                }
                 long gap = replace(step.id(), step.build(), step.isWiped(), load);
                 if (gap > usual + GAP_TOLERANCE_MILLIS) {
                     violations.add("no write for " + gap + " ms as " + step.id() + " became "
@@ -104,6 +107,7 @@ final class RollingUpgrade implements AutoCloseable {
                     held.verify();
                 }
             }
+            violations.addAll(HistoryCheck.run(List.copyOf(running.values())));
             load.stop();
             if (held != null) {
                 held.release();
@@ -120,6 +124,9 @@ final class RollingUpgrade implements AutoCloseable {
             System.out.println(
                     load.acknowledged() + " writes were acknowledged; a restart without a change kept them waiting for "
                             + usual + " ms at most");
+        }
+        if (held != null) {
+            violations.addAll(HistoryCheck.backupIsRefused(server(today, "n1"), released, today, work));
         }
         return violations;
     }

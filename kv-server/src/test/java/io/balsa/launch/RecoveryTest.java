@@ -18,6 +18,7 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -207,6 +208,48 @@ final class RecoveryTest {
             assertThat(cache.snapshot().values())
                     .extracting(item -> item.valueText())
                     .containsExactly("B");
+        }
+    }
+
+    @Test
+    void historyStartsAnewAfterARestoreAndAfterARecovery() throws Exception {
+        Path plain = backupOfLostCluster();
+        assertThat(Files.readString(plain, StandardCharsets.ISO_8859_1)).contains("\"format\":1");
+        restore(0, plain, "plain");
+        InProcess server = n1.start("plain");
+        // Neither request has an effect, so a downgrade must remain possible.
+        assertThat(n1.send("PUT", "/v1/history", "{\"enabled\":false}").statusCode())
+                .isEqualTo(200);
+        assertThat(n1.send("POST", "/v1/history/compact", "{\"revision\":1}").statusCode())
+                .isEqualTo(409);
+        assertThat(n1.get("/v1/status").required("commandVersion").asInt()).isEqualTo(5);
+        long old = n1.json("PUT", "/v1/history", "{\"enabled\":true,\"maxAge\":\"2h\"}")
+                .required("oldest")
+                .asLong();
+        n1.send("PUT", "/v1/kv/kept", "new");
+        Path backup = HTTP.send(
+                        n1.request("/v1/snapshot").build(),
+                        HttpResponse.BodyHandlers.ofFile(directory.resolve("history.backup")))
+                .body();
+        assertThat(Files.readString(backup, StandardCharsets.ISO_8859_1)).contains("\"format\":2");
+        server.close();
+
+        restore(0, backup, "restored");
+        run(0, new RecoverCommand(), dataDir("plain"), "--raft=" + n1.raft, "--yes");
+
+        for (String data : List.of("restored", "plain")) {
+            server = n1.start(data);
+            JsonNode history = n1.get("/v1/history");
+            assertThat(history.required("maxAgeMillis").asLong()).isEqualTo(7_200_000);
+            assertThat(history.required("bytes").asLong()).isZero();
+            assertThat(n1.get("/v1/status").required("commandVersion").asInt()).isEqualTo(6);
+            assertThat(n1.send("GET", "/v1/kv/kept?revision=" + old, "").statusCode())
+                    .isEqualTo(410);
+            n1.send("DELETE", "/v1/kv/kept", "");
+            assertThat(n1.send("GET", "/v1/kv/kept?raw&revision=" + history.required("oldest"), "")
+                            .body())
+                    .isEqualTo("new");
+            server.close();
         }
     }
 

@@ -22,6 +22,8 @@ import io.balsa.kv.HistoryStatus;
 import io.balsa.kv.Outcome;
 import io.balsa.kv.Query;
 import io.balsa.kv.QueryResult;
+import io.balsa.node.Consistency;
+import io.balsa.node.ReadResult;
 import java.nio.ByteBuffer;
 
 /** {@code /v1/history}: shows, enables, disables and compacts history. */
@@ -134,16 +136,48 @@ public final class HistoryService implements Service {
             throw new Refused(
                     Problem.badRequest("Idempotency-Key is supported only for writes to keys, leases and locks"));
         }
-        authorizer.operates(
-                exchange,
-                () -> gateway.write(exchange, command, outcome -> {
-                    HistoryStatus status = ((Outcome.HistoryChanged) outcome).status();
-                    if (command instanceof HistoryCommand.Compact && !status.enabled()) {
-                        exchange.response().send(HistoryProblems.off());
+        authorizer.operates(exchange, () -> {
+            if (command instanceof HistoryCommand.Enable) {
+                propose(exchange, command);
+            } else {
+                proposeIfEnabled(exchange, command);
+            }
+        });
+    }
+
+    /** While history is off the command has no effect, but proposing it would raise the command version and prevent a downgrade. */
+    private void proposeIfEnabled(Exchange exchange, HistoryCommand command) {
+        long timeoutMillis = CommonParameters.timeoutMillis(exchange.parameters());
+        exchange.delegate();
+        gateway.node(exchange)
+                .read(new Query.History(), Consistency.LINEARIZABLE, timeoutMillis, exchange.then(result -> {
+                    if (result instanceof ReadResult.Refused refused) {
+                        gateway.responses.refused(exchange, refused.reason(), refused.leader(), refused.term());
+                    } else if (result instanceof ReadResult.Served served
+                            && served.result() instanceof QueryResult.History history
+                            && !history.status().enabled()) {
+                        gateway.responses.raftHeaders(exchange, served.leader(), served.term());
+                        gateway.responses.revisionHeader(exchange, history.revision());
+                        respond(exchange, command, history.status(), history.revision());
                     } else {
-                        send(exchange, status, outcome.revision());
+                        propose(exchange, command);
                     }
                 }));
+    }
+
+    private void propose(Exchange exchange, HistoryCommand command) {
+        gateway.write(
+                exchange,
+                command,
+                outcome -> respond(exchange, command, ((Outcome.HistoryChanged) outcome).status(), outcome.revision()));
+    }
+
+    private static void respond(Exchange exchange, HistoryCommand command, HistoryStatus status, long revision) {
+        if (command instanceof HistoryCommand.Compact && !status.enabled()) {
+            exchange.response().send(HistoryProblems.off());
+        } else {
+            send(exchange, status, revision);
+        }
     }
 
     private static String auditTarget(HistoryCommand command) {
