@@ -40,8 +40,10 @@ final class HistoryBugs {
                 simulated("a restart loses the open block", "history", "EqualStates", "NoDivergence", "HistoryIsKept")
                         .from(FIRST_SEED)
                         .by(BLOCKS, "while (slotsUsed < slots.size() &&", "while (slotsUsed < 0 &&"),
-                simulated("a revision is published before its deletes are recorded", "history", "WatchesTellTheLog")
-                        .from(FIRST_SEED)
+                tested(
+                                "a revision is published before its deletes are recorded",
+                                "history",
+                                "node.HistoryTurnsTest.aRangeDeleteIsRecordedInSlicesAndTurningHistoryOffRemovesItInSlices")
                         .by("node/RaftLoop.java", "!stateMachine.hasUnreportedChanges()", "true"));
     }
 }

@@ -26,7 +26,14 @@ final class HistoryTurnsTest {
 
     private final KvStateMachine machine = new KvStateMachine(new MemoryState());
     private final MemoryLog log = new MemoryLog();
-    private final RaftLoop loop = TestLoop.of(machine, log, envelopes -> {}, Observer.NONE, new NodeId(1));
+    private long published;
+    private final Observer observer = new Observer() {
+        @Override
+        public void stateAdvanced(long revision) {
+            published = revision;
+        }
+    };
+    private final RaftLoop loop = TestLoop.of(machine, log, envelopes -> {}, observer, new NodeId(1));
     private final List<QueryResult> results = new ArrayList<>();
 
     @BeforeEach
@@ -106,7 +113,14 @@ final class HistoryTurnsTest {
             run(put(Key.of("k" + i), 1 << 20));
         }
         KeyRange all = KeyRange.ofPrefix(new byte[0]);
-        run(write(new Command.DeleteRange(all, 100)));
+        turn(write(new Command.DeleteRange(all, 100)));
+        while (machine.revision() < 16) {
+            turn();
+        }
+        assertThat(machine.isApplying()).isTrue();
+        assertThat(published).as("watches must not see a part of the delete").isEqualTo(15);
+        run();
+        assertThat(published).isEqualTo(16);
         run(read(new Query.At(15, new Query.Count(all, 100))));
         assertThat(results).containsExactly(new QueryResult.At(16, new QueryResult.Count(15, 15, false)));
 
