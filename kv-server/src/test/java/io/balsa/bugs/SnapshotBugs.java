@@ -161,6 +161,6 @@ final class SnapshotBugs {
                                 "a truncated backup is saved as complete",
                                 "75",
                                 "cli.admin.BackupCommandTest.whatWasCutOffLeavesNothingBehind")
-                        .by("cli/admin/BackupCommand.java", "records = check(part);", "records = 0;"));
+                        .by("cli/admin/BackupCommand.java", "check(part)));", "0));"));
     }
 }
