@@ -46,7 +46,7 @@ final class HistoryCalls {
         Objects.requireNonNull(limits, "limits is null");
         String body = "{\"enabled\":true"
                 + (limits.maxBytes == null ? "" : ",\"maxBytes\":" + limits.maxBytes)
-                + (limits.maxAge == null ? "" : ",\"maxAge\":\"" + limits.maxAge.toMillis() + "ms\"")
+                + (limits.maxAge == null ? "" : ",\"maxAge\":\"" + limits.maxAge.toSeconds() + "s\"")
                 + "}";
         return write("enable history", "PUT", HISTORY, body, options);
     }

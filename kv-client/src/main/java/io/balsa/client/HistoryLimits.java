@@ -41,13 +41,13 @@ public final class HistoryLimits {
     /**
      * Sets the age after which changes are discarded.
      *
-     * @param age the age
+     * @param age the age, which is rounded down to whole seconds
      * @return the modified copy
-     * @throws IllegalArgumentException if the age is less than one millisecond
+     * @throws IllegalArgumentException if the age is less than one second
      */
     public HistoryLimits withMaxAge(Duration age) {
-        if (Objects.requireNonNull(age, "age is null").toMillis() < 1) {
-            throw new IllegalArgumentException("the maximum age of the history must be positive; got " + age);
+        if (Objects.requireNonNull(age, "age is null").toSeconds() < 1) {
+            throw new IllegalArgumentException("the maximum age of the history must be at least 1 s; got " + age);
         }
         return new HistoryLimits(maxBytes, age);
     }

@@ -124,7 +124,7 @@ final class HistoryTest {
         assertThat(requests())
                 .containsExactly(
                         "PUT /v1/history {\"enabled\":true}",
-                        "PUT /v1/history {\"enabled\":true,\"maxBytes\":1000,\"maxAge\":\"60000ms\"}",
+                        "PUT /v1/history {\"enabled\":true,\"maxBytes\":1000,\"maxAge\":\"60s\"}",
                         "POST /v1/history/compact {\"revision\":45}",
                         "PUT /v1/history {\"enabled\":false}");
     }

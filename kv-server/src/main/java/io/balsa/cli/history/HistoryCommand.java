@@ -35,6 +35,7 @@ import picocli.CommandLine.Parameters;
         footer = {"  balsa history on", "  balsa history on --max-mb 1024 --max-age 7d", "  balsa history status"})
 public final class HistoryCommand {
     private static final long MIB = 1 << 20;
+    private static final int MEBIBYTES_MAX = 4096;
 
     private HistoryCommand() {}
 
@@ -76,8 +77,8 @@ public final class HistoryCommand {
         @Override
         HistoryStatus execute(BalsaClient client) {
             HistoryLimits limits = HistoryLimits.unchanged();
-            if (maxMebibytes != null && maxMebibytes < 1) {
-                throw new IllegalArgumentException("--max-mb must be at least 1");
+            if (maxMebibytes != null && (maxMebibytes < 1 || maxMebibytes > MEBIBYTES_MAX)) {
+                throw new IllegalArgumentException("--max-mb must be from 1 to " + MEBIBYTES_MAX);
             }
             limits = maxMebibytes == null ? limits : limits.withMaxBytes(maxMebibytes * MIB);
             limits = maxAge == null ? limits : limits.withMaxAge(maxAge);
