@@ -3321,10 +3321,14 @@ components:
           maxItems: 128
           items: {$ref: '#/components/schemas/TxnOperation'}
     TxnCondition:
-      description: An equality test on one attribute of a key. The version and revisions of a missing key are 0.
+      description: >-
+        Compares one attribute of a key, or of every key with a prefix. The version and revisions of a missing key are 0,
+        and it fails every comparison of values. A prefix without keys is judged like a missing key.
       type: object
       additionalProperties: false
-      required: [key]
+      anyOf:
+        - required: [key]
+        - required: [prefix]
       oneOf:
         - required: [modRevision]
         - required: [createRevision]
@@ -3333,6 +3337,8 @@ components:
         - required: [exists]
       properties:
         key: {type: string, minLength: 1}
+        prefix: {type: string, minLength: 1}
+        compare: {description: How the stored attribute must relate to the given one., enum: ['=', '!=', '<', '>'], default: '='}
         modRevision: {$ref: '#/components/schemas/Revision'}
         createRevision: {$ref: '#/components/schemas/Revision'}
         version: {type: integer, minimum: 0}
@@ -3354,7 +3360,21 @@ components:
             value: {type: string}
             encoding: {description: The encoding of `value`., enum: [utf8, base64], default: utf8}
             lease: {description: The ID of the lease that the key is attached to., type: integer, minimum: 1}
-        delete: {$ref: '#/components/schemas/TxnKey'}
+        delete:
+          oneOf:
+            - $ref: '#/components/schemas/TxnKey'
+            - type: object
+              additionalProperties: false
+              required: [prefix]
+              properties:
+                prefix: {type: string, minLength: 1}
+        list:
+          type: object
+          additionalProperties: false
+          required: [prefix]
+          properties:
+            prefix: {type: string, minLength: 1}
+            limit: {description: The most keys to return., type: integer, minimum: 1}
         get: {$ref: '#/components/schemas/TxnKey'}
         incr:
           type: object
@@ -3386,6 +3406,13 @@ components:
               - $ref: '#/components/schemas/KeyOnly'
               - $ref: '#/components/schemas/Deleted'
               - $ref: '#/components/schemas/Incremented'
+              - description: The result of a `list`.
+                type: object
+                additionalProperties: false
+                required: [items, count]
+                properties:
+                  items: {type: array, items: {$ref: '#/components/schemas/KeyValue'}}
+                  count: {description: "The number of keys with the prefix, regardless of the limit.", type: integer, minimum: 0}
     Incremented:
       type: object
       additionalProperties: false

@@ -395,6 +395,28 @@ public final class Txn {
         return TxnOperation.increment(key, by);
     }
 
+    /**
+     * Reads the keys that begin with a prefix. All prefixes of a transaction can match at most 10,000 keys together.
+     *
+     * @param prefix the prefix, which must not be empty
+     * @param limit the most keys to return, or 0 for all
+     * @return the operation, whose result is available from {@link TxnResult#list}
+     * @throws IllegalArgumentException if the limit is negative
+     */
+    public static TxnOperation list(String prefix, int limit) {
+        return TxnOperation.list(Key.of(prefix), limit);
+    }
+
+    /**
+     * Deletes the keys that begin with a prefix. The same branch cannot also write one of them.
+     *
+     * @param prefix the prefix, which must not be empty
+     * @return the operation, whose result is available from {@link TxnResult#deletedKeys}
+     */
+    public static TxnOperation deletePrefix(String prefix) {
+        return TxnOperation.of(TxnOperation.Kind.DELETE_PREFIX, Key.of(prefix));
+    }
+
     private static byte[] text(String value) {
         return Utf8.encode(Objects.requireNonNull(value, "value is null"), "value");
     }

@@ -3,7 +3,11 @@ package io.balsa.client;
 import io.balsa.client.internal.support.JsonBytes;
 import org.jspecify.annotations.Nullable;
 
-/** An immutable condition on one key in a transaction. The static methods of {@link Txn} create conditions. */
+/**
+ * An immutable condition in a transaction. The static methods of {@link Txn} create conditions that test one key for
+ * equality, and the methods here modify them: {@code modRevision("config/", 58).less().forPrefix()}. Values are
+ * compared as unsigned bytes, and a missing key fails every comparison of values.
+ */
 public final class TxnCondition {
     private final Key key;
     private final String member;
@@ -12,7 +16,17 @@ public final class TxnCondition {
 
     private final byte[] bytes;
 
+    private final String relation;
+    private final boolean isPrefix;
+
     private TxnCondition(Key key, String member, @Nullable String json, byte[] bytes) {
+        this(key, member, json, bytes, "=", false);
+    }
+
+    private TxnCondition(
+            Key key, String member, @Nullable String json, byte[] bytes, String relation, boolean isPrefix) {
+        this.relation = relation;
+        this.isPrefix = isPrefix;
         this.key = TxnOperation.checked(key);
         this.member = member;
         this.json = json;
@@ -35,13 +49,63 @@ public final class TxnCondition {
         return new TxnCondition(key, "value", null, value);
     }
 
+    /**
+     * Requires the key's number or value to be less than the given one.
+     *
+     * @return the modified copy
+     * @throws IllegalStateException if this condition tests whether a key exists
+     */
+    public TxnCondition less() {
+        return comparing("<");
+    }
+
+    /**
+     * Requires the key's number or value to be greater than the given one.
+     *
+     * @return the modified copy
+     * @throws IllegalStateException if this condition tests whether a key exists
+     */
+    public TxnCondition greater() {
+        return comparing(">");
+    }
+
+    /**
+     * Requires the key's number or value to be different from the given one.
+     *
+     * @return the modified copy
+     * @throws IllegalStateException if this condition tests whether a key exists
+     */
+    public TxnCondition notEqual() {
+        return comparing("!=");
+    }
+
+    private TxnCondition comparing(String newRelation) {
+        if (member.equals("exists")) {
+            throw new IllegalStateException("present and absent cannot be combined with a comparison");
+        }
+        return new TxnCondition(key, member, json, bytes, newRelation, isPrefix);
+    }
+
+    /**
+     * Treats the key as a prefix. The condition must then hold for every key with that prefix or, if there is none,
+     * for a missing key.
+     *
+     * @return the modified copy
+     */
+    public TxnCondition forPrefix() {
+        return new TxnCondition(key, member, json, bytes, relation, true);
+    }
+
     void writeTo(JsonBytes out) {
-        out.raw("{\"key\":");
+        out.raw(isPrefix ? "{\"prefix\":" : "{\"key\":");
         out.text(key.bytes(), Integer.MAX_VALUE);
         if (json == null) {
             out.value(bytes);
         } else {
             out.raw(",\"").raw(member).raw("\":").raw(json);
+        }
+        if (!relation.equals("=")) {
+            out.raw(",\"compare\":\"").raw(relation).raw("\"");
         }
         out.raw("}");
     }
@@ -49,6 +113,6 @@ public final class TxnCondition {
     /** {@return a human-readable description, whose format may change} */
     @Override
     public String toString() {
-        return member + " of " + key + (json == null ? "" : " = " + json);
+        return member + " of " + key + (isPrefix ? "*" : "") + (json == null ? "" : " " + relation + " " + json);
     }
 }

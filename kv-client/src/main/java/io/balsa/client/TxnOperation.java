@@ -15,7 +15,9 @@ public final class TxnOperation {
         PUT("put", PutResult.class),
         DELETE("delete", Boolean.class),
         GET("get", Optional.class),
-        INCREMENT("incr", Long.class);
+        INCREMENT("incr", Long.class),
+        LIST("list", TxnList.class),
+        DELETE_PREFIX("delete", Long.class);
 
         final String member;
         final Class<?> result;
@@ -29,6 +31,7 @@ public final class TxnOperation {
     final Kind kind;
     final Key key;
     private final byte @Nullable [] value;
+    /** The amount of an increment, or the limit of a list. */
     private final long by;
     /** A lease; null: until the key is deleted. */
     private final @Nullable Lifetime lifetime;
@@ -49,6 +52,13 @@ public final class TxnOperation {
         return new TxnOperation(Kind.INCREMENT, key, null, by, null);
     }
 
+    static TxnOperation list(Key prefix, int limit) {
+        if (limit < 0) {
+            throw new IllegalArgumentException("a limit must not be negative; got " + limit);
+        }
+        return new TxnOperation(Kind.LIST, prefix, null, limit, null);
+    }
+
     static TxnOperation of(Kind kind, Key key) {
         return new TxnOperation(kind, key, null, 0, null);
     }
@@ -67,7 +77,9 @@ public final class TxnOperation {
     }
 
     void writeTo(JsonBytes out) {
-        out.raw("{\"").raw(kind.member).raw("\":{\"key\":");
+        out.raw("{\"")
+                .raw(kind.member)
+                .raw(kind == Kind.LIST || kind == Kind.DELETE_PREFIX ? "\":{\"prefix\":" : "\":{\"key\":");
         out.text(key.bytes(), Integer.MAX_VALUE);
         if (value != null) {
             out.value(value);
@@ -77,6 +89,9 @@ public final class TxnOperation {
         }
         if (kind == Kind.INCREMENT) {
             out.raw(",\"by\":").raw(String.valueOf(by));
+        }
+        if (kind == Kind.LIST && by > 0) {
+            out.raw(",\"limit\":").raw(String.valueOf(by));
         }
         out.raw("}}");
     }

@@ -67,6 +67,17 @@ final class TxnResponse implements Responses.FieldReader {
                     : Optional.of(Responses.keyValue(json));
         }
         NumberFields numbers = new NumberFields();
+        if (operation.kind == TxnOperation.Kind.LIST) {
+            List<KeyValue> items = new ArrayList<>();
+            Responses.object(json, (name, field) -> {
+                if (name.equals("items")) {
+                    items.addAll(Responses.array(field, Responses::keyValue));
+                } else {
+                    numbers.read(name, field);
+                }
+            });
+            return new TxnList(items, numbers.need("count"));
+        }
         Responses.object(json, numbers);
         return switch (operation.kind) {
             case PUT ->
@@ -76,6 +87,7 @@ final class TxnResponse implements Responses.FieldReader {
                         numbers.need("createRevision"),
                         numbers.need("modRevision"));
             case DELETE -> numbers.need("deleted") > 0;
+            case DELETE_PREFIX -> numbers.need("deleted");
             default -> numbers.need("value");
         };
     }

@@ -28,7 +28,7 @@ public final class TxnResult {
      *
      * @param succeeded whether all conditions were true
      * @param revision the store revision after the transaction
-     * @param results one {@link PutResult}, {@code Boolean}, {@code Optional<KeyValue>} or {@code Long} per operation
+     * @param results one {@link PutResult}, {@code Boolean}, {@code Optional<KeyValue>}, {@link TxnList} or {@code Long} per operation
      * @return the result
      * @throws IllegalArgumentException if an entry has an unsupported type
      */
@@ -100,13 +100,35 @@ public final class TxnResult {
         return (Long) result(index, TxnOperation.Kind.INCREMENT);
     }
 
+    /**
+     * Returns the result of a list operation.
+     *
+     * @param index the operation's zero-based position in the executed branch
+     * @return the keys and their number
+     * @throws IllegalArgumentException if there is no list at this index
+     */
+    public TxnList list(int index) {
+        return (TxnList) result(index, TxnOperation.Kind.LIST);
+    }
+
+    /**
+     * Returns the result of deleting a prefix.
+     *
+     * @param index the operation's zero-based position in the executed branch
+     * @return the number of deleted keys
+     * @throws IllegalArgumentException if there is no such operation at this index
+     */
+    public long deletedKeys(int index) {
+        return (Long) result(index, TxnOperation.Kind.DELETE_PREFIX);
+    }
+
     private Object result(int index, TxnOperation.Kind asked) {
         if (index < 0 || index >= results.size()) {
             throw new IllegalArgumentException("result index " + index + " is out of range: the '"
                     + (succeeded ? "then" : "otherwise") + "' branch has size " + results.size());
         }
         Object result = results.get(index);
-        if (!asked.result.isInstance(result)) {
+        if (!asked.result.isInstance(result) || (!operations.isEmpty() && operations.get(index).kind != asked)) {
             throw new IllegalArgumentException("result " + index + " belongs to a different type of operation: "
                     + (operations.isEmpty() ? result : operations.get(index)));
         }

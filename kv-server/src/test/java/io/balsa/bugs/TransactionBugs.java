@@ -21,7 +21,7 @@ final class TransactionBugs {
                         .by(
                                 TRANSACTIONS,
                                 "return refused.outcome;",
-                                "keys.setAll(draft.changed); return refused.outcome;"),
+                                "keys.setAll(draft.changed, draft.order); return refused.outcome;"),
                 seenByClients("(seen by clients) a late retry of an append is applied twice", "22", "AppendedOnce")
                         .from(600)
                         .by(
@@ -36,7 +36,7 @@ final class TransactionBugs {
                         .by(
                                 new Patch(TRANSACTIONS, "        boolean succeeded = true;", """
                                         boolean succeeded = true;
-                                        Draft early = new Draft(false);
+                                        Draft early = new Draft();
                                         try { txn.then().stream().limit(1).forEach(first -> first.giveTo(early)); }
                                         catch (RefusedException ignored) { }"""),
                                 new Patch(
@@ -71,10 +71,13 @@ final class TransactionBugs {
                                 "ReadsAreCommitted",
                                 "ReadsAreFresh",
                                 "WatchesTellTheLog")
-                        .by(TRANSACTIONS, "        keys.setAll(draft.changed);", """
+                        .by(TRANSACTIONS, "        Outcome refusal = draft.unreadable", """
                                         draft.changed.forEach((key, next) -> {
                                             revision.nextEntry();
-                                            keys.setAll(java.util.Collections.singletonMap(key, next));
-                                        });"""));
+                                            keys.setAll(java.util.Collections.singletonMap(key, next), List.of(key));
+                                        });
+                                        draft.changed.clear();
+                                        draft.order.clear();
+                                        Outcome refusal = draft.unreadable"""));
     }
 }

@@ -24,7 +24,7 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** Uses every feature at a steady rate, with authentication, on a bounded amount of live data. Names of locks and users never repeat. */
+/** Uses every feature at a steady rate, with authentication and history, on a bounded amount of live data. Names of locks and users never repeat. */
 final class SoakLoad implements AutoCloseable {
     private static final Duration WAIT = Duration.ofSeconds(60);
     private static final Duration TTL = Duration.ofSeconds(15);
@@ -45,6 +45,7 @@ final class SoakLoad implements AutoCloseable {
         this.cluster = cluster;
         this.client = operator;
         client.access().putRole(Role.named("visitor").with("", Right.values()));
+        client.history().enable();
         cache = client.cached("small/");
         every(200, "100 puts of 100 B", round -> puts("small/", 10_000, 100, 100));
         every(200, "4 puts of 16 KiB", round -> puts("medium/", 1_000, 16 << 10, 4));
@@ -54,6 +55,7 @@ final class SoakLoad implements AutoCloseable {
         every(1_000, "lease and lock", this::leaseAndLock);
         every(3_000, "semaphore and election", this::recipes);
         every(5_000, "new user, client and watch", this::visit);
+        every(500, "50 creates and deletes, past read", this::churn);
         every(30_000, "range delete", round -> client.deletePrefix("queue/", ONCE));
         every(120_000, "backup", round -> client.backup(OutputStream.nullOutputStream()));
     }
@@ -98,6 +100,14 @@ final class SoakLoad implements AutoCloseable {
         client.commit(Txn.when(Txn.absent("never")).then(Txn.increment("counter", 1), Txn.get("small/1")), ONCE);
         client.append("queue/", "job", ONCE);
         client.put("expiring/" + round, "v", CallOption.ttl(TTL), ONCE);
+    }
+
+    /** History keeps a tombstone for each deleted name. */
+    private void churn(long round) {
+        puts("churn/" + round + "/", 1_000_000, 1 << 10, 50);
+        long revision = client.put("churn/" + round + "/last", "v", ONCE).modRevision();
+        client.deletePrefix("churn/", ONCE);
+        client.at(revision).get("churn/" + round + "/last").orElseThrow();
     }
 
     private void leaseAndLock(long round) {

@@ -252,7 +252,7 @@ public final class Problems {
         if (outcome instanceof Outcome.RangeTooLarge range) {
             return Problem.of(
                             Problem.TOO_LARGE,
-                            "the range contains more than " + range.keysMax() + " keys; nothing was deleted")
+                            "the range contains more than " + range.keysMax() + " keys; nothing was changed")
                     .with("limit", range.keysMax());
         }
         if (outcome instanceof Outcome.NotANumber number) {

@@ -16,8 +16,8 @@ import io.balsa.http.Routes;
 import io.balsa.http.Service;
 import io.balsa.kv.Command;
 import io.balsa.kv.Key;
+import io.balsa.kv.KeyValue;
 import io.balsa.kv.Outcome;
-import io.balsa.kv.TxnCondition;
 import io.balsa.kv.TxnOperation;
 import io.balsa.kv.TxnResult;
 import java.nio.ByteBuffer;
@@ -68,7 +68,7 @@ public final class TxnService implements Service {
     private static void answer(Exchange exchange, Command.Txn txn, Outcome outcome) {
         Outcome.Transacted transacted = (Outcome.Transacted) outcome;
         List<TxnOperation> operations = transacted.succeeded() ? txn.then() : txn.otherwise();
-        if (operations.stream().allMatch(TxnOperation.Get.class::isInstance)) {
+        if (operations.stream().noneMatch(TxnOperation::writes)) {
             exchange.response().markReadOnly();
         }
         JsonBuffer json = exchange.response().json();
@@ -77,19 +77,16 @@ public final class TxnService implements Service {
         json.field("revision", transacted.revision());
         json.beginArray("results");
         for (int i = 0; i < operations.size(); i++) {
-            result(
-                    json,
-                    ((TxnOperation.OfKey) operations.get(i)).key(),
-                    transacted.results().get(i),
-                    transacted.revision());
+            result(json, operations.get(i), transacted.results().get(i), transacted.revision());
         }
         json.endArray();
         json.endObject();
         exchange.response().send(200, json);
     }
 
-    /** Writes what the request for this key alone would have been answered. */
-    private static void result(JsonBuffer json, Key key, TxnResult result, long revision) {
+    /** Writes what the request for this key or prefix alone would have been answered. */
+    private static void result(JsonBuffer json, TxnOperation operation, TxnResult result, long revision) {
+        Key key = keyOf(operation);
         if (result instanceof TxnResult.Found found && found.keyValue() == null) {
             json.nullElement();
             return;
@@ -104,6 +101,17 @@ public final class TxnService implements Service {
         } else if (result instanceof TxnResult.Incremented incremented) {
             json.field("value", incremented.value());
             written(json, key, revision, incremented.version(), incremented.createRevision());
+        } else if (result instanceof TxnResult.Range deleted && operation.writes()) {
+            KeyJson.fields(json, new Outcome.Deleted(revision, deleted.count(), null));
+        } else if (result instanceof TxnResult.Range listed) {
+            json.beginArray("items");
+            for (KeyValue item : listed.items()) {
+                json.beginObject();
+                KeyJson.fields(json, item, true);
+                json.endObject();
+            }
+            json.endArray();
+            json.field("count", listed.count());
         }
         json.endObject();
     }
@@ -112,11 +120,22 @@ public final class TxnService implements Service {
         KeyJson.fields(json, key, new Outcome.Written(revision, version, createRevision, null));
     }
 
-    /** The keys of a transaction, as its target in the audit log. */
+    /** The keys and prefixes of a transaction, as its target in the audit log. */
     private static Set<Key> keysOf(Command.Txn txn) {
         Set<Key> keys = new LinkedHashSet<>();
-        txn.conditions().forEach(condition -> keys.add(((TxnCondition.OfKey) condition).key()));
-        txn.operations().forEach(operation -> keys.add(((TxnOperation.OfKey) operation).key()));
+        txn.conditions()
+                .forEach(condition -> keys.add(Key.owning(condition.range().start())));
+        txn.operations().forEach(operation -> keys.add(keyOf(operation)));
         return keys;
+    }
+
+    /** Returns the key or prefix of an operation that this route accepts. */
+    private static Key keyOf(TxnOperation operation) {
+        if (operation instanceof TxnOperation.GetRange list) {
+            return Key.owning(list.read().range().start());
+        }
+        return operation instanceof TxnOperation.DeleteRange delete
+                ? Key.owning(delete.range().start())
+                : ((TxnOperation.OfKey) operation).key();
     }
 }

@@ -86,7 +86,15 @@ public final class TxnCommand implements Callable<Integer> {
             Table table = new Table();
             for (int i = 0; i < steps.size(); i++) {
                 TxnFile.Step step = steps.get(i);
-                table.row(step.kind().name().toLowerCase(Locale.ROOT), step.key(), text(result, i, step));
+                table.row(
+                        step.kind().name().toLowerCase(Locale.ROOT).replace('_', ' '),
+                        step.key(),
+                        text(result, i, step));
+                if (step.kind() == TxnFile.Kind.LIST) {
+                    for (KeyValue item : result.list(i).items()) {
+                        table.row("", item.key().toString(), Table.cell(item.valueText(), VALUE_CHARS_MAX));
+                    }
+                }
             }
             table.print(out);
         }
@@ -102,6 +110,8 @@ public final class TxnCommand implements Callable<Integer> {
                         .map(found -> Table.cell(found.valueText(), VALUE_CHARS_MAX))
                         .orElse("no such key");
             case INCR -> Long.toString(result.number(index));
+            case LIST -> result.list(index).count() + " found";
+            case DELETE_PREFIX -> result.deletedKeys(index) + " deleted";
         };
     }
 
@@ -129,6 +139,17 @@ public final class TxnCommand implements Callable<Integer> {
                 case DELETE -> json.writeNumberField("deleted", result.deleted(i) ? 1 : 0);
                 case GET -> Json.keyValue(json, found.orElseThrow(), true);
                 case INCR -> json.writeNumberField("value", result.number(i));
+                case DELETE_PREFIX -> json.writeNumberField("deleted", result.deletedKeys(i));
+                case LIST -> {
+                    json.writeArrayFieldStart("items");
+                    for (KeyValue item : result.list(i).items()) {
+                        json.writeStartObject();
+                        Json.keyValue(json, item, true);
+                        json.writeEndObject();
+                    }
+                    json.writeEndArray();
+                    json.writeNumberField("count", result.list(i).count());
+                }
             }
             json.writeEndObject();
         }

@@ -9,6 +9,7 @@ import io.balsa.client.Txn;
 import io.balsa.json.txn.InvalidTxnException;
 import io.balsa.json.txn.TxnParser;
 import io.balsa.kv.Command;
+import io.balsa.kv.KeyRange;
 import io.balsa.kv.TxnCondition;
 import io.balsa.kv.TxnOperation;
 import java.io.IOException;
@@ -23,7 +24,9 @@ record TxnFile(Command.Txn parsed) {
         PUT,
         DELETE,
         GET,
-        INCR
+        INCR,
+        LIST,
+        DELETE_PREFIX
     }
 
     /** One operation of a branch. */
@@ -65,7 +68,19 @@ record TxnFile(Command.Txn parsed) {
     }
 
     private static io.balsa.client.TxnCondition condition(TxnCondition condition) {
-        Key key = Key.of(((TxnCondition.OfKey) condition).key().toBytes());
+        Key key = Key.of(condition.range().start());
+        if (condition instanceof TxnCondition.CompareNumber number) {
+            io.balsa.client.TxnCondition equality = switch (number.target()) {
+                case MOD_REVISION -> Txn.modRevision(key, number.operand());
+                case CREATE_REVISION -> Txn.createRevision(key, number.operand());
+                case VERSION -> Txn.version(key, number.operand());
+                case LEASE -> throw new AssertionError("transaction files cannot compare leases");
+            };
+            return comparison(equality, number.relation(), number.range());
+        }
+        if (condition instanceof TxnCondition.CompareValue value) {
+            return comparison(Txn.value(key, bytes(value.operand())), value.relation(), value.range());
+        }
         if (condition instanceof TxnCondition.FieldIs is) {
             return switch (is.field()) {
                 case MOD_REVISION -> Txn.modRevision(key, is.expected());
@@ -79,7 +94,27 @@ record TxnFile(Command.Txn parsed) {
         return ((TxnCondition.Exists) condition).expected() ? Txn.present(key) : Txn.absent(key);
     }
 
+    private static io.balsa.client.TxnCondition comparison(
+            io.balsa.client.TxnCondition equality, TxnCondition.Relation relation, KeyRange range) {
+        io.balsa.client.TxnCondition related = switch (relation) {
+            case EQUAL -> equality;
+            case NOT_EQUAL -> equality.notEqual();
+            case LESS -> equality.less();
+            case GREATER -> equality.greater();
+        };
+        return range.singleKey() == null ? related.forPrefix() : related;
+    }
+
     private static Step step(TxnOperation operation) {
+        if (operation instanceof TxnOperation.GetRange list) {
+            String prefix = new String(list.read().range().start(), StandardCharsets.UTF_8);
+            return new Step(
+                    Kind.LIST, prefix, Txn.list(prefix, (int) list.read().limit()));
+        }
+        if (operation instanceof TxnOperation.DeleteRange delete) {
+            String prefix = new String(delete.range().start(), StandardCharsets.UTF_8);
+            return new Step(Kind.DELETE_PREFIX, prefix, Txn.deletePrefix(prefix));
+        }
         String key = new String(((TxnOperation.OfKey) operation).key().toBytes(), StandardCharsets.UTF_8);
         if (operation instanceof TxnOperation.Put put) {
             byte[] value = bytes(put.value());

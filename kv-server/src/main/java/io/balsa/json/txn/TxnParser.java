@@ -5,7 +5,10 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.JsonToken;
 import io.balsa.json.SyntaxErrors;
 import io.balsa.kv.Command;
+import io.balsa.kv.DuplicateKeyException;
 import io.balsa.kv.Key;
+import io.balsa.kv.KeyRange;
+import io.balsa.kv.RangeRead;
 import io.balsa.kv.TxnCondition;
 import io.balsa.kv.TxnOperation;
 import java.io.IOException;
@@ -26,9 +29,9 @@ public final class TxnParser {
 
     private static final List<String> COMPARISONS =
             List.of("modRevision", "createRevision", "version", "value", "exists");
-    private static final List<String> CONDITION_FIELDS =
-            List.of("key", "modRevision", "createRevision", "version", "value", "exists", "encoding");
-    private static final List<String> OPERATIONS = List.of("put", "delete", "get", "incr");
+    private static final List<String> CONDITION_FIELDS = List.of(
+            "key", "modRevision", "createRevision", "version", "value", "exists", "encoding", "prefix", "compare");
+    private static final List<String> OPERATIONS = List.of("put", "delete", "get", "incr", "list");
 
     private final JsonParser json;
     private final int valueBytesMax;
@@ -85,7 +88,11 @@ public final class TxnParser {
         if (json.nextToken() != null) {
             throw invalid("unexpected content after the transaction");
         }
-        return new Command.Txn(conditions, then, otherwise);
+        try {
+            return new Command.Txn(conditions, then, otherwise);
+        } catch (DuplicateKeyException duplicate) {
+            throw invalid(String.valueOf(duplicate.getMessage()));
+        }
     }
 
     /** Reads the array element that starts at the current token. */
@@ -122,6 +129,10 @@ public final class TxnParser {
             throw fields.invalid("'encoding' is allowed only with 'value'");
         }
         String name = given.get(0);
+        TxnCondition.Relation relation = relation(fields);
+        if (fields.has("prefix") || relation != TxnCondition.Relation.EQUAL) {
+            return comparison(fields, name, relation);
+        }
         return switch (name) {
             case "modRevision" -> fieldIs(fields, name, TxnCondition.Field.MOD_REVISION);
             case "createRevision" -> fieldIs(fields, name, TxnCondition.Field.CREATE_REVISION);
@@ -131,13 +142,56 @@ public final class TxnParser {
         };
     }
 
+    private static TxnCondition.Relation relation(JsonFields fields) throws InvalidTxnException {
+        if (!fields.has("compare")) {
+            return TxnCondition.Relation.EQUAL;
+        }
+        if (fields.has("exists")) {
+            throw fields.invalid("'compare' cannot be combined with 'exists'");
+        }
+        return switch (new String(fields.text("compare"), StandardCharsets.UTF_8)) {
+            case "=" -> TxnCondition.Relation.EQUAL;
+            case "!=" -> TxnCondition.Relation.NOT_EQUAL;
+            case "<" -> TxnCondition.Relation.LESS;
+            case ">" -> TxnCondition.Relation.GREATER;
+            default -> throw fields.invalid("'compare' must be \"=\", \"!=\", \"<\" or \">\"");
+        };
+    }
+
+    private TxnCondition comparison(JsonFields fields, String name, TxnCondition.Relation relation)
+            throws InvalidTxnException {
+        KeyRange range = fields.has("prefix") ? prefix(fields) : KeyRange.of(key(fields));
+        return switch (name) {
+            case "modRevision" ->
+                new TxnCondition.CompareNumber(
+                        range, TxnCondition.Target.MOD_REVISION, relation, operand(fields, name));
+            case "createRevision" ->
+                new TxnCondition.CompareNumber(
+                        range, TxnCondition.Target.CREATE_REVISION, relation, operand(fields, name));
+            case "version" ->
+                new TxnCondition.CompareNumber(range, TxnCondition.Target.VERSION, relation, operand(fields, name));
+            case "value" -> new TxnCondition.CompareValue(range, relation, value(fields));
+            default ->
+                new TxnCondition.CompareNumber(
+                        range,
+                        TxnCondition.Target.VERSION,
+                        fields.flag(name) ? TxnCondition.Relation.GREATER : TxnCondition.Relation.EQUAL,
+                        0);
+        };
+    }
+
     private static TxnCondition fieldIs(JsonFields fields, String name, TxnCondition.Field field)
             throws InvalidTxnException {
+        long expected = operand(fields, name);
+        return new TxnCondition.FieldIs(key(fields), field, expected);
+    }
+
+    private static long operand(JsonFields fields, String name) throws InvalidTxnException {
         long expected = fields.number(name);
         if (expected < 0) {
             throw fields.invalid("'" + name + "' must not be negative; use 0 for a key that does not exist");
         }
-        return new TxnCondition.FieldIs(key(fields), field, expected);
+        return expected;
     }
 
     private TxnOperation operation(String position) throws IOException, InvalidTxnException {
@@ -147,26 +201,56 @@ public final class TxnParser {
         String name = json.currentName();
         List<String> allowed = switch (name) {
             case "put" -> List.of("key", "value", "encoding", "lease");
-            case "delete", "get" -> List.of("key");
+            case "delete" -> List.of("key", "prefix");
+            case "get" -> List.of("key");
+            case "list" -> List.of("prefix", "limit");
             case "incr" -> List.of("key", "by");
             default -> throw invalid(position + ": " + JsonFields.unknown("operation", name, OPERATIONS));
         };
         json.nextToken();
         JsonFields fields = new JsonFields(json, position, allowed);
+        TxnOperation operation =
+                name.equals("list") || fields.has("prefix") ? ofPrefix(name, fields) : ofKey(name, fields);
+        if (json.nextToken() != JsonToken.END_OBJECT) {
+            throw invalid(position + ": each operation must be a separate array element");
+        }
+        return operation;
+    }
+
+    private static TxnOperation ofPrefix(String name, JsonFields fields) throws InvalidTxnException {
+        if (name.equals("delete")) {
+            return new TxnOperation.DeleteRange(prefix(fields), false);
+        }
+        long limit = fields.has("limit") ? fields.number("limit") : 0;
+        if (fields.has("limit") && (limit < 1 || limit > Integer.MAX_VALUE)) {
+            throw fields.invalid("'limit' must be a positive 32-bit integer");
+        }
+        return new TxnOperation.GetRange(new RangeRead(prefix(fields), limit, RangeRead.Content.VALUES));
+    }
+
+    private TxnOperation ofKey(String name, JsonFields fields) throws InvalidTxnException {
         Key key = key(fields);
         if (!name.equals("get") && !writtenInBranch.add(key)) {
             throw fields.invalid("the key '" + key + "' is written twice; a branch can write each key only once");
         }
-        TxnOperation operation = switch (name) {
+        return switch (name) {
             case "put" -> new TxnOperation.Put(key, value(fields), lease(fields));
             case "delete" -> new TxnOperation.Delete(key);
             case "get" -> new TxnOperation.Get(key);
             default -> new TxnOperation.Increment(key, fields.has("by") ? fields.number("by") : 1);
         };
-        if (json.nextToken() != JsonToken.END_OBJECT) {
-            throw invalid(position + ": each operation must be a separate array element");
+    }
+
+    private static KeyRange prefix(JsonFields fields) throws InvalidTxnException {
+        byte[] prefix = fields.text("prefix");
+        if (fields.has("key")) {
+            throw fields.invalid("'key' and 'prefix' cannot be combined");
         }
-        return operation;
+        if (prefix.length == 0) {
+            throw fields.invalid("the prefix is empty");
+        }
+        fields.checkSize("the prefix", prefix.length, Key.BYTES_MAX);
+        return KeyRange.ofPrefix(prefix);
     }
 
     private static Key key(JsonFields fields) throws InvalidTxnException {

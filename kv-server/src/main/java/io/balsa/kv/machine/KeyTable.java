@@ -237,9 +237,10 @@ final class KeyTable {
      * Makes keys as {@link #next} has said at {@link Revision#next}, or removes them. They get their leases before any loses its own:
      * one that passes from key to key does not end on the way.
      */
-    void setAll(Map<Key, @Nullable KeyValue> changed) {
+    void setAll(Map<Key, @Nullable KeyValue> changed, Iterable<Key> order) {
         Map<Key, Long> leftLeases = new TreeMap<>();
-        changed.forEach((key, next) -> {
+        order.forEach(key -> {
+            KeyValue next = changed.get(key);
             long from = lease(replace(key, next));
             long to = next == null ? 0 : next.lease();
             if (from != to) {

@@ -13,7 +13,6 @@ import io.balsa.kv.machine.TxnRanges.RefusedException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -43,7 +42,7 @@ final class Transactions {
     }
 
     Outcome commit(Command.Txn txn) {
-        Draft draft = new Draft(txn.version() >= Command.Txn.FIRST_VERSION_WITH_RANGES);
+        Draft draft = new Draft();
         TxnResult.Nested result;
         try {
             result = draft.run(txn);
@@ -54,14 +53,20 @@ final class Transactions {
         if (refusal != null) {
             return refusal;
         }
-        keys.setAll(draft.changed);
+        // Watches see the changes in this order. Older command versions sort them by key.
+        keys.setAll(
+                draft.changed,
+                txn.version() >= Command.Txn.FIRST_VERSION_WITH_RANGES ? draft.order : draft.changed.keySet());
         return new Outcome.Transacted(revision.last(), result.succeeded(), result.results());
     }
 
     /** What a transaction has done so far. An operation throws {@link RefusedException} when the whole is refused because of it. */
     private final class Draft implements TxnOperation.Handler<TxnResult> {
-        /** As they are to be; null: gone. Watches see the changes in this order. */
-        private final Map<Key, @Nullable KeyValue> changed;
+        /** As they are to be; null: gone. */
+        private final Map<Key, @Nullable KeyValue> changed = new TreeMap<>();
+
+        /** The changed keys, in the order of the operations. */
+        private final List<Key> order = new ArrayList<>();
 
         private final List<KeyValue> created = new ArrayList<>();
         private final TxnRanges ranges = new TxnRanges(state, keys, history, revision.last());
@@ -69,11 +74,6 @@ final class Transactions {
 
         /** Why a past revision could not be read. As in etcd, the refusal of a later put takes precedence. */
         private @Nullable Outcome unreadable;
-
-        /** @param inOperationOrder false: in key order, as the transactions of older command versions require */
-        Draft(boolean inOperationOrder) {
-            changed = inOperationOrder ? new LinkedHashMap<>() : new TreeMap<>();
-        }
 
         TxnResult.Nested run(Command.Txn txn) {
             boolean succeeded = true;
@@ -140,7 +140,7 @@ final class Transactions {
             if (findMetadata(delete.key()) == null) {
                 return new TxnResult.Deleted(0);
             }
-            changed.put(delete.key(), null);
+            change(delete.key(), null);
             return new TxnResult.Deleted(1);
         }
 
@@ -152,7 +152,7 @@ final class Transactions {
                 if (delete.returnPrevious()) {
                     previous.add(answered(withValue(item)));
                 }
-                changed.put(item.key(), null);
+                change(item.key(), null);
             }
             return new TxnResult.Range(found.size(), false, List.copyOf(previous));
         }
@@ -209,11 +209,16 @@ final class Transactions {
 
         private KeyValue write(Key key, @Nullable KeyValue before, ByteBuffer value, long lease) {
             KeyValue next = KeyTable.next(key, before, value, revision.next(), lease);
-            changed.put(key, next);
+            change(key, next);
             if (before == null) {
                 created.add(next);
             }
             return next;
+        }
+
+        private void change(Key key, @Nullable KeyValue next) {
+            changed.put(key, next);
+            order.add(key);
         }
 
         /** Returns the draft's keys in order. Only those that it has written have values. */

@@ -9,9 +9,9 @@ import io.balsa.kv.TxnOperation;
 import io.balsa.kv.codec.CommandCodec;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.TreeSet;
 
 /**
  * Reads the keys of a long transaction in slices before it is applied. They may hold hundreds of megabytes, and the transaction itself
@@ -58,7 +58,7 @@ final class TxnReadAhead {
         scanned = 0;
         try {
             if (CommandCodec.decode(command).unwrapped() instanceof Command.Txn txn) {
-                Set<Key> keys = new LinkedHashSet<>();
+                Set<Key> keys = new TreeSet<>();
                 collect(txn, keys);
                 if (keys.size() * LARGEST_VALUE_WORK > workMax) {
                     unread.addAll(keys);

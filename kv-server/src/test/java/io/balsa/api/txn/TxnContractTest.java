@@ -51,6 +51,49 @@ class TxnContractTest {
         assertThat(second.at("/results/0/value").asText()).isEqualTo("x");
     }
 
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            quoteCharacter = '"',
+            value = {
+                "'key':'cmp/a','version':0,'compare':'>' | true",
+                "'key':'cmp/a','value':'b','compare':'<' | true",
+                "'key':'cmp/a','value':'a','compare':'!=' | false",
+                "'key':'cmp/b','value':'z','compare':'>' | true",
+                "'key':'cmp/none','value':'a','compare':'!=' | false",
+                "'key':'cmp/none','modRevision':1,'compare':'<' | true",
+                "'prefix':'cmp/','value':'a' | false",
+                "'prefix':'cmp/','createRevision':0,'compare':'>' | true",
+                "'prefix':'cmp/','exists':false | false",
+                "'prefix':'cmp/none','exists':false | true",
+                "'prefix':'cmp/none','exists':true | false"
+            })
+    void conditionsCompareKeysAndPrefixes(String condition, boolean holds) {
+        server.put("/v1/kv/cmp/a", "a");
+        server.put("/v1/kv/cmp/b", "é");
+        Answer answer = txn("{'if':[{" + condition + "}],'then':[]}");
+        assertThat(answer.status()).isEqualTo(200);
+        assertThat(answer.json().path("succeeded").asBoolean()).isEqualTo(holds);
+    }
+
+    @Test
+    void prefixOperationsSeeEarlierOnesAndRunOncePerIdempotencyKey() {
+        server.put("/v1/kv/r/old/1", "1");
+        server.put("/v1/kv/r/old/2", "2");
+        server.put("/v1/kv/r/z", "z");
+        String body =
+                "{'then':[{'delete':{'prefix':'r/old/'}},{'put':{'key':'r/a','value':'a'}},{'list':{'prefix':'r/','limit':1}}]}";
+        JsonNode first = txn(body, "Idempotency-Key", "ranges").json();
+        assertThat(first.at("/results/0/deleted").asLong()).isEqualTo(2);
+        assertThat(first.at("/results/2/count").asLong()).isEqualTo(2);
+        assertThat(first.at("/results/2/items").findValuesAsText("value")).containsExactly("a");
+        assertThat(txn(body, "Idempotency-Key", "ranges").json()).isEqualTo(first);
+
+        Answer conflict = txn("{'then':[{'delete':{'prefix':'r/'}},{'put':{'key':'r/a','value':'b'}}]}");
+        assertThat(conflict.status()).isEqualTo(400);
+        assertThat(conflict.text()).contains("is written twice");
+    }
+
     @Test
     void everyConditionComparesByEquality() {
         server.send("PUT", "/v1/kv/t/c", new byte[] {'a', (byte) 0xff, 0});

@@ -74,6 +74,21 @@ final class TxnCommandTest {
     }
 
     @Test
+    void comparisonsAndPrefixesAreSentAndPrinted() {
+        String txn = ("{'if':[{'prefix':'a/','modRevision':58,'compare':'<'},{'key':'b','value':'x','compare':'!='},"
+                        + "{'key':'c','version':1,'compare':'>'}],"
+                        + "'then':[{'list':{'prefix':'a/','limit':1}},{'delete':{'prefix':'b/'}}],'else':[]}")
+                .replace('\'', '"');
+        answer = ("{'succeeded':true,'revision':58,'results':[{'items':[{'key':'a/1','value':'one','encoding':'utf8',"
+                        + "'version':1,'createRevision':5,'modRevision':5}],'count':7},{'deleted':3,'revision':58}]}")
+                .replace('\'', '"');
+        assertThat(run(txn.getBytes(StandardCharsets.UTF_8))).isZero();
+        assertThat(seen).containsExactly(txn);
+        assertThat(out.toString(StandardCharsets.UTF_8))
+                .containsSubsequence("7 found", "a/1", "one", "b/", "3 deleted");
+    }
+
+    @Test
     void thenExitsWithZeroAndShowsEachResult() {
         assertThat(run(FILE.getBytes(StandardCharsets.UTF_8))).isZero();
         assertThat(seen).containsExactly(SENT);
