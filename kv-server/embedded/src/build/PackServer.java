@@ -1,5 +1,4 @@
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Collections;
@@ -12,6 +11,7 @@ import java.util.stream.Stream;
 import org.objectweb.asm.ClassReader;
 import org.objectweb.asm.ClassVisitor;
 import org.objectweb.asm.ClassWriter;
+import org.objectweb.asm.Label;
 import org.objectweb.asm.MethodVisitor;
 import org.objectweb.asm.Opcodes;
 
@@ -21,6 +21,7 @@ import org.objectweb.asm.Opcodes;
  * <ul>
  *   <li>Class files get the suffix {@code .classdata}, so that class path scanners and shading tools ignore them.
  *   <li>Calls that read or set system properties are redirected to {@code PrivateProperties}.
+ *   <li>The names of local variables are dropped, which saves memory. Line numbers remain.
  *   <li>{@code SystemLogProvider} replaces Logback, whose core remains for the audit log.
  * </ul>
  *
@@ -54,7 +55,7 @@ public final class PackServer {
                 boolean isClass = name.endsWith(".class");
                 Path file = directory.resolve(isClass ? name + "data" : name);
                 Files.createDirectories(file.getParent());
-                Files.write(file, isClass && !name.startsWith(PROPERTIES) ? redirect(bytes) : bytes);
+                Files.write(file, isClass && !name.startsWith(PROPERTIES) ? rewrite(bytes) : bytes);
                 if (name.startsWith(FINALIZER)) {
                     Files.copy(file, directory.resolve(name));
                 }
@@ -75,25 +76,24 @@ public final class PackServer {
         }
     }
 
-    private static byte[] redirect(byte[] classFile) {
-        String text = new String(classFile, StandardCharsets.ISO_8859_1);
-        if (REDIRECTED.stream()
-                .noneMatch(method -> Stream.of(method.split("\\.")).allMatch(text::contains))) {
-            return classFile;
-        }
+    private static byte[] rewrite(byte[] classFile) {
         ClassWriter writer = new ClassWriter(0);
-        new ClassReader(classFile).accept(new Redirection(writer), 0);
+        new ClassReader(classFile).accept(new Rewriter(writer), 0);
         return writer.toByteArray();
     }
 
-    private static final class Redirection extends ClassVisitor {
-        Redirection(ClassVisitor next) {
+    private static final class Rewriter extends ClassVisitor {
+        Rewriter(ClassVisitor next) {
             super(Opcodes.ASM9, next);
         }
 
         @Override
         public MethodVisitor visitMethod(int access, String name, String type, String signature, String[] thrown) {
             return new MethodVisitor(Opcodes.ASM9, super.visitMethod(access, name, type, signature, thrown)) {
+                @Override
+                public void visitLocalVariable(
+                        String variable, String descriptor, String generic, Label from, Label to, int slot) {}
+
                 @Override
                 public void visitMethodInsn(
                         int code, String owner, String method, String descriptor, boolean ofInterface) {

@@ -14,6 +14,7 @@ final class IsolatedServer {
     }
 
     static IsolatedServer start(String id, long memoryBytes, List<String> arguments) {
+        JvmRequirements.checkModules(id);
         Thread thread = Thread.currentThread();
         ClassLoader application = thread.getContextClassLoader();
         try {
@@ -26,7 +27,7 @@ final class IsolatedServer {
             if (failed.getCause() instanceof IllegalArgumentException invalid) {
                 throw invalid;
             }
-            throw NodeFailedException.of(id + " cannot start", failed);
+            throw JvmRequirements.explain(id, failed);
         } finally {
             thread.setContextClassLoader(application);
         }

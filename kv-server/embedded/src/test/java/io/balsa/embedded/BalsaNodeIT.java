@@ -25,6 +25,7 @@ import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -102,6 +103,30 @@ final class BalsaNodeIT {
         assertThat(value(second, "greeting")).isEqualTo("hello");
         assertThat(second.client().lock("job").holder()).isEmpty();
         second.client().semaphore("slots", 1).acquire(PATIENCE).close();
+    }
+
+    @Test
+    void leadershipIsNotReleasedWhileItsTaskStillRuns() {
+        BalsaNode first = start(node("n1").client(client -> client.deadline(Duration.ofSeconds(5))));
+        CompletableFuture<Boolean> began = new CompletableFuture<>();
+        CompletableFuture<Boolean> finish = new CompletableFuture<>();
+        opened.push(() -> finish.complete(true));
+        LeaderElection unused = first.client().lock("scheduler").ttl(LONG_TTL).elect(held -> {
+            began.complete(true);
+            finish.join(); // Ignores the interrupt.
+        });
+        began.join();
+        first.close();
+        assertThat(start(node("n1")).client().lock("scheduler").holder()).isPresent();
+    }
+
+    @Test
+    void theMemoryBudgetSetsTheLimitsWhateverTheHeap() throws IOException {
+        BalsaNode node = start(node("n1").memoryMib(33));
+        assertThat(fetch(node.url() + "/v1/limits"))
+                .contains("\"inFlightBytes\":" + (11 << 20), "\"responseBytes\":" + (33 << 19));
+        node.client().put("large", new byte[1 << 20]);
+        assertThat(value(node, "large")).hasSize(1 << 20);
     }
 
     @Test

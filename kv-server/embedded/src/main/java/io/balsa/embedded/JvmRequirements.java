@@ -1,0 +1,44 @@
+package io.balsa.embedded;
+
+import java.util.Arrays;
+import java.util.List;
+
+/** Explains which JVM option a failed start needs. A JDK with its default options needs none. */
+final class JvmRequirements {
+    private static final List<String> MODULES =
+            List.of("java.logging", "java.management", "java.naming", "jdk.management", "jdk.unsupported");
+
+    private JvmRequirements() {}
+
+    static void checkModules(String id) {
+        List<String> missing = MODULES.stream()
+                .filter(module -> ModuleLayer.boot().findModule(module).isEmpty())
+                .toList();
+        if (!missing.isEmpty()) {
+            throw new NodeFailedException(
+                    id + " cannot start: JDK modules are missing; pass --add-modules=" + String.join(",", missing)
+                            + " to java, or to jlink for a custom runtime",
+                    null);
+        }
+    }
+
+    /** Returns the exception for a failed start. */
+    static NodeFailedException explain(String id, Throwable failure) {
+        for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
+            if (cause instanceof UnsupportedOperationException
+                    && Arrays.stream(cause.getStackTrace())
+                            .anyMatch(frame -> frame.getClassName().equals("sun.misc.Unsafe"))) {
+                return new NodeFailedException(
+                        id + " cannot start: LMDB needs the JVM option --sun-misc-unsafe-memory-access=allow", cause);
+            }
+            if (cause instanceof UnsatisfiedLinkError) {
+                return new NodeFailedException(
+                        id + " cannot start: a native library cannot be loaded. On JDK 24 or later, set the JVM option"
+                                + " --enable-native-access=ALL-UNNAMED. If the data directory is mounted noexec, set"
+                                + " -Dlmdbjava.extract.dir and -Djffi.extract.dir to a directory that is not",
+                        cause);
+            }
+        }
+        return NodeFailedException.of(id + " cannot start", failure);
+    }
+}
