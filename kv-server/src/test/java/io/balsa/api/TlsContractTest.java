@@ -13,6 +13,7 @@ import io.balsa.tls.TestAuthority;
 import io.balsa.tls.TlsConfig;
 import io.balsa.tls.TlsPort;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
@@ -107,6 +108,23 @@ final class TlsContractTest {
             }
         }
         assertServed(client(null), port);
+    }
+
+    @Test
+    void aSecondHandshakeIsRejected() throws IOException {
+        int port = serve(tls(false, false));
+        try (SSLSocket socket = (SSLSocket) client(null).createSocket("127.0.0.1", port)) {
+            socket.setEnabledProtocols(new String[] {"TLSv1.2"});
+            socket.setSoTimeout(60_000);
+            byte[] request = "GET /livez HTTP/1.1\r\nHost: h\r\n\r\n".getBytes(StandardCharsets.US_ASCII);
+            socket.getOutputStream().write(request);
+            assertThat(socket.getInputStream().read()).isEqualTo('H');
+            assertThatThrownBy(() -> {
+                        socket.startHandshake();
+                        socket.getInputStream().readAllBytes();
+                    })
+                    .isInstanceOf(SSLException.class);
+        }
     }
 
     @Test

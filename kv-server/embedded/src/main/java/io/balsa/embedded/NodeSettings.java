@@ -48,7 +48,9 @@ final class NodeSettings {
         all.putIfAbsent("watch-mb", String.valueOf(Math.min(64, memoryMib / 8)));
         // The standard preset adapts down to 150 ms, which an application's garbage collection often exceeds.
         if (!given.containsKey("preset")) {
-            all.putIfAbsent("election-ms", "1000-2000");
+            // A node that no peer can reach has no election to lose, so its timeout only delays a restart.
+            boolean alone = !given.containsKey("peers") && !given.containsKey("raft");
+            all.putIfAbsent("election-ms", alone ? "150-300" : "1000-2000");
         }
         return all.entrySet().stream()
                 .map(setting -> "--" + setting.getKey() + "=" + setting.getValue())

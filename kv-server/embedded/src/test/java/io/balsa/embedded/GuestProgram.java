@@ -94,7 +94,10 @@ final class GuestProgram {
     }
 
     private static void cycle(Path data, int number) {
-        try (BalsaNode node = node(data).start()) {
+        try (BalsaNode node = node(data)
+                .setting("heartbeat-ms", "10")
+                .setting("election-ms", "20-30")
+                .start()) {
             node.ready().join();
             assertThat(node.client().counter("starts").add(1)).isEqualTo(number);
         }
