@@ -80,6 +80,7 @@ public final class EtcdClient implements AutoCloseable {
     private static NettyChannelBuilder builder(int port) {
         return NettyChannelBuilder.forAddress(
                         new java.net.InetSocketAddress(java.net.InetAddress.getLoopbackAddress(), port))
+                .overrideAuthority("127.0.0.1:" + port)
                 .maxInboundMessageSize(Integer.MAX_VALUE)
                 .flowControlWindow(1 << 20)
                 .disableRetry();

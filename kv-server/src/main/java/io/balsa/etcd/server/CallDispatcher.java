@@ -10,6 +10,8 @@ import io.balsa.http.ClientBudget;
 import io.balsa.tls.TlsPort;
 import io.netty.channel.Channel;
 import io.vertx.core.Context;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
 import io.vertx.core.http.HttpHeaders;
 import io.vertx.core.http.HttpMethod;
 import io.vertx.core.http.HttpServerRequest;
@@ -44,6 +46,8 @@ final class CallDispatcher {
     private final Set<ClientConnection> connections = new HashSet<>();
     private long leaderSeenMillis = nowMillis();
     private boolean stopping;
+    /** The listening socket, which Vert.x reveals only as the parent of a connection. */
+    private @Nullable Channel acceptor;
 
     CallDispatcher(ServerEnvironment environment, CallLimit calls, Context context, Service service) {
         this.environment = environment;
@@ -61,6 +65,7 @@ final class CallDispatcher {
 
     void connected(NetSocket socket) {
         Channel channel = VertxHttp.channel(socket);
+        acceptor = channel.parent();
         ClientBudget budget = stopping ? null : environment.http().admit(channel.remoteAddress());
         if (budget == null) {
             var unused = channel.close();
@@ -125,9 +130,19 @@ final class CallDispatcher {
         List.copyOf(connections).forEach(ClientConnection::abort);
     }
 
-    /** Ends the long-lived calls, and rejects new ones from now on. */
-    void stop() {
+    /**
+     * Stops accepting connections, ends the long-lived calls and rejects new ones. Clients reconnect immediately, and Vert.x would
+     * log a stack trace for each if the listening socket stayed open during its shutdown.
+     */
+    Future<Void> stop() {
         stopping = true;
+        Promise<Void> closed = Promise.promise();
+        if (acceptor == null || !acceptor.isOpen()) {
+            closed.complete();
+        } else {
+            var unused = acceptor.close().addListener(done -> closed.complete());
+        }
         List.copyOf(connections).forEach(ClientConnection::stop);
+        return closed.future();
     }
 }

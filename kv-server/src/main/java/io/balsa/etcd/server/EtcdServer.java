@@ -12,9 +12,11 @@ import io.vertx.core.net.HostAndPort;
 import io.vertx.core.net.NetServer;
 import io.vertx.core.net.NetServerOptions;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 
 /** Listens for gRPC and JSON calls on one port, with several event loops. Thread-safe. */
 public final class EtcdServer {
@@ -61,32 +63,30 @@ public final class EtcdServer {
      * @return completes when the remaining calls have ended, or after 10 s
      */
     public Future<Void> stop() {
-        return Future.join(listeners.stream().map(Listener::shutDown).toList()).mapEmpty();
+        return onEachLoop(listener -> listener.dispatcher().stop())
+                .compose(closed -> onEachLoop(listener -> listener.server().shutdown(STOP_SECONDS, TimeUnit.SECONDS)));
     }
 
     /** Closes the port and all connections without waiting for calls, as a crash would. */
     public void abort() {
-        listeners.forEach(Listener::abort);
+        var unused = onEachLoop(listener -> {
+            listener.dispatcher().abort();
+            return listener.server().close();
+        });
+    }
+
+    private Future<Void> onEachLoop(Function<Listener, Future<Void>> task) {
+        List<Future<Void>> results = new ArrayList<>();
+        for (Listener listener : listeners) {
+            Promise<Void> done = Promise.promise();
+            listener.context().runOnContext(nothing -> task.apply(listener).onComplete(done));
+            results.add(done.future());
+        }
+        return Future.join(results).mapEmpty();
     }
 
     /** One event loop's share of the port. */
-    private record Listener(Context context, NetServer server, CallDispatcher dispatcher) {
-        Future<Void> shutDown() {
-            Promise<Void> closed = Promise.promise();
-            context.runOnContext(nothing -> {
-                dispatcher.stop();
-                server.shutdown(STOP_SECONDS, TimeUnit.SECONDS).onComplete(closed);
-            });
-            return closed.future();
-        }
-
-        void abort() {
-            context.runOnContext(nothing -> {
-                dispatcher.abort();
-                server.close();
-            });
-        }
-    }
+    private record Listener(Context context, NetServer server, CallDispatcher dispatcher) {}
 
     /** Opens a {@link Listener} on the event loop that Vert.x assigns. */
     private final class ListenerVerticle extends VerticleBase {

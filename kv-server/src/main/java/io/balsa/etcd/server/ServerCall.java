@@ -38,8 +38,9 @@ final class ServerCall<Q extends Message, R extends Message> implements Call<R> 
     private static final long DEADLINE_SLACK_MILLIS = 2L * Timeouts.TICK_MILLIS;
 
     private static final long STALL_MILLIS_MAX = 30_000;
-    private static final long STALL_MILLIS_WHEN_SCARCE = 2_000;
-    /** How long a client may keep sending after its call has ended, so that it can read the status first. */
+    private static final long STREAM_STALL_MILLIS_MAX = 600_000;
+    private static final long STALL_MILLIS_WHEN_SCARCE = 5_000;
+    /** How long an HTTP/1.1 client may keep sending after its call has ended, so that it can read the status first. */
     private static final long LINGER_MILLIS = 2_000;
     /** Rejecting a client over its rate limit immediately would cost as much as serving it. */
     private static final long RATE_LIMIT_DELAY_MILLIS = 1_000;
@@ -229,7 +230,7 @@ final class ServerCall<Q extends Message, R extends Message> implements Call<R> 
     /** The stream or its connection has been closed. */
     void disconnected() {
         disconnected = true;
-        // Vert.x closes a stream while it writes the last response, before close(null) has been reached.
+        // Deferred, because a write that fails reports this synchronously, inside reply() or fail().
         if (open) {
             connection.dispatcher.loop.execute(() -> close(CANCELLED));
         }
@@ -283,12 +284,20 @@ final class ServerCall<Q extends Message, R extends Message> implements Call<R> 
     }
 
     private void unregisterIfDone() {
-        if (!open && writer.isIdle() && (disconnected || reader.hasEnded())) {
-            connection.remove(this);
-            if (counted) {
-                counted = false;
-                connection.dispatcher.calls.leave();
+        if (open || !writer.isIdle()) {
+            return;
+        }
+        if (!disconnected && !reader.hasEnded()) {
+            if (request.version() != HttpVersion.HTTP_2) {
+                return; // The rest of the body is discarded, so that the client can read the status.
             }
+            disconnected = true;
+            request.response().reset(HTTP2_NO_ERROR);
+        }
+        connection.remove(this);
+        if (counted) {
+            counted = false;
+            connection.dispatcher.calls.leave();
         }
     }
 
@@ -311,12 +320,9 @@ final class ServerCall<Q extends Message, R extends Message> implements Call<R> 
     /** Enforces timeouts. */
     void sweep(long nowMillis, boolean leaderless) {
         boolean scarce = connection.dispatcher.environment.http().memory().isScarce();
-        if (writer.stalledMillis(nowMillis) > (scarce ? STALL_MILLIS_WHEN_SCARCE : STALL_MILLIS_MAX)) {
-            if (disconnected || connection.isCongested()) {
-                connection.abort();
-            } else {
-                reset(HTTP2_INTERNAL_ERROR); // Clients resume a watch after this code, but not after CANCEL.
-            }
+        long stallMillisMax = open && method.kind().streamsResponses() ? STREAM_STALL_MILLIS_MAX : STALL_MILLIS_MAX;
+        if (writer.stalledMillis(nowMillis) > (scarce ? STALL_MILLIS_WHEN_SCARCE : stallMillisMax)) {
+            dropStalledClient();
         } else if (!open) {
             endLingering(nowMillis);
         } else if (reader.isOverdue(nowMillis)) {
@@ -330,15 +336,17 @@ final class ServerCall<Q extends Message, R extends Message> implements Call<R> 
         if (lingerSinceMillis == Long.MIN_VALUE || !writer.isIdle()) {
             lingerSinceMillis = nowMillis;
         } else if (nowMillis - lingerSinceMillis > LINGER_MILLIS) {
-            reset(HTTP2_NO_ERROR);
+            connection.abort();
         }
     }
 
-    private void reset(long code) {
-        if (request.version() == HttpVersion.HTTP_2) {
-            request.response().reset(code).onFailure(alreadyEnded -> connection.abort());
-        } else {
+    private void dropStalledClient() {
+        if (disconnected || connection.isCongested() || request.version() != HttpVersion.HTTP_2) {
             connection.abort();
+        } else {
+            // Clients resume a watch after this code, but not after CANCEL. Vert.x cannot reset a stream that has
+            // ended.
+            request.response().reset(HTTP2_INTERNAL_ERROR).onFailure(alreadyEnded -> connection.abort());
         }
         disconnected();
     }

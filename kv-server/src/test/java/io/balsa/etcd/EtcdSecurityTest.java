@@ -1,0 +1,194 @@
+package io.balsa.etcd;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.balsa.etcd.proto.AuthenticateRequest;
+import io.balsa.etcd.proto.MoveLeaderRequest;
+import io.balsa.etcd.rpc.Errors;
+import io.balsa.etcd.rpc.Methods;
+import io.balsa.process.Ports;
+import io.balsa.server.auth.LocalNode;
+import io.balsa.tls.TestAuthority;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Map;
+import java.util.stream.Stream;
+import javax.net.ssl.SSLSocket;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** TLS, tokens and client certificates on the etcd port of a real server. */
+final class EtcdSecurityTest {
+    private static final String OPERATOR_TOKEN = "0123456789abcdef".repeat(4);
+    private static final TestAuthority AUTHORITY = new TestAuthority("ca");
+
+    private static int port;
+    private static Path directory;
+    private static LocalNode node;
+    private static EtcdClient anonymous;
+
+    @BeforeAll
+    static void start(@TempDir Path temporary) throws Exception {
+        directory = temporary;
+        port = Ports.free();
+        AUTHORITY.issue("n1", "127.0.0.1").write(directory, "n1");
+        Files.move(
+                Files.writeString(Files.createTempFile(directory, "", ""), OPERATOR_TOKEN), directory.resolve("token"));
+        node = new LocalNode(directory, "n1");
+        node.start(
+                "--etcd-port=" + port,
+                "--auth",
+                "--operator-token=" + directory.resolve("token"),
+                "--tls-cert=" + directory.resolve("n1.crt"),
+                "--tls-key=" + directory.resolve("n1.key"),
+                "--tls-ca=" + directory.resolve("ca.crt"));
+        balsa("role", "set", "reader", "--grant", "read:app/");
+        balsa("user", "set", "app", "--role", "reader");
+        anonymous = EtcdClient.connect(port, AUTHORITY, null);
+    }
+
+    @AfterAll
+    static void stop() {
+        anonymous.close();
+        node.close();
+    }
+
+    private static String balsa(String... command) {
+        String[] arguments = Stream.concat(
+                        Stream.of(command),
+                        Stream.of(
+                                "--endpoints=https://" + node.http,
+                                "--cacert=" + directory.resolve("ca.crt"),
+                                "--token-file=" + directory.resolve("token"),
+                                "--timeout=1m"))
+                .toArray(String[]::new);
+        return await().pollDelay(Duration.ZERO)
+                .atMost(EtcdClient.WAIT_MAX)
+                .until(
+                        () -> LocalNode.run(io.balsa.cli.Balsa.commandLine(Map.of(), arguments), arguments),
+                        run -> run.exit() == 0)
+                .output();
+    }
+
+    private static AuthenticateRequest login(String name, String password) {
+        return AuthenticateRequest.newBuilder()
+                .setName(name)
+                .setPassword(password)
+                .build();
+    }
+
+    private static void assertAudited(String text) {
+        await().pollDelay(Duration.ZERO)
+                .atMost(EtcdClient.WAIT_MAX)
+                .untilAsserted(() -> assertThat(node.data.resolve("audit.log"))
+                        .content()
+                        .contains(text)
+                        .doesNotContain(OPERATOR_TOKEN));
+    }
+
+    @Test
+    void aTokenIsThePasswordOfItsOwnUserOnly() throws IOException {
+        assertThat(anonymous.call(Methods.AUTH_STATUS).getEnabled()).isTrue();
+        assertThat(anonymous.failure(Methods.AUTHENTICATE, login("app", OPERATOR_TOKEN)))
+                .isEqualTo(Errors.AUTHENTICATION_FAILED);
+        assertThat(anonymous.failure(Methods.AUTHENTICATE, login(OPERATOR_TOKEN, "")))
+                .isEqualTo(Errors.AUTHENTICATION_FAILED);
+        assertAudited("\"what\":\"GRPC /etcdserverpb.Auth/Authenticate\",\"on\":\"unknown user\",\"status\":401");
+
+        String token = anonymous
+                .call(Methods.AUTHENTICATE, login("operator", OPERATOR_TOKEN))
+                .getToken();
+        assertThat(anonymous.with("token", token).call(Methods.DEFRAGMENT)).isNotNull();
+        assertThat(anonymous
+                        .with("authorization", "Bearer " + token)
+                        .call(Methods.STATUS)
+                        .getLeader())
+                .isPositive();
+        assertThat(anonymous
+                        .with("Authorization", token)
+                        .post("/v3/maintenance/status", "{}")
+                        .status())
+                .isEqualTo(200);
+    }
+
+    @Test
+    void callsWithoutValidCredentialsGetTheErrorsThatMakeClientsAuthenticate() throws IOException {
+        assertThat(anonymous.failure(Methods.STATUS, Methods.STATUS.request())).isEqualTo(Errors.NO_CREDENTIALS);
+        assertThat(anonymous.failure(Methods.ALARM, Methods.ALARM.request())).isEqualTo(Errors.NO_CREDENTIALS);
+        assertThat(anonymous.with("token", "wrong").failure(Methods.STATUS, Methods.STATUS.request()))
+                .isEqualTo(Errors.INVALID_TOKEN);
+        assertThat(anonymous
+                        .with("Authorization", "wrong")
+                        .post("/v3/maintenance/status", "{}")
+                        .status())
+                .isEqualTo(401);
+    }
+
+    @Test
+    void discoveryNeedsNoCredentialsButHidesRaftAddresses() throws IOException {
+        assertThat(anonymous.get("/version").status()).isEqualTo(200);
+        assertThat(anonymous.get("/health").status()).isEqualTo(200);
+        var member = anonymous.call(Methods.MEMBER_LIST).getMembers(0);
+        assertThat(member.getClientURLsList()).containsExactly("https://127.0.0.1:" + port);
+        assertThat(member.getPeerURLsList()).isEmpty();
+        assertThat(anonymous
+                        .with("token", OPERATOR_TOKEN)
+                        .call(Methods.MEMBER_LIST)
+                        .getMembers(0)
+                        .getPeerURLsList())
+                .containsExactly("tcp://" + node.raft);
+    }
+
+    @Test
+    void aClientCertificateNamesAUserWithThatUsersPermissions() throws IOException {
+        try (EtcdClient app = EtcdClient.connect(port, AUTHORITY, AUTHORITY.issueToClient("app"));
+                EtcdClient unknown = EtcdClient.connect(port, AUTHORITY, AUTHORITY.issueToClient("unknown"))) {
+            assertThat(app.call(Methods.STATUS).getLeader()).isPositive();
+            assertThat(app.post("/v3/maintenance/status", "").status()).isEqualTo(200);
+            assertThat(unknown.failure(Methods.STATUS, Methods.STATUS.request()))
+                    .isEqualTo(Errors.PERMISSION_DENIED);
+            assertThat(app.failure(Methods.DEFRAGMENT, Methods.DEFRAGMENT.request()))
+                    .isEqualTo(Errors.PERMISSION_DENIED);
+            long self = app.call(Methods.STATUS).getHeader().getMemberId();
+            assertThat(app.failure(
+                            Methods.MOVE_LEADER,
+                            MoveLeaderRequest.newBuilder().setTargetID(self).build()))
+                    .isEqualTo(Errors.PERMISSION_DENIED);
+            assertAudited(
+                    "\"who\":\"app\",\"from\":\"127.0.0.1\",\"what\":\"GRPC /etcdserverpb.Maintenance/MoveLeader\",\"on\":\"n1\",\"status\":403");
+        }
+    }
+
+    @Test
+    void plaintextIsRejectedWithTheReason() throws IOException {
+        try (EtcdClient plain = EtcdClient.connect(port)) {
+            // The server closes such a connection when it is idle, which may overtake the request on a busy machine.
+            await().pollDelay(Duration.ZERO)
+                    .atMost(EtcdClient.WAIT_MAX)
+                    .until(() -> plain.with("token", OPERATOR_TOKEN)
+                            .failure(Methods.STATUS, Methods.STATUS.request())
+                            .message()
+                            .contains("requires TLS"));
+        }
+    }
+
+    @Test
+    @Tag("slow")
+    void aRenewedCertificateIsUsedWithoutARestart() throws IOException {
+        TestAuthority.Issued renewed = AUTHORITY.issue("n1", "127.0.0.1");
+        renewed.write(directory, "n1");
+        await().atMost(EtcdClient.WAIT_MAX).untilAsserted(() -> {
+            try (SSLSocket socket = (SSLSocket)
+                    AUTHORITY.client(null).getSocketFactory().createSocket(InetAddress.getLoopbackAddress(), port)) {
+                assertThat(socket.getSession().getPeerCertificates()[0]).isEqualTo(renewed.certificate());
+            }
+        });
+    }
+}

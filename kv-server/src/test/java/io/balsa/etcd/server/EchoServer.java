@@ -1,0 +1,192 @@
+package io.balsa.etcd.server;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import com.google.protobuf.ByteString;
+import io.balsa.audit.AuditLog;
+import io.balsa.etcd.EtcdClient;
+import io.balsa.etcd.proto.CompactionResponse;
+import io.balsa.etcd.proto.KeyValue;
+import io.balsa.etcd.proto.LeaseKeepAliveRequest;
+import io.balsa.etcd.proto.LeaseKeepAliveResponse;
+import io.balsa.etcd.proto.PutResponse;
+import io.balsa.etcd.proto.RangeResponse;
+import io.balsa.etcd.proto.WatchRequest;
+import io.balsa.etcd.proto.WatchResponse;
+import io.balsa.etcd.rpc.Call;
+import io.balsa.etcd.rpc.Errors;
+import io.balsa.etcd.rpc.Handlers;
+import io.balsa.etcd.rpc.Methods;
+import io.balsa.etcd.rpc.RequestStream;
+import io.balsa.etcd.rpc.RpcException;
+import io.balsa.etcd.rpc.Service;
+import io.balsa.etcd.rpc.StatusCode;
+import io.balsa.http.ClientLimits;
+import io.balsa.http.HttpConfig;
+import io.balsa.http.HttpServer;
+import io.balsa.metrics.Metrics;
+import io.balsa.process.Ports;
+import io.vertx.core.Vertx;
+import io.vertx.core.net.HostAndPort;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
+
+/** An {@link EtcdServer} without a store, whose handlers do what their request asks for. */
+final class EchoServer implements Service, AutoCloseable {
+    static final long REQUEST_BYTES = 4 << 20;
+    static final long RESPONSE_BYTES = 16 << 20;
+    /** A watch for this key receives large responses for as long as it is writable. */
+    static final ByteString FLOOD = ByteString.copyFromUtf8("flood");
+
+    private static final String FLOOD_TEXT = "x".repeat(100_000);
+
+    final int port = Ports.free();
+    final AtomicInteger openWatches = new AtomicInteger();
+    final AtomicLong floodResponses = new AtomicLong();
+    final AtomicBoolean hasLeader = new AtomicBoolean(true);
+    /** Completes the calls of Compact, which wait as if for the node. */
+    final BlockingQueue<Runnable> waiting = new LinkedBlockingQueue<>();
+
+    final EtcdServer server;
+    private final Metrics metrics = new Metrics();
+    private final AuditLog audit;
+
+    EchoServer(Vertx vertx, Path directory, ClientLimits perClient, long arrivalMillisMax) throws IOException {
+        HttpConfig config = new HttpConfig(
+                "127.0.0.1",
+                0,
+                1_000,
+                1_000,
+                REQUEST_BYTES,
+                RESPONSE_BYTES,
+                arrivalMillisMax,
+                arrivalMillisMax,
+                600_000,
+                perClient);
+        audit = new AuditLog(directory.resolve("audit.log"), "n1");
+        HttpServer http = new HttpServer(config, metrics, routes -> {});
+        server = new EtcdServer(
+                new ServerEnvironment(http, null, audit, metrics, credential -> null, hasLeader::get), this);
+        server.start(vertx, HostAndPort.create("127.0.0.1", port), 2).await();
+    }
+
+    @Override
+    public void register(Handlers handlers) {
+        handlers.unary(Methods.PUT, (request, call) -> {
+            if (request.getKey().isEmpty()) {
+                throw new RpcException(Errors.EMPTY_KEY);
+            }
+            if (request.getLease() < 0) {
+                throw new IllegalStateException("a planted bug");
+            }
+            KeyValue.Builder echo = KeyValue.newBuilder()
+                    .setKey(request.getKey())
+                    .setValue(request.getValue())
+                    .setLease(request.getLease());
+            call.reply(PutResponse.newBuilder().setPrevKv(echo).build());
+        });
+        handlers.unary(
+                Methods.RANGE,
+                (request, call) -> call.reply(RangeResponse.newBuilder()
+                        .setCount(call.timeoutMillis())
+                        .addKvs(KeyValue.newBuilder().setValue(ByteString.copyFrom(new byte[(int) request.getLimit()])))
+                        .build()));
+        handlers.unary(Methods.COMPACT, (request, call) -> {
+            Consumer<CompactionResponse> reply = call.then(call::reply);
+            waiting.add(() -> reply.accept(CompactionResponse.getDefaultInstance()));
+        });
+        handlers.stream(Methods.WATCH, this::watch);
+        handlers.stream(Methods.LEASE_KEEP_ALIVE, EchoServer::keepAlive);
+    }
+
+    private static RequestStream<LeaseKeepAliveRequest> keepAlive(Call<LeaseKeepAliveResponse> call) {
+        return new RequestStream<>() {
+            @Override
+            public void onRequest(LeaseKeepAliveRequest request) {
+                call.pause();
+                call.<Long>then(id -> {
+                            call.send(LeaseKeepAliveResponse.newBuilder()
+                                    .setID(id)
+                                    .build());
+                            call.resume();
+                        })
+                        .accept(request.getID());
+            }
+
+            @Override
+            public void onHalfClose() {
+                call.finish();
+            }
+        };
+    }
+
+    private RequestStream<WatchRequest> watch(Call<WatchResponse> call) {
+        openWatches.incrementAndGet();
+        call.onClose(openWatches::decrementAndGet);
+        AtomicLong sequence = new AtomicLong();
+        Runnable flood = () -> {
+            while (call.isWritable()) {
+                floodResponses.incrementAndGet();
+                call.send(WatchResponse.newBuilder()
+                        .setWatchId(sequence.incrementAndGet())
+                        .setCancelReason(FLOOD_TEXT)
+                        .build());
+            }
+        };
+        return request -> {
+            if (request.hasCancelRequest()) {
+                throw new RpcException(StatusCode.OUT_OF_RANGE.error("100% grün"));
+            }
+            call.send(WatchResponse.newBuilder().setCreated(true).build());
+            if (request.getCreateRequest().getKey().equals(FLOOD)) {
+                call.onWritable(flood);
+                flood.run();
+            }
+        };
+    }
+
+    double metric(String name) {
+        return metrics.scrape(null)
+                .text()
+                .lines()
+                .filter(line -> line.startsWith(name + " "))
+                .mapToDouble(line -> Double.parseDouble(line.substring(name.length() + 1)))
+                .sum();
+    }
+
+    static void eventually(org.awaitility.core.ThrowingRunnable assertion) {
+        await().pollDelay(Duration.ZERO)
+                .pollInterval(Duration.ofMillis(10))
+                .atMost(EtcdClient.WAIT_MAX)
+                .untilAsserted(assertion);
+    }
+
+    /** Waits until every budget has been returned. */
+    void awaitIdle() {
+        for (String gauge : List.of(
+                "balsa_etcd_calls",
+                "balsa_http_in_flight_requests",
+                "balsa_http_in_flight_bytes",
+                "balsa_http_unsent_bytes")) {
+            assertThat(metrics.scrape(null).text()).contains("\n" + gauge + " ");
+            eventually(() -> assertThat(metric(gauge)).as(gauge).isZero());
+        }
+        assertThat(openWatches).hasValue(0);
+    }
+
+    @Override
+    public void close() {
+        server.stop().await();
+        audit.close();
+        metrics.close();
+    }
+}

@@ -1,0 +1,477 @@
+package io.balsa.etcd.server;
+
+import static io.balsa.etcd.server.EchoServer.eventually;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.protobuf.ByteString;
+import io.balsa.etcd.EtcdClient;
+import io.balsa.etcd.proto.CompactionRequest;
+import io.balsa.etcd.proto.LeaseKeepAliveRequest;
+import io.balsa.etcd.proto.PutRequest;
+import io.balsa.etcd.proto.PutResponse;
+import io.balsa.etcd.proto.RangeRequest;
+import io.balsa.etcd.proto.WatchCancelRequest;
+import io.balsa.etcd.proto.WatchCreateRequest;
+import io.balsa.etcd.proto.WatchRequest;
+import io.balsa.etcd.rpc.Errors;
+import io.balsa.etcd.rpc.Method;
+import io.balsa.etcd.rpc.Methods;
+import io.balsa.etcd.rpc.RpcError;
+import io.balsa.etcd.rpc.StatusCode;
+import io.balsa.http.ClientLimits;
+import io.vertx.core.Future;
+import io.vertx.core.MultiMap;
+import io.vertx.core.Vertx;
+import io.vertx.core.buffer.Buffer;
+import io.vertx.core.http.HttpClientAgent;
+import io.vertx.core.http.HttpClientOptions;
+import io.vertx.core.http.HttpClientRequest;
+import io.vertx.core.http.HttpMethod;
+import io.vertx.core.http.HttpVersion;
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.io.InputStreamReader;
+import java.net.HttpURLConnection;
+import java.net.InetAddress;
+import java.net.Socket;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Random;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** The protocols and limits of the etcd port, with handlers that only echo. After every test, all budgets must be free again. */
+final class EtcdServerTest {
+    private static final long NEVER_MILLIS = 600_000;
+    private static final ByteString KEY = ByteString.copyFromUtf8("k");
+    private static final PutRequest PUT = PutRequest.newBuilder().setKey(KEY).build();
+    private static final WatchRequest FLOOD = WatchRequest.newBuilder()
+            .setCreateRequest(WatchCreateRequest.newBuilder().setKey(EchoServer.FLOOD))
+            .build();
+
+    private static Path directory;
+    private static Vertx vertx;
+    private static EchoServer echo;
+    private static EtcdClient client;
+    /** Sends what a gRPC library would not. */
+    private static HttpClientAgent raw;
+
+    @BeforeAll
+    static void start(@TempDir Path temporary) throws IOException {
+        directory = temporary;
+        vertx = Vertx.vertx(new io.vertx.core.VertxOptions().setEventLoopPoolSize(2));
+        echo = new EchoServer(vertx, directory, ClientLimits.DEFAULT, NEVER_MILLIS);
+        client = EtcdClient.connect(echo.port);
+        raw = vertx.createHttpClient(
+                new HttpClientOptions().setProtocolVersion(HttpVersion.HTTP_2).setHttp2ClearTextUpgrade(false));
+    }
+
+    @AfterEach
+    void nothingLeaks() {
+        echo.awaitIdle();
+    }
+
+    @AfterAll
+    static void stop() {
+        client.close();
+        echo.close();
+        vertx.close().await();
+    }
+
+    private static HttpClientRequest rawRequest(int port, Method<?, ?> method) {
+        return raw.request(HttpMethod.POST, port, "127.0.0.1", "/" + method.name())
+                .await()
+                .putHeader("content-type", "application/grpc")
+                .setChunked(true)
+                .exceptionHandler(reset -> {});
+    }
+
+    /** Returns the status of a call that fails before its first response. */
+    private static String rawStatus(HttpClientRequest request) {
+        MultiMap headers = request.response().await().headers();
+        return headers.get("grpc-status") + " " + headers.get("grpc-message");
+    }
+
+    private static Socket socket(int port) throws IOException {
+        Socket socket = new Socket(InetAddress.getLoopbackAddress(), port);
+        socket.setSoTimeout((int) EtcdClient.WAIT_MAX.toMillis());
+        return socket;
+    }
+
+    @Test
+    void messagesOfEverySizeRoundTrip() {
+        Random random = new Random(1);
+        for (int size : new int[] {0, 1, 16_384, 32_760, 32_768, 262_144, 700_001, GrpcWire.MESSAGE_BYTES_MAX - 7}) {
+            byte[] value = new byte[size];
+            random.nextBytes(value);
+            PutRequest request =
+                    PUT.toBuilder().setValue(ByteString.copyFrom(value)).build();
+            assertThat(client.call(Methods.PUT, request).getPrevKv().getValue().equals(request.getValue()))
+                    .as("%d bytes", size)
+                    .isTrue();
+        }
+    }
+
+    @Test
+    void concurrentCallsOnOneConnectionGetTheirOwnResponses() throws InterruptedException {
+        List<EtcdClient.Exchange<PutRequest, PutResponse>> calls = new ArrayList<>();
+        for (int i = 0; i < 300; i++) {
+            calls.add(client.open(Methods.PUT));
+            calls.get(i).send(PUT.toBuilder().setLease(i).build());
+        }
+        calls.forEach(EtcdClient.Exchange::halfClose);
+        for (int i = 0; i < calls.size(); i++) {
+            assertThat(calls.get(i).next().getPrevKv().getLease()).isEqualTo(i);
+        }
+        assertThat(
+                        echo.metric(
+                                "balsa_http_requests_seconds_count{method=\"GRPC\",route=\"/etcdserverpb.KV/Put\",status=\"200\"}"))
+                .isGreaterThanOrEqualTo(300);
+    }
+
+    @Test
+    void errorsKeepTheirCodeAndText() throws InterruptedException {
+        assertThat(client.failure(Methods.PUT, PutRequest.getDefaultInstance())).isEqualTo(Errors.EMPTY_KEY);
+        RpcError bug = client.failure(Methods.PUT, PUT.toBuilder().setLease(-1).build());
+        assertThat(bug.code()).isEqualTo(StatusCode.INTERNAL);
+        assertThat(bug.message()).contains("server's log").doesNotContain("planted");
+
+        var watch = client.open(Methods.WATCH);
+        watch.send(WatchRequest.getDefaultInstance());
+        assertThat(watch.next().getCreated()).isTrue();
+        watch.send(WatchRequest.newBuilder()
+                .setCancelRequest(WatchCancelRequest.getDefaultInstance())
+                .build());
+        assertThat(watch.awaitEnd()).isEqualTo(StatusCode.OUT_OF_RANGE.error("100% grün"));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "etcdserverpb.Maintenance/Snapshot, maintenance/snapshot, balsa backup",
+        "etcdserverpb.Cluster/MemberAdd, cluster/member/add, balsa member add",
+        "etcdserverpb.Auth/UserAdd, auth/user/add, balsa user",
+        "etcdserverpb.KV/RangeStream, kv/rangestream, does not implement"
+    })
+    void otherMethodsAreUnimplementedAndNameTheAlternative(String name, String path, String advice) throws IOException {
+        var method = new Method<>(name, List.of(), Method.Kind.UNARY, Method.Effect.READ, PUT, PUT);
+        RpcError error = client.failure(method, PUT);
+        assertThat(error.code()).isEqualTo(StatusCode.UNIMPLEMENTED);
+        assertThat(error.message()).contains(advice);
+        EtcdClient.Reply reply = client.post("/v3/" + path, "{}");
+        assertThat(reply.status()).isEqualTo(501);
+        assertThat(reply.body()).contains("\"code\":12", advice);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "'', 13, no request message",
+        "000000, 13, ends inside a message",
+        "00000000030a01, 13, ends inside a message",
+        "00000000020a05, 13, malformed request",
+        "00000000030a016b00000000030a016b, 13, only one message",
+        "01000000030a016b, 12, compressed",
+        "07000000030a016b, 13, compression flag",
+        "0000200001, 8, larger than max (2097153 vs. 2097152)",
+        "00ffffffff, 8, larger than max (4294967295 vs."
+    })
+    void badFramesFailOnlyTheirOwnCall(String hex, int code, String reason) {
+        HttpClientRequest request = rawRequest(echo.port, Methods.PUT);
+        Buffer ping = Buffer.buffer("12345678");
+        // On the client's event loop: from another thread, Vert.x may register for the acknowledgement after it has
+        // arrived.
+        Future<Buffer> pong =
+                request.response().compose(response -> request.connection().ping(ping));
+        request.end(Buffer.buffer(HexFormat.of().parseHex(hex)));
+        assertThat(rawStatus(request)).startsWith(code + " ").contains(reason);
+        assertThat(pong.await()).isEqualTo(ping);
+    }
+
+    @Test
+    void anOversizedMessageIsRejectedWhileItIsStillBeingSent() throws IOException {
+        PutRequest large = PUT.toBuilder()
+                .setValue(ByteString.copyFrom(new byte[10 << 20]))
+                .build();
+        assertThat(client.failure(Methods.PUT, large).code()).isEqualTo(StatusCode.RESOURCE_EXHAUSTED);
+        assertThat(client.call(Methods.PUT, PUT).hasPrevKv()).isTrue();
+        assertThat(client.post("/v3/kv/put", "{\"value\":\"" + "A".repeat(JsonWire.MESSAGE_BYTES_MAX) + "\"}")
+                        .body())
+                .contains(Errors.REQUEST_TOO_LARGE.message());
+    }
+
+    @Test
+    void aStreamDeliversItsRequestsInOrderAcrossPauses() throws InterruptedException {
+        var stream = client.open(Methods.LEASE_KEEP_ALIVE);
+        IntStream.range(0, 500)
+                .forEach(id ->
+                        stream.send(LeaseKeepAliveRequest.newBuilder().setID(id).build()));
+        stream.halfClose();
+        for (int id = 0; id < 500; id++) {
+            assertThat(stream.next().getID()).isEqualTo(id);
+        }
+        assertThat(stream.awaitEnd()).isNull();
+    }
+
+    @Test
+    void messagesMayBeSplitAtAnyByte() {
+        HttpClientRequest request = rawRequest(echo.port, Methods.LEASE_KEEP_ALIVE);
+        byte[] frames = HexFormat.of().parseHex("00000000020801" + "00000000020802");
+        Future<Buffer> body = request.response().compose(response -> response.body());
+        for (byte next : frames) {
+            request.write(Buffer.buffer(new byte[] {next})).await();
+        }
+        request.end();
+        assertThat(HexFormat.of().formatHex(body.await().getBytes())).isEqualTo("00000000021001" + "00000000021002");
+    }
+
+    @Test
+    void deadlinesReachTheHandlerAndEndStreams() {
+        assertThat(client.call(Methods.RANGE).getCount()).as("capped").isBetween(7_000L, 7_100L);
+        HttpClientRequest watch = rawRequest(echo.port, Methods.WATCH).putHeader("grpc-timeout", "50000u");
+        watch.writeHead();
+        assertThat(rawStatus(watch)).isEqualTo("4 context deadline exceeded");
+        HttpClientRequest malformed = rawRequest(echo.port, Methods.WATCH).putHeader("grpc-timeout", "-5S");
+        malformed.writeHead();
+        assertThat(rawStatus(malformed)).startsWith("13 ").contains("grpc-timeout");
+    }
+
+    @Test
+    void aCancelledCallStaysInFlightUntilItsWorkEndsAndIsAudited() throws InterruptedException {
+        Runnable complete;
+        try (var call = client.open(Methods.COMPACT)) {
+            call.send(CompactionRequest.getDefaultInstance());
+            call.halfClose();
+            complete = echo.waiting.take();
+        }
+        eventually(() -> assertThat(directory.resolve("audit.log"))
+                .content()
+                .contains("\"what\":\"GRPC /etcdserverpb.KV/Compact\",\"on\":null,\"status\":499"));
+        assertThat(echo.metric("balsa_http_in_flight_requests")).isEqualTo(1);
+        complete.run();
+    }
+
+    @Test
+    void aStalledStreamIsBoundedBlocksNoOtherCallAndLosesNothing() throws InterruptedException {
+        try (var watch = client.open(Methods.WATCH)) {
+            long before = echo.floodResponses.get();
+            watch.send(FLOOD);
+            eventually(() -> assertThat(echo.floodResponses.get() - before).isGreaterThan(11));
+            for (int i = 0; i < 50; i++) {
+                assertThat(client.call(Methods.PUT, PUT).hasPrevKv()).isTrue();
+            }
+            assertThat(echo.floodResponses.get() - before)
+                    .as("the client's window and the high water mark")
+                    .isLessThan(20);
+            assertThat(watch.next().getCreated()).isTrue();
+            for (int sequence = 1; sequence <= 60; sequence++) {
+                assertThat(watch.next().getWatchId()).isEqualTo(sequence);
+            }
+        }
+    }
+
+    @Test
+    @Tag("slow")
+    void stalledReadersLoseTheirResponsesWhenMemoryIsScarce() {
+        RangeRequest large = RangeRequest.newBuilder()
+                .setLimit(EchoServer.RESPONSE_BYTES * 11 / 16)
+                .build();
+        HttpClientRequest stalled = rawRequest(echo.port, Methods.RANGE);
+        stalled.response()
+                .onSuccess(response -> response.exceptionHandler(reset -> {}).pause());
+        stalled.end(Buffer.buffer()
+                .appendByte((byte) 0)
+                .appendInt(large.getSerializedSize())
+                .appendBytes(large.toByteArray()));
+        stalled.response().await();
+        echo.awaitIdle();
+        assertThat(client.failure(
+                        Methods.RANGE,
+                        large.toBuilder().setLimit(EchoServer.RESPONSE_BYTES).build()))
+                .isEqualTo(Errors.TOO_MANY_REQUESTS);
+        assertThat(client.call(
+                                Methods.RANGE,
+                                large.toBuilder().setLimit(4 << 20).build())
+                        .getKvs(0)
+                        .getValue()
+                        .size())
+                .isEqualTo(4 << 20);
+    }
+
+    @Test
+    void incompleteUploadsShareTheRequestBudget() {
+        List<HttpClientRequest> uploads = new ArrayList<>();
+        for (int i = 1; i <= 2; i++) {
+            HttpClientRequest upload = rawRequest(echo.port, Methods.PUT);
+            upload.write(Buffer.buffer().appendByte((byte) 0).appendInt(2 << 20).appendBytes(new byte[(2 << 20) - 5]));
+            uploads.add(upload);
+        }
+        eventually(() ->
+                assertThat(echo.metric("balsa_http_in_flight_bytes")).isEqualTo((double) EchoServer.REQUEST_BYTES));
+        PutRequest large =
+                PUT.toBuilder().setValue(ByteString.copyFrom(new byte[1 << 20])).build();
+        assertThat(client.failure(Methods.PUT, large)).isEqualTo(Errors.TOO_MANY_REQUESTS);
+        assertThat(client.call(Methods.PUT, PUT).hasPrevKv())
+                .as("small requests have a reserve")
+                .isTrue();
+        uploads.forEach(HttpClientRequest::cancel);
+    }
+
+    @Test
+    @Tag("slow")
+    void callsThatRequireALeaderFailWithoutOne() throws InterruptedException {
+        EtcdClient strict = client.with("hasleader", "true");
+        try (var required = strict.open(Methods.WATCH);
+                var tolerant = client.open(Methods.WATCH)) {
+            required.send(WatchRequest.getDefaultInstance());
+            required.next();
+            echo.hasLeader.set(false);
+            assertThat(strict.failure(Methods.PUT, PUT)).isEqualTo(Errors.NO_LEADER);
+            assertThat(required.awaitEnd()).isEqualTo(Errors.NO_LEADER);
+            tolerant.send(WatchRequest.getDefaultInstance());
+            assertThat(tolerant.next().getCreated()).isTrue();
+        } finally {
+            echo.hasLeader.set(true);
+        }
+    }
+
+    @Test
+    void theGatewayUsesProtobufsJsonMapping() throws IOException {
+        EtcdClient.Reply expected =
+                new EtcdClient.Reply(200, "{\"prev_kv\":{\"key\":\"aw==\",\"lease\":\"9007199254740993\"}}");
+        assertThat(client.post("/v3/kv/put", "{\"key\":\"aw==\",\"lease\":9007199254740993,\"unknown\":[\"}\\\"\"]}"))
+                .isEqualTo(expected);
+        assertThat(client.post(
+                        "/v3beta/kv/put", "\r\n{\"key\":\"aw==\",\"lease\":\"9007199254740993\",\"prevKv\":true}\r\n"))
+                .isEqualTo(expected);
+        assertThat(client.post("/v3/kv/put", ""))
+                .isEqualTo(
+                        new EtcdClient.Reply(
+                                400,
+                                "{\"code\":3,\"message\":\"etcdserver: key is not provided\",\"error\":\"etcdserver: key is not provided\"}"));
+        assertThat(client.post("/v3/kv/range", "{\"limit\":600000}").body()).contains("A".repeat(800_000));
+        assertThat(client.get("/v3/kv/put").status()).isEqualTo(501);
+        assertThat(client.get("/v1/kv/a").status()).isEqualTo(404);
+    }
+
+    @Test
+    void theGatewayRejectsMalformedJson() throws IOException {
+        for (String json : List.of(
+                "x",
+                "[]",
+                "{",
+                "{\"key\":\"*\"}",
+                "{\"lease\":\"x\"}",
+                "{\"lease\":1e999999999}",
+                "{\"key\":{}}",
+                "{}{}",
+                "{]",
+                "\ufeff{}",
+                "{\"a\":" + "[".repeat(100_000))) {
+            EtcdClient.Reply reply = client.post("/v3/kv/put", json);
+            assertThat(reply.status()).as(reply.body()).isEqualTo(400);
+            assertThat(reply.body()).contains("invalid JSON request").hasSizeLessThan(1_000);
+        }
+    }
+
+    @Test
+    void gatewayStreamsAreLinesAndSurviveTheEndOfTheirRequest() throws IOException {
+        assertThat(client.post("/v3/lease/keepalive", "{\"ID\":1} {\"ID\":\"2\"}")
+                        .body())
+                .isEqualTo("{\"result\":{\"ID\":\"1\"}}\n{\"result\":{\"ID\":\"2\"}}\n");
+        assertThat(client.post("/v3/watch", "{}{\"cancel_request\":{}}").body().lines())
+                .containsExactly(
+                        "{\"result\":{\"created\":true}}",
+                        "{\"error\":{\"code\":11,\"message\":\"100% grün\",\"grpc_code\":11,\"http_code\":400}}");
+
+        HttpURLConnection watch = client.send("/v3/watch", "{\"create_request\":{\"key\":\"Zmxvb2Q=\"}}");
+        BufferedReader lines =
+                new BufferedReader(new InputStreamReader(watch.getInputStream(), StandardCharsets.UTF_8));
+        assertThat(lines.readLine()).isEqualTo("{\"result\":{\"created\":true}}");
+        for (int sequence = 1; sequence <= 10; sequence++) {
+            assertThat(lines.readLine()).startsWith("{\"result\":{\"watch_id\":\"" + sequence + "\"");
+        }
+        watch.disconnect();
+    }
+
+    @Test
+    void webPagesOfOtherSitesCannotPost() throws IOException {
+        try (Socket socket = socket(echo.port)) {
+            socket.getOutputStream()
+                    .write(("POST /v3/kv/put HTTP/1.1\r\nHost: a\r\nOrigin: http://other.test\r\nConnection: close\r\n"
+                                    + "Content-Type: text/plain\r\nContent-Length: 14\r\n\r\n{\"key\":\"aw==\"}")
+                            .getBytes(StandardCharsets.UTF_8));
+            assertThat(new String(socket.getInputStream().readNBytes(12), StandardCharsets.UTF_8))
+                    .isEqualTo("HTTP/1.1 403");
+        }
+    }
+
+    @Test
+    @Tag("slow")
+    void silentConnectionsAndIncompleteRequestsTimeOut() throws IOException {
+        try (EchoServer impatient = new EchoServer(vertx, directory, ClientLimits.DEFAULT, 1_000);
+                Socket silent = socket(impatient.port);
+                Socket partial = socket(impatient.port)) {
+            partial.getOutputStream()
+                    .write("POST /v3/kv/put HTTP/1.1\r\nHost: a\r\nContent-Length: 9\r\n\r\n{"
+                            .getBytes(StandardCharsets.UTF_8));
+            assertThat(silent.getInputStream().read()).isEqualTo(-1);
+            // On a busy machine, the timeout for the headers may expire first, and then there is no response.
+            assertThat(new String(partial.getInputStream().readAllBytes(), StandardCharsets.UTF_8))
+                    .matches("(?s)(HTTP/1.1 504 .*)?");
+            eventually(
+                    () -> assertThat(impatient.metric("balsa_http_connections")).isZero());
+            impatient.awaitIdle();
+        }
+    }
+
+    @Test
+    @Tag("slow")
+    void perClientLimitsRejectCallsAndConnectionsButOnlySlowDownStreams() throws Exception {
+        try (EchoServer limited = new EchoServer(vertx, directory, new ClientLimits(1, 0, 1 << 20), NEVER_MILLIS);
+                EtcdClient only = EtcdClient.connect(limited.port)) {
+            only.call(Methods.RANGE, RangeRequest.newBuilder().setLimit(3 << 19).build());
+            try (var watch = only.open(Methods.WATCH)) {
+                watch.send(WatchRequest.getDefaultInstance());
+                assertThat(watch.next().getCreated()).isTrue();
+            }
+            try (Socket second = socket(limited.port)) {
+                assertThat(second.getInputStream().read()).isEqualTo(-1);
+            }
+        }
+        try (EchoServer limited = new EchoServer(vertx, directory, new ClientLimits(1, 0, 100), NEVER_MILLIS);
+                EtcdClient only = EtcdClient.connect(limited.port)) {
+            only.call(Methods.RANGE, RangeRequest.newBuilder().setLimit(1 << 20).build());
+            assertThat(only.failure(Methods.PUT, PUT)).isEqualTo(Errors.TOO_MANY_REQUESTS);
+            limited.awaitIdle();
+        }
+    }
+
+    @Test
+    void aShutdownEndsStreamsAndCompletesOtherCalls() throws Exception {
+        try (EchoServer stopping = new EchoServer(vertx, directory, ClientLimits.DEFAULT, NEVER_MILLIS);
+                EtcdClient other = EtcdClient.connect(stopping.port);
+                var watch = other.open(Methods.WATCH);
+                var write = other.open(Methods.COMPACT)) {
+            watch.send(WatchRequest.getDefaultInstance());
+            watch.next();
+            write.send(CompactionRequest.getDefaultInstance());
+            write.halfClose();
+            Runnable complete = stopping.waiting.take();
+            Future<Void> stopped = stopping.server.stop();
+            assertThat(watch.awaitEnd()).isEqualTo(Errors.STOPPED);
+            complete.run();
+            assertThat(write.awaitEnd()).isNull();
+            stopped.await();
+            stopping.awaitIdle();
+        }
+    }
+}
