@@ -64,6 +64,8 @@ final class HistoryClients {
     void start() {
         later(this::operate);
         later(this::read);
+        // The model cannot predict a past read within a transaction once the limits discard history.
+        new SimulatedEtcdClient(world, random.split(), roomy).start();
     }
 
     @Nullable

@@ -42,7 +42,10 @@ class SimulationTest {
                         "history Compact",
                         "history COMPACTED",
                         "list and changes equal a later list",
-                        "change told from history");
+                        "change told from history",
+                        "etcd Txn Transacted",
+                        "etcd GrantEtcd Granted",
+                        "etcd End Ended");
     }
 
     @Test

@@ -16,6 +16,7 @@ import io.balsa.kv.Query;
 import io.balsa.kv.QueryResult;
 import io.balsa.kv.QueryResult.NoHistory.Reason;
 import io.balsa.kv.RandomCommands;
+import io.balsa.kv.RandomEtcdCommands;
 import io.balsa.kv.codec.CommandCodec;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -43,14 +44,31 @@ class HistoryModelTest {
     void historyAgreesWithFullCopies() {
         long seed = RandomCommands.seed("HistoryModelTest");
         for (int round = 0; round < ROUNDS; round++) {
-            new Round(new Random(seed + round), round % 2 == 0).run();
+            new Round(new Random(seed + round), round % 2 == 0, false).run();
         }
         assertThat(seen).contains((Object[]) Reason.values()).contains("sliced", "expiry", "lock", "within a revision");
+    }
+
+    @Test
+    void etcdTransactionsAndLeasesAgreeWithTheModel() {
+        long seed = RandomCommands.seed("HistoryModelTest.etcd");
+        for (int round = 0; round < ROUNDS / 2; round++) {
+            new Round(new Random(seed + round), round % 2 == 0, true).run();
+        }
+        assertThat(seen)
+                .contains(
+                        "read ahead",
+                        Outcome.Transacted.class,
+                        Outcome.Compacted.class,
+                        Outcome.FutureRevision.class,
+                        Outcome.LeaseExists.class,
+                        Outcome.LeaseNotFound.class);
     }
 
     private final class Round {
         private final Random random;
         private final RandomCommands commands;
+        private final @Nullable RandomEtcdCommands etcdCommands;
 
         /** Whether the limits are out of reach, so that the model predicts the oldest revision exactly. */
         private final boolean roomy;
@@ -67,9 +85,10 @@ class HistoryModelTest {
         private final ChangeReader ringReader = new ChangeReader(ring);
         private final List<Change> reported = new ArrayList<>();
 
-        Round(Random random, boolean roomy) {
+        Round(Random random, boolean roomy, boolean withEtcd) {
             this.random = random;
             this.commands = new RandomCommands(random);
+            this.etcdCommands = withEtcd ? new RandomEtcdCommands(random, "n", true) : null;
             this.roomy = roomy;
             long entryBytesMax = roomy ? History.ENTRY_BYTES_MAX : random.nextBoolean() ? 4_000 : 60_000;
             machine = new KvStateMachine(state, ring, ATTEMPTS_MAX, Long.MAX_VALUE, LeaseLimits.DEFAULT, entryBytesMax);
@@ -112,6 +131,9 @@ class HistoryModelTest {
         }
 
         private Command nextCommand() {
+            if (etcdCommands != null && random.nextInt(3) > 0) {
+                return etcdCommands.next(model.revision());
+            }
             int kind = random.nextInt(200);
             if (kind < (machine.history().enabled() ? 2 : 20)) {
                 return roomy
@@ -142,6 +164,7 @@ class HistoryModelTest {
             ByteBuffer bytes = CommandCodec.encode(command);
             long index = machine.lastApplied() + 1;
             long bytesBefore = machine.history().bytes();
+            model.history.oldestWithinLimits = roomy ? 0 : machine.history().oldestRevision();
             while (!machine.prepare(bytes, 1)) {
                 seen.add("read ahead");
             }
@@ -150,6 +173,10 @@ class HistoryModelTest {
                 machine.continueApply(1);
             }
             assertThat(Reference.predictable(outcome)).as("%s", command).isEqualTo(model.apply(command));
+            seen.add(outcome.getClass());
+            if (etcdCommands != null) {
+                etcdCommands.observe(outcome);
+            }
             assertThat(steady.apply(index, bytes)).isEqualTo(outcome);
             assertThat(machine.stateHash()).as("after %s", command).isEqualTo(steady.stateHash());
             if (copies.size() == model.revision()) {

@@ -63,8 +63,8 @@ final class ModelAccess {
         return named == null ? tokens.get(credential) : named;
     }
 
-    void owns(long lease, String user) {
-        owners.put(lease, user);
+    void owns(long lease, @Nullable String user) {
+        owners.compute(lease, (id, earlier) -> user);
     }
 
     private List<Role> rolesOf(String user) {
@@ -112,7 +112,7 @@ final class ModelAccess {
         boolean writesOrLocks = rolesOf(user).stream()
                 .flatMap(role -> role.grants().stream())
                 .anyMatch(grant -> (grant.rights() & (Role.Right.WRITE.bit | Role.Right.LOCK.bit)) != 0);
-        boolean usesLease = inner instanceof LeaseCommand.Grant;
+        boolean usesLease = inner instanceof LeaseCommand.Grant || inner instanceof LeaseCommand.GrantEtcd;
         List<Need> needs = new ArrayList<>();
         for (long lease : leases) {
             if (existing.has(lease) && (inner instanceof LeaseCommand || !owners.containsKey(lease))) {
@@ -193,8 +193,16 @@ final class ModelAccess {
     }
 
     private static void gather(TxnOperation operation, List<Need> needs, List<Long> leases) {
-        KeyRange key = KeyRange.of(((TxnOperation.OfKey) operation).key());
-        if (operation instanceof TxnOperation.Get || operation instanceof TxnOperation.Increment) {
+        if (operation instanceof TxnOperation.Nested nested) {
+            gather(nested.txn(), needs, leases);
+            return;
+        }
+        KeyRange key = operation instanceof TxnOperation.GetRange get
+                ? get.read().range()
+                : operation instanceof TxnOperation.DeleteRange delete
+                        ? delete.range()
+                        : KeyRange.of(((TxnOperation.OfKey) operation).key());
+        if (!operation.writes() || operation.returnsValues() || operation instanceof TxnOperation.Increment) {
             needs.add(need(key, Role.Right.READ));
         }
         if (operation.writes()) {
@@ -202,6 +210,8 @@ final class ModelAccess {
         }
         if (operation instanceof TxnOperation.Put put) {
             leases.add(put.lease());
+        } else if (operation instanceof TxnOperation.Update update && update.lease() != null) {
+            leases.add(update.lease());
         }
     }
 

@@ -2,16 +2,48 @@ package io.balsa.kv.machine;
 
 import io.balsa.kv.HistoryCommand;
 import io.balsa.kv.HistoryStatus;
+import io.balsa.kv.Key;
+import io.balsa.kv.KeyValue;
 import io.balsa.kv.Outcome;
 import io.balsa.kv.Query;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Objects;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /** Models the history commands. It knows no sizes or times, so its history only ever shrinks on request. */
 final class ModelHistory {
+    private final Map<Long, SortedMap<Key, KeyValue>> copies = new HashMap<>();
     private boolean enabled;
     private long bytesMax = HistoryCommand.Enable.BYTES_DEFAULT;
     private long ageMillisMax = HistoryCommand.Enable.AGE_MILLIS_DEFAULT;
     private long enabledAt;
     private long compacted;
+
+    /** The oldest revision that the limits have left. A test with reachable limits must set it before a past read. */
+    long oldestWithinLimits;
+
+    void record(long revision, SortedMap<Key, KeyValue> keys) {
+        if (enabled) {
+            copies.computeIfAbsent(revision, absent -> new TreeMap<>(keys));
+        }
+    }
+
+    SortedMap<Key, KeyValue> keysAt(long revision) {
+        return Objects.requireNonNull(copies.get(revision));
+    }
+
+    /** Returns why a transaction cannot read at a revision, or null if it can. */
+    @Nullable
+    Outcome unavailable(long at, long revision) {
+        if (at > revision) {
+            return new Outcome.FutureRevision(revision);
+        }
+        long oldest = enabled ? Math.max(status().oldestRevision(), oldestWithinLimits) : revision;
+        return enabled && at >= oldest ? null : new Outcome.Compacted(revision, oldest);
+    }
 
     Outcome apply(HistoryCommand command, long revision) {
         if (command instanceof HistoryCommand.Enable enable) {

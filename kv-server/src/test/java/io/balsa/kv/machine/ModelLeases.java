@@ -8,11 +8,14 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -33,6 +36,8 @@ final class ModelLeases {
     private final TreeMap<Long, Lease> leases = new TreeMap<>();
     private final Map<Key, List<Long>> queues = new HashMap<>();
     private final Map<Long, Key> ownKeys = new HashMap<>();
+    private final Set<Long> etcdLeases = new HashSet<>();
+    private long lastEtcdId;
     private long now;
 
     ModelLeases(Map<Key, KeyValue> keys) {
@@ -54,6 +59,10 @@ final class ModelLeases {
     boolean isAlive(long id) {
         Lease lease = leases.get(id);
         return lease != null && lease.deadline > now;
+    }
+
+    boolean isEtcd(long id) {
+        return etcdLeases.contains(id);
     }
 
     long holder(Key lock) {
@@ -102,8 +111,8 @@ final class ModelLeases {
         return now + ttl + SLACK_MILLIS;
     }
 
-    /** @param revisionEnds run behind each lease that has run out */
-    Outcome apply(LeaseCommand command, long revision, Runnable revisionEnds) {
+    /** @param revisionEnds receives the revision of each expiry */
+    Outcome apply(LeaseCommand command, long revision, LongConsumer revisionEnds) {
         long next = revision + 1;
         if (command instanceof LeaseCommand.Grant grant) {
             leases.put(
@@ -111,8 +120,11 @@ final class ModelLeases {
                     new Lease(next, deadline(grant.ttlMillis()), grant.ttlMillis(), false, ByteBuffer.allocate(0)));
             return new Outcome.Granted(next, next, grant.ttlMillis());
         }
+        if (command instanceof LeaseCommand.GrantEtcd grant) {
+            return grantEtcd(grant, revision);
+        }
         if (command instanceof LeaseCommand.KeepAlive keepAlive) {
-            if (!isAlive(keepAlive.lease())) {
+            if (!isAlive(keepAlive.lease()) || isEtcd(keepAlive.lease()) != keepAlive.etcd()) {
                 return new Outcome.LeaseNotFound(revision, keepAlive.lease());
             }
             Lease lease = known(keepAlive.lease());
@@ -121,14 +133,33 @@ final class ModelLeases {
             return new Outcome.Granted(revision, lease.id, lease.ttl);
         }
         if (command instanceof LeaseCommand.End end) {
-            return leases.containsKey(end.lease())
-                    ? new Outcome.Ended(next, 1, end(end.lease()))
+            return has(end.lease()) && isEtcd(end.lease()) == end.etcd()
+                    ? new Outcome.Ended(endTakesRevision(end.lease()) ? next : revision, 1, end(end.lease()))
                     : new Outcome.LeaseNotFound(revision, end.lease());
         }
         if (command instanceof LeaseCommand.Acquire acquire) {
             return acquire(acquire, revision);
         }
         return elapse(((LeaseCommand.Elapsed) command).millis(), revision, revisionEnds);
+    }
+
+    /** Assumes that no client chooses an ID that revisions will reach. */
+    private Outcome grantEtcd(LeaseCommand.GrantEtcd grant, long revision) {
+        if (has(grant.id())) {
+            return new Outcome.LeaseExists(revision, grant.id());
+        }
+        lastEtcdId = Math.max(lastEtcdId, (1L << 52) + revision) + 1;
+        while (grant.id() == 0 && has(lastEtcdId)) {
+            lastEtcdId++;
+        }
+        long id = grant.id() == 0 ? lastEtcdId : grant.id();
+        leases.put(id, new Lease(id, deadline(grant.ttlMillis()), grant.ttlMillis(), false, ByteBuffer.allocate(0)));
+        etcdLeases.add(id);
+        return new Outcome.Granted(revision, id, grant.ttlMillis());
+    }
+
+    private boolean endTakesRevision(long id) {
+        return !isEtcd(id) || !keysOf(id).isEmpty();
     }
 
     private Outcome acquire(LeaseCommand.Acquire acquire, long revision) {
@@ -144,18 +175,22 @@ final class ModelLeases {
         return holder == 0 ? new Outcome.Granted(id, id, ttl) : new Outcome.Waiting(id, id, ttl);
     }
 
-    private Outcome elapse(int millis, long revision, Runnable revisionEnds) {
+    private Outcome elapse(int millis, long revision, LongConsumer revisionEnds) {
         now += millis;
         long ended = 0;
         long keysEnded = 0;
+        long last = revision;
         Optional<Lease> first = firstOver();
         while (first.isPresent()) {
+            boolean takesRevision = endTakesRevision(first.get().id);
             keysEnded += end(first.get().id);
             ended++;
-            revisionEnds.run();
+            if (takesRevision) {
+                revisionEnds.accept(++last);
+            }
             first = firstOver();
         }
-        return new Outcome.Ended(revision + ended, ended, keysEnded);
+        return new Outcome.Ended(last, ended, keysEnded);
     }
 
     private Optional<Lease> firstOver() {
@@ -168,6 +203,7 @@ final class ModelLeases {
         List<Key> doomed = keysOf(id);
         doomed.forEach(keys::remove);
         leases.remove(id);
+        etcdLeases.remove(id);
         for (Map.Entry<Key, List<Long>> queue : List.copyOf(queues.entrySet())) {
             boolean held = queue.getValue().get(0) == id;
             queue.getValue().remove(id);

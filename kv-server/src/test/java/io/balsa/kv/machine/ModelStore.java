@@ -92,10 +92,13 @@ final class ModelStore {
             if (limited && user != null && revision > before && leases.has(revision)) {
                 access.owns(revision, user);
             }
+            if (by.command() instanceof LeaseCommand.GrantEtcd && outcome instanceof Outcome.Granted granted) {
+                access.owns(granted.lease(), limited ? user : null);
+            }
             return outcome;
         }
         boolean isOfServers = command instanceof LeaseCommand.Elapsed
-                || command instanceof LeaseCommand.KeepAlive
+                || (command instanceof LeaseCommand.KeepAlive renewal && !renewal.etcd())
                 || command instanceof HistoryCommand.Trim;
         if (access.isOn() && !isOfServers) {
             return new Outcome.Denied(revision, false);
@@ -107,7 +110,9 @@ final class ModelStore {
 
     private Outcome applyAllowed(Command command, boolean hasCaller, @Nullable String user) {
         if (command instanceof HistoryCommand aboutHistory) {
-            return history.apply(aboutHistory, revision);
+            Outcome outcome = history.apply(aboutHistory, revision);
+            history.record(revision, keys);
+            return outcome;
         }
         if (command instanceof Command.Once once) {
             Id id = new Id(access.isVersion5() ? user : null, once.id());
@@ -128,17 +133,24 @@ final class ModelStore {
             return outcome;
         }
         boolean addsLease = command instanceof LeaseCommand.Grant
+                || (command instanceof LeaseCommand.GrantEtcd grant && !leases.has(grant.id()))
                 || (command instanceof LeaseCommand.Acquire acquire
                         && (acquire.waitMillis() > 0 || leases.holder(acquire.name()) == 0));
         if (addsLease && leases.size() >= limits.leases()) {
             return new Outcome.LeasesFull(revision, limits.leases(), false);
         }
         Outcome outcome = command instanceof LeaseCommand aboutLeases
-                ? leases.apply(aboutLeases, revision, revisionEnds)
+                ? leases.apply(aboutLeases, revision, this::endRevision)
                 : command instanceof Command.Fenced fenced ? fenced(fenced) : applyToKeys(command, 0);
         revision = outcome.revision();
         leases.keysHaveChanged();
+        history.record(revision, keys);
         return outcome;
+    }
+
+    private void endRevision(long ended) {
+        history.record(ended, keys);
+        revisionEnds.run();
     }
 
     private Outcome fenced(Command.Fenced fenced) {
@@ -147,7 +159,7 @@ final class ModelStore {
             return new Outcome.FenceLost(revision, holder);
         }
         return fenced.command() instanceof LeaseCommand end
-                ? leases.apply(end, revision, revisionEnds)
+                ? leases.apply(end, revision, this::endRevision)
                 : applyToKeys(fenced.command(), 0);
     }
 
@@ -220,59 +232,135 @@ final class ModelStore {
 
     /** Does one thing after the other, and takes all of it back when one cannot be done. */
     private Outcome transact(Command.Txn txn) {
-        boolean succeeded = txn.conditions().stream()
-                .allMatch(
-                        condition -> condition.holds(keys.get(condition.range().singleKey())));
-        TreeMap<Key, KeyValue> before = new TreeMap<>(keys);
-        List<TxnResult> results = new ArrayList<>();
-        long bytes = 0;
-        for (TxnOperation operation : succeeded ? txn.then() : txn.otherwise()) {
-            Key key = ((TxnOperation.OfKey) operation).key();
-            KeyValue old = keys.get(key);
-            if (operation instanceof TxnOperation.Get) {
-                results.add(new TxnResult.Found(old));
-                bytes += old == null ? 0 : key.length() + old.value().remaining();
-            } else if (operation instanceof TxnOperation.Delete) {
-                results.add(new TxnResult.Deleted(keys.remove(key) == null ? 0 : 1));
-            } else if (operation instanceof TxnOperation.Put put) {
-                if (put.lease() != 0 && !leases.isAlive(put.lease())) {
-                    restore(before);
-                    return new Outcome.LeaseNotFound(revision, put.lease());
-                }
-                if (hasNoRoom(put.lease(), old, before)) {
-                    restore(before);
-                    return new Outcome.LeasesFull(revision, limits.keys(), true);
-                }
-                KeyValue next = replace(old, key, put.value(), put.lease());
-                results.add(new TxnResult.Written(next.version(), next.createRevision()));
-            } else if (operation instanceof TxnOperation.Increment increment) {
-                String number = old == null
-                        ? "0"
-                        : StandardCharsets.ISO_8859_1
-                                .decode(old.value().duplicate())
-                                .toString();
-                boolean isNumber = number.matches("-?[0-9]{1,30}") && new BigInteger(number).bitLength() < 64;
-                BigInteger sum =
-                        isNumber ? new BigInteger(number).add(BigInteger.valueOf(increment.by())) : BigInteger.ZERO;
-                if (!isNumber || sum.bitLength() >= 64) {
-                    restore(before);
-                    return new Outcome.NotANumber(revision, key, isNumber);
-                }
-                ByteBuffer text = ByteBuffer.wrap(sum.toString().getBytes(StandardCharsets.US_ASCII));
-                KeyValue next = replace(old, key, text, old == null ? 0 : old.lease());
-                results.add(new TxnResult.Incremented(sum.longValue(), next.version(), next.createRevision()));
-            }
-            if (bytes > Command.Txn.ANSWER_BYTES_MAX) {
-                restore(before);
-                return new Outcome.AnswerTooLarge(revision, Command.Txn.ANSWER_BYTES_MAX);
+        Transaction transaction = new Transaction();
+        TxnResult.Nested result = transaction.run(txn);
+        Outcome refusal = transaction.refusal != null ? transaction.refusal : transaction.unreadable;
+        if (refusal == null && access.isVersion5() && overfillsALease(transaction.before)) {
+            refusal = new Outcome.LeasesFull(revision, limits.keys(), true);
+        }
+        if (refusal != null) {
+            restore(transaction.before);
+            return refusal;
+        }
+        revision += keys.equals(transaction.before) ? 0 : 1;
+        return new Outcome.Transacted(revision, result.succeeded(), result.results());
+    }
+
+    /** Works on the keys themselves. It continues after a refusal, and the first refusal counts. */
+    private final class Transaction implements TxnOperation.Handler<TxnResult> {
+        private static final TxnResult IGNORED = new TxnResult.Deleted(0);
+
+        final TreeMap<Key, KeyValue> before = new TreeMap<>(keys);
+
+        @Nullable
+        Outcome refusal;
+
+        @Nullable
+        Outcome unreadable;
+
+        private long answerBytes;
+
+        TxnResult.Nested run(Command.Txn txn) {
+            boolean succeeded = txn.conditions().stream().allMatch(condition -> ModelRanges.holds(condition, before));
+            List<TxnResult> results = new ArrayList<>();
+            (succeeded ? txn.then() : txn.otherwise()).forEach(operation -> results.add(operation.giveTo(this)));
+            return new TxnResult.Nested(succeeded, results);
+        }
+
+        private TxnResult refuse(Outcome outcome) {
+            refusal = refusal == null ? outcome : refusal;
+            return IGNORED;
+        }
+
+        private void checkLease(long lease, boolean isUsable, @Nullable KeyValue old) {
+            if (lease != 0 && !isUsable) {
+                refuse(new Outcome.LeaseNotFound(revision, lease));
+            } else if (hasNoRoom(lease, old, before)) {
+                refuse(new Outcome.LeasesFull(revision, limits.keys(), true));
             }
         }
-        if (access.isVersion5() && overfillsALease(before)) {
-            restore(before);
-            return new Outcome.LeasesFull(revision, limits.keys(), true);
+
+        @Override
+        public TxnResult onNested(TxnOperation.Nested nested) {
+            return run(nested.txn());
         }
-        revision += keys.equals(before) ? 0 : 1;
-        return new Outcome.Transacted(revision, succeeded, results);
+
+        @Override
+        public TxnResult onGet(TxnOperation.Get get) {
+            KeyValue old = keys.get(get.key());
+            answerBytes += old == null ? 0 : get.key().length() + old.value().remaining();
+            return answerBytes > Command.Txn.ANSWER_BYTES_MAX
+                    ? refuse(new Outcome.AnswerTooLarge(revision, Command.Txn.ANSWER_BYTES_MAX))
+                    : new TxnResult.Found(old);
+        }
+
+        @Override
+        public TxnResult onDelete(TxnOperation.Delete delete) {
+            return new TxnResult.Deleted(keys.remove(delete.key()) == null ? 0 : 1);
+        }
+
+        @Override
+        public TxnResult onPut(TxnOperation.Put put) {
+            KeyValue old = keys.get(put.key());
+            checkLease(put.lease(), leases.isAlive(put.lease()), old);
+            KeyValue next = replace(old, put.key(), put.value(), put.lease());
+            return new TxnResult.Written(next.version(), next.createRevision());
+        }
+
+        @Override
+        public TxnResult onIncrement(TxnOperation.Increment increment) {
+            KeyValue old = keys.get(increment.key());
+            String number = old == null
+                    ? "0"
+                    : StandardCharsets.ISO_8859_1
+                            .decode(old.value().duplicate())
+                            .toString();
+            boolean isNumber = number.matches("-?[0-9]{1,30}") && new BigInteger(number).bitLength() < 64;
+            BigInteger sum =
+                    isNumber ? new BigInteger(number).add(BigInteger.valueOf(increment.by())) : BigInteger.ZERO;
+            if (!isNumber || sum.bitLength() >= 64) {
+                return refuse(new Outcome.NotANumber(revision, increment.key(), isNumber));
+            }
+            ByteBuffer text = ByteBuffer.wrap(sum.toString().getBytes(StandardCharsets.US_ASCII));
+            KeyValue next = replace(old, increment.key(), text, old == null ? 0 : old.lease());
+            return new TxnResult.Incremented(sum.longValue(), next.version(), next.createRevision());
+        }
+
+        @Override
+        public TxnResult onUpdate(TxnOperation.Update update) {
+            KeyValue old = keys.get(update.key());
+            ByteBuffer value = update.value() == null && old != null ? old.value() : update.value();
+            Long lease = update.lease() == null && old != null ? Long.valueOf(old.lease()) : update.lease();
+            if (value == null || lease == null) {
+                return refuse(new Outcome.PreconditionFailed(revision, 0));
+            }
+            if (update.lease() != null) {
+                checkLease(lease, leases.isAlive(lease) && leases.isEtcd(lease), old);
+            }
+            replace(old, update.key(), value, lease);
+            return new TxnResult.Updated(update.returnPrevious() ? old : null);
+        }
+
+        @Override
+        public TxnResult onDeleteRange(TxnOperation.DeleteRange delete) {
+            List<KeyValue> doomed = ModelRanges.within(delete.range(), keys);
+            doomed.forEach(item -> keys.remove(item.key()));
+            return new TxnResult.Range(doomed.size(), false, delete.returnPrevious() ? doomed : List.of());
+        }
+
+        @Override
+        public TxnResult onGetRange(TxnOperation.GetRange get) {
+            long at = get.read().revision();
+            if (at == 0) {
+                return ModelRanges.read(get.read(), keys);
+            }
+            Outcome unavailable = history.unavailable(at, revision);
+            if (unavailable != null) {
+                unreadable = unreadable == null ? unavailable : unreadable;
+                return IGNORED;
+            }
+            return ModelRanges.read(get.read(), history.keysAt(at));
+        }
     }
 
     private boolean hasNoRoom(long lease, @Nullable KeyValue old, Map<Key, KeyValue> among) {
@@ -325,16 +413,8 @@ final class ModelStore {
     }
 
     private List<Key> keysIn(KeyRange range) {
-        String start = RandomCommands.latin(range.start());
-        List<Key> found = new ArrayList<>();
-        for (Key key : keys.keySet()) {
-            String text = RandomCommands.latin(key.toBytes());
-            byte[] end = range.end();
-            if (text.compareTo(start) >= 0 && (end == null || text.compareTo(RandomCommands.latin(end)) < 0)) {
-                found.add(key);
-            }
-        }
-        return found;
+        return new ArrayList<>(
+                ModelRanges.within(range, keys).stream().map(KeyValue::key).toList());
     }
 
     QueryResult.Count count(Query.Count query) {
@@ -393,20 +473,10 @@ final class ModelStore {
             if (item == null) {
                 folders.add(entry.getKey());
             } else {
-                items.add(query.keysOnly() ? withoutValue(item) : item);
+                items.add(query.keysOnly() ? item.withoutValue() : item);
             }
             last = entry.getKey().toBytes();
         }
         return new QueryResult.Page(revision, items, folders, null);
-    }
-
-    private static KeyValue withoutValue(KeyValue item) {
-        return new KeyValue(
-                item.key(),
-                ByteBuffer.allocate(0),
-                item.version(),
-                item.createRevision(),
-                item.modRevision(),
-                item.lease());
     }
 }
