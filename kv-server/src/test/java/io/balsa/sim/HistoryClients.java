@@ -28,6 +28,7 @@ final class HistoryClients {
     /** Pinned hashes and planted bugs rely on lower seeds, whose runs must not change. */
     static final long FIRST_SEED = 11_001;
 
+    private static final int ETCD_CLIENTS = 3;
     private static final List<String> PREFIXES = List.of("", Simulation.KEYS, Simulation.RANGE_KEYS);
 
     /** A complete list of a prefix at one revision. */
@@ -65,7 +66,9 @@ final class HistoryClients {
         later(this::operate);
         later(this::read);
         // The model cannot predict a past read within a transaction once the limits discard history.
-        new SimulatedEtcdClient(world, random.split(), roomy).start();
+        for (int i = 0; i < ETCD_CLIENTS; i++) {
+            new SimulatedEtcdClient(world, random.split(), roomy).start();
+        }
     }
 
     @Nullable

@@ -179,7 +179,7 @@ final class Invariants implements Checks {
             memoryIsTheDisk(server, raft);
             memberships.isTheLogs(server, life);
         }
-        long bytesMax = world.faults.config.unappliedBytesMax() + world.faults.valueBytesMax + 500;
+        long bytesMax = world.faults.config.unappliedBytesMax() + world.payloadBytesMax + 500;
         unless(
                 raft.replication().unappliedBytes() <= bytesMax
                         || raft.replication().unappliedBytes() <= bytesMax + changesBytes(server, life),

@@ -2,6 +2,7 @@ package io.balsa.sim;
 
 import io.balsa.kv.Command;
 import io.balsa.kv.RandomEtcdCommands;
+import io.balsa.kv.codec.CommandCodec;
 import java.util.SplittableRandom;
 
 /**
@@ -23,7 +24,7 @@ final class SimulatedEtcdClient {
     }
 
     void start() {
-        world.scheduler.in(1 + random.nextLong(Simulation.SECOND / 20), this::send);
+        world.scheduler.in(1 + random.nextLong(Simulation.SECOND / 50), this::send);
     }
 
     private void send() {
@@ -35,6 +36,8 @@ final class SimulatedEtcdClient {
             return;
         }
         Command command = commands.next(world.committed.revision());
+        int bytes = CommandCodec.encode(command).remaining();
+        world.payloadBytesMax = Math.max(world.payloadBytesMax, bytes);
         caller.write(
                 command,
                 outcome -> {

@@ -65,6 +65,9 @@ public final class Simulation {
     /** Null: history is never turned on. */
     final @Nullable HistoryClients historyClients;
 
+    /** The size of the largest value or transaction so far. One command may exceed a limit on bytes. */
+    int payloadBytesMax;
+
     final long seed;
     private final SplittableRandom random;
     private final Membership first;
@@ -96,6 +99,7 @@ public final class Simulation {
         this.blind = blind;
         random = new SplittableRandom(seed);
         faults = new Faults(random.split());
+        payloadBytesMax = faults.valueBytesMax;
         budget = Faults.turnBudget(seed);
         trace = new Trace(scheduler, traced);
         trace.add(() -> "seed " + seed + ": " + faults);
