@@ -41,6 +41,8 @@ public final class EtcdPort {
     private final ResponseMemory memory;
     private final EtcdServer server;
 
+    private volatile Runnable cancelTimers = () -> {};
+
     /**
      * Creates the port without opening it.
      *
@@ -92,8 +94,12 @@ public final class EtcdPort {
      * @return completes when it listens, or fails with an {@link IOException}
      */
     public Future<?> start(Vertx vertx, HostAndPort address, int eventLoops) {
-        vertx.setPeriodic(MEMBER_URLS_MILLIS, timer -> urls.refresh());
-        vertx.setPeriodic(StoreSetup.INTERVAL_MILLIS, timer -> setup.check());
+        long urlsTimer = vertx.setPeriodic(MEMBER_URLS_MILLIS, timer -> urls.refresh());
+        long setupTimer = vertx.setPeriodic(StoreSetup.INTERVAL_MILLIS, timer -> setup.check());
+        cancelTimers = () -> {
+            vertx.cancelTimer(urlsTimer);
+            vertx.cancelTimer(setupTimer);
+        };
         return server.start(vertx, address, eventLoops);
     }
 
@@ -103,11 +109,13 @@ public final class EtcdPort {
      * @return completes when the remaining calls have ended, or after 10 s
      */
     public Future<Void> stop() {
+        cancelTimers.run();
         return server.stop();
     }
 
     /** Closes the port and all connections without waiting, as a crash would. */
     public void abort() {
+        cancelTimers.run();
         server.abort();
     }
 }
