@@ -45,6 +45,13 @@ apt_install() (
 need() {
   ! command -v "$1" >/dev/null || return 0
   (($# == 1)) || shift
+  install_packages "$@"
+}
+
+# need_python MODULE PACKAGE: the same for a module of Debian's Python.
+need_python() { /usr/bin/python3 -c "import $1" 2>/dev/null || install_packages "$2"; }
+
+install_packages() {
   ((EUID == 0)) || fail "missing Debian packages; run as root: apt-get install $*"
   echo "installing $*"
   retry apt_install "$@" >/dev/null || fail "cannot install the Debian packages $*"
