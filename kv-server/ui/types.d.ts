@@ -92,7 +92,7 @@ interface KeyValue {
   version: number;
   createRevision: number;
   modRevision: number;
-  lease?: number;
+  lease?: number | string;
 }
 
 interface KeyPage {

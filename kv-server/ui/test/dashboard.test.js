@@ -3,13 +3,12 @@
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
 import { browser, fitsItsWidth, isAccessible, open } from './browser.js';
-import { ask, cluster, put, roles, until, urlOf, valueOf } from './cluster.js';
+import { ask, cluster, put, roles, urlOf, valueOf } from './cluster.js';
+import { checkBinaryKeys } from './binary-keys.js';
 import { checkFailedPreVote } from './failed-pre-vote.js';
+import { checkHiddenPage } from './hidden-page.js';
 import { checkUnsavedEdits } from './unsaved-edits.js';
 import { checkVersions } from './versions.js';
-
-/** The view of keys looks at its server as often. */
-const KEYS_EVERY_MILLIS = 5_000;
 
 const NASTY = '<img src=x onerror="alert(1)"><script>alert(2)</script>';
 /** Without a slash, which would make a folder of it. */
@@ -107,27 +106,9 @@ test('keys are browsed, changed through any server, and watched', async () => {
 
 test('the versions of a key are compared and restored', () => checkVersions(follower));
 
-test('a page that nobody looks at costs its server nothing', async () => {
-  const { page, close } = await open(`${urlOf(follower)}/ui/#keys?prefix=rest/`);
-  const watches = async () => /^balsa_watches (\d+)/m.exec(await (await fetch(`${urlOf(follower)}/metrics`)).text())?.[1];
-  const look = (/** @type {boolean} */ away) => page.evaluate((hidden) => {
-    Object.defineProperty(document, 'hidden', { value: hidden, configurable: true });
-    document.dispatchEvent(new Event('visibilitychange'));
-  }, away);
-  await page.getByText('no changes yet').waitFor();
-  await look(true);
-  await until(async () => (await watches()) === '0');
-  /** @type {string[]} */
-  const requests = [];
-  page.on('request', (request) => requests.push(request.url()));
-  await put('rest/1', 'while away');
-  await page.waitForTimeout(KEYS_EVERY_MILLIS + 1_000);
-  assert.deepEqual(requests, []);
-  await look(false);
-  await page.locator('.feed li', { hasText: 'while away' }).waitFor();
-  assert.equal(await watches(), '1');
-  await close();
-});
+test('a binary key is edited and deleted, and a key that looks like it is not', () => checkBinaryKeys(follower));
+
+test('a page that nobody looks at costs its server nothing', () => checkHiddenPage(follower));
 
 test('a change that somebody else overtook is shown, and nothing is replaced unseen', async () => {
   await put('raced', 'first');

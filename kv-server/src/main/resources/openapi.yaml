@@ -6,7 +6,8 @@ info:
     HTTP API of Balsa, a Raft-replicated key-value store. Values are sent as request bodies and metadata as headers. Responses
     are JSON, and errors are RFC 9457 problem details.
 
-    * Keys are 1 to 480 bytes of UTF-8. In a path, `a%2Fb` and `a/b` are the same key, and `+` is a literal plus sign. If your
+    * Keys are 1 to 480 bytes. A key that is not valid UTF-8 is percent-encoded in URLs. In JSON, it is base64-encoded and has
+      `"keyEncoding":"base64"`; batches cannot contain it. In a path, `a%2Fb` and `a/b` are the same key, and `+` is a literal plus sign. If your
       client or proxy normalizes paths (`//`, `/./`, `/../`), use the `?key=` parameter instead.
     * In a query string, encode a plus sign as `%2B` and a space as `%20`. An unencoded `+` is ambiguous and is rejected with
       400. If the same value also contains `%20`, the `+` is accepted as a plus sign.
@@ -3046,12 +3047,14 @@ components:
       required: [key, value, encoding, version, createRevision, modRevision]
       properties:
         key: {type: string, minLength: 1}
+        keyEncoding: {$ref: '#/components/schemas/KeyEncoding'}
         value: {type: string}
         encoding: {description: The encoding of `value`., enum: [utf8, base64]}
         version: {description: Starts at 1 when the key is created and increases by one with each write., type: integer, minimum: 1}
         createRevision: {$ref: '#/components/schemas/Revision'}
         modRevision: {$ref: '#/components/schemas/Revision'}
-        lease: {description: The ID of the lease that the key is attached to., type: integer, minimum: 1}
+        lease: {description: The ID of the lease that the key is attached to. An etcd lease can have a negative ID., type: integer, format: int64}
+    KeyEncoding: {description: The encoding of `key`. Responses include it only if the key is not valid UTF-8., enum: [utf8, base64], default: utf8}
     WatchEvent:
       oneOf:
         - title: A key was written or is part of the initial state
@@ -3062,12 +3065,13 @@ components:
             type: {const: put}
             revision: {$ref: '#/components/schemas/Revision'}
             key: {type: string, minLength: 1}
+            keyEncoding: {$ref: '#/components/schemas/KeyEncoding'}
             value: {type: string}
             encoding: {description: The encoding of `value`., enum: [utf8, base64]}
             version: {type: integer, minimum: 1}
             createRevision: {$ref: '#/components/schemas/Revision'}
             modRevision: {$ref: '#/components/schemas/Revision'}
-            lease: {description: The ID of the lease that the key is attached to., type: integer, minimum: 1}
+            lease: {description: The ID of the lease that the key is attached to. An etcd lease can have a negative ID., type: integer, format: int64}
             previous: {$ref: '#/components/schemas/PreviousInEvent'}
             more: {$ref: '#/components/schemas/More'}
         - title: A key was deleted
@@ -3078,6 +3082,7 @@ components:
             type: {const: delete}
             revision: {$ref: '#/components/schemas/Revision'}
             key: {type: string, minLength: 1}
+            keyEncoding: {$ref: '#/components/schemas/KeyEncoding'}
             expired: {description: True if the key was deleted because its lease expired., type: boolean}
             previous: {$ref: '#/components/schemas/PreviousInEvent'}
             more: {$ref: '#/components/schemas/More'}
@@ -3135,12 +3140,13 @@ components:
               type: {enum: [put, delete]}
               revision: {$ref: '#/components/schemas/Revision'}
               key: {type: string, minLength: 1}
+              keyEncoding: {$ref: '#/components/schemas/KeyEncoding'}
               value: {description: Omitted for a delete and with the parameter `keys`., type: string}
               encoding: {description: The encoding of `value`., enum: [utf8, base64]}
               version: {type: integer, minimum: 1}
               createRevision: {$ref: '#/components/schemas/Revision'}
               modRevision: {$ref: '#/components/schemas/Revision'}
-              lease: {description: The ID of the lease that the key was attached to., type: integer, minimum: 1}
+              lease: {description: The ID of the lease that the key was attached to. An etcd lease can have a negative ID., type: integer, format: int64}
               leaseEnded: {description: True if that lease no longer exists., type: boolean}
               expired: {description: True if the key was deleted because its lease expired., type: boolean}
         more: {type: boolean}
@@ -3191,10 +3197,11 @@ components:
       required: [key, version, createRevision, modRevision]
       properties:
         key: {type: string, minLength: 1}
+        keyEncoding: {$ref: '#/components/schemas/KeyEncoding'}
         version: {type: integer, minimum: 1}
         createRevision: {$ref: '#/components/schemas/Revision'}
         modRevision: {$ref: '#/components/schemas/Revision'}
-        lease: {description: The ID of the lease that the key is attached to., type: integer, minimum: 1}
+        lease: {description: The ID of the lease that the key is attached to. An etcd lease can have a negative ID., type: integer, format: int64}
     Previous:
       description: The previous state of the key, or null if it did not exist. Present only with `?prev`.
       oneOf:
@@ -3206,10 +3213,11 @@ components:
       required: [key, version, createRevision, modRevision]
       properties:
         key: {type: string, minLength: 1}
+        keyEncoding: {$ref: '#/components/schemas/KeyEncoding'}
         version: {type: integer, minimum: 1}
         createRevision: {$ref: '#/components/schemas/Revision'}
         modRevision: {$ref: '#/components/schemas/Revision'}
-        lease: {description: The ID of the lease that the key is attached to., type: integer, minimum: 1}
+        lease: {description: The ID of the lease that the key is attached to. An etcd lease can have a negative ID., type: integer, format: int64}
         prev: {$ref: '#/components/schemas/Previous'}
     Deleted:
       type: object
@@ -3232,6 +3240,10 @@ components:
               - $ref: '#/components/schemas/KeyValue'
               - $ref: '#/components/schemas/KeyOnly'
         folders:
+          type: array
+          items: {type: string, minLength: 1}
+        binaryFolders:
+          description: The folders that are not valid UTF-8, in base64. Present only if there are any.
           type: array
           items: {type: string, minLength: 1}
         more: {type: boolean}
@@ -3337,6 +3349,7 @@ components:
         - required: [exists]
       properties:
         key: {type: string, minLength: 1}
+        keyEncoding: {$ref: '#/components/schemas/KeyEncoding'}
         prefix: {type: string, minLength: 1}
         compare: {description: How the stored attribute must relate to the given one., enum: ['=', '!=', '<', '>'], default: '='}
         modRevision: {$ref: '#/components/schemas/Revision'}
@@ -3357,6 +3370,7 @@ components:
           required: [key, value]
           properties:
             key: {type: string, minLength: 1}
+            keyEncoding: {$ref: '#/components/schemas/KeyEncoding'}
             value: {type: string}
             encoding: {description: The encoding of `value`., enum: [utf8, base64], default: utf8}
             lease: {description: The ID of the lease that the key is attached to., type: integer, minimum: 1}
@@ -3382,6 +3396,7 @@ components:
           required: [key]
           properties:
             key: {type: string, minLength: 1}
+            keyEncoding: {$ref: '#/components/schemas/KeyEncoding'}
             by: {description: "The amount to add, which may be negative.", type: integer, format: int64, default: 1}
     TxnKey:
       type: object
@@ -3389,6 +3404,7 @@ components:
       required: [key]
       properties:
         key: {type: string, minLength: 1}
+        keyEncoding: {$ref: '#/components/schemas/KeyEncoding'}
     TxnResults:
       type: object
       additionalProperties: false
@@ -3420,6 +3436,7 @@ components:
       properties:
         value: {description: The value after the increment., type: integer, format: int64}
         key: {type: string, minLength: 1}
+        keyEncoding: {$ref: '#/components/schemas/KeyEncoding'}
         version: {type: integer, minimum: 1}
         createRevision: {$ref: '#/components/schemas/Revision'}
         modRevision: {$ref: '#/components/schemas/Revision'}
@@ -3454,7 +3471,7 @@ components:
                   version: {type: integer, minimum: 1}
                   createRevision: {$ref: '#/components/schemas/Revision'}
                   modRevision: {$ref: '#/components/schemas/Revision'}
-                  lease: {description: The ID of the lease that the key is attached to., type: integer, minimum: 1}
+                  lease: {description: The ID of the lease that the key is attached to. An etcd lease can have a negative ID., type: integer, format: int64}
                 not: {required: [value]}
               - title: Successful get
                 required: [key, value, encoding, version, createRevision, modRevision]
@@ -3466,7 +3483,7 @@ components:
                   version: {type: integer, minimum: 1}
                   createRevision: {$ref: '#/components/schemas/Revision'}
                   modRevision: {$ref: '#/components/schemas/Revision'}
-                  lease: {type: integer, minimum: 1}
+                  lease: {type: integer, format: int64}
               - title: Successful delete
                 required: [deleted, revision]
                 properties:
@@ -3477,7 +3494,7 @@ components:
                 required: [lease, ttlMillis]
                 properties:
                   status: {const: 200}
-                  lease: {type: integer, minimum: 1}
+                  lease: {type: integer, format: int64}
                   ttlMillis: {type: integer, minimum: 1000}
               - title: Value not modified
                 properties:

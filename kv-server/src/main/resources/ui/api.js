@@ -1,5 +1,6 @@
 /** Requests to the server that this page came from, and to no other one. */
 
+import { parse, percentEncode } from './binary.js';
 import { token } from './token.js';
 
 const BASE = new URL('../', document.baseURI);
@@ -33,7 +34,7 @@ export class Silent extends Error {}
 export function query(parameters) {
   return Object.entries(parameters)
     .filter(([, value]) => value !== null && value !== undefined)
-    .map(([name, value]) => (value === true ? name : `${name}=${encodeURIComponent(/** @type {string | number} */ (value))}`))
+    .map(([name, value]) => (value === true ? name : `${name}=${percentEncode(String(value))}`))
     .join('&');
 }
 
@@ -72,7 +73,7 @@ export async function send(path, parameters, request) {
  */
 export async function get(path, parameters = {}) {
   const response = await send(path, parameters, { signal: AbortSignal.timeout(SILENCE_MILLIS_MAX) });
-  return response.json();
+  return parse(await response.text());
 }
 
 /**
@@ -87,5 +88,5 @@ export async function get(path, parameters = {}) {
 export async function write(method, parameters, headers, body) {
   const signal = AbortSignal.timeout(SILENCE_MILLIS_MAX);
   const response = await send('v1/kv', { ...parameters, forward: true }, { method, headers, body: body ?? null, signal });
-  return response.json();
+  return parse(await response.text());
 }

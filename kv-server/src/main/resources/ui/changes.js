@@ -1,6 +1,7 @@
 /** Changes of keys, told by the server as they happen. */
 
 import { Refused, Silent, send } from './api.js';
+import { parse } from './binary.js';
 
 /** A browser that is slower than the writers is told in gulps; the server keeps its place meanwhile. */
 const GULP_MILLIS = 100;
@@ -28,7 +29,7 @@ export function changes(prefix, tell, fail) {
     for (let piece = await reader.read(); !piece.done; piece = await reader.read()) {
       const lines = (rest + piece.value).split('\n');
       rest = lines.pop() ?? '';
-      const events = lines.map((line) => /** @type {WatchEvent & { more?: true }} */ (JSON.parse(line)));
+      const events = lines.map((line) => /** @type {WatchEvent & { more?: true }} */ (parse(line)));
       for (const event of events) {
         from = 'revision' in event && !event.more ? event.revision + 1 : from;
       }

@@ -72,8 +72,9 @@ export function time(date) {
  */
 export function line(stored, most = 500) {
   const shown = stored.length > most ? `${stored.slice(0, most)}…` : stored;
-  return shown.replace(/[\p{Cc}\p{Cf}\p{Zl}\p{Zp}]/gu, (character) => {
-    const code = /** @type {number} */ (character.codePointAt(0));
+  return shown.replace(/[\p{Cc}\p{Cf}\p{Zl}\p{Zp}\udc80-\udcff]/gu, (character) => {
+    const point = /** @type {number} */ (character.codePointAt(0));
+    const code = point >= 0xdc80 && point <= 0xdcff ? point & 0xff : point; // A byte of a binary key.
     return code === 10 ? '↵' : code === 9 ? '⇥' : `‹${code.toString(16).toUpperCase().padStart(2, '0')}›`;
   });
 }

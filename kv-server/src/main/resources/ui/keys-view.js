@@ -96,7 +96,7 @@ function openKey(access, prefix) {
     refresh: async () => detail?.refresh(),
     follow() {
       const left = key;
-      key = here().parameters.get('key');
+      key = here().parameters.get('key') ?? null;
       detail = key ? keyDetail(key, access, close) : null;
       fill(node, detail && detail.node);
       node.hidden = !detail;

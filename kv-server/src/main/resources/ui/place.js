@@ -1,11 +1,13 @@
 /** Where in the dashboard one is: the part of the address behind `#`, so that a place can be linked and gone back to. */
 
 import { query } from './api.js';
+import { percentDecode } from './binary.js';
 
-/** @returns {{ view: string, parameters: URLSearchParams }} */
+/** @returns {{ view: string, parameters: Map<string, string> }} */
 export function here() {
   const [view = '', rest = ''] = location.hash.slice(1).split(/\?(.*)/s, 2);
-  return { view: view || 'cluster', parameters: new URLSearchParams(rest) };
+  const pairs = rest.replaceAll('+', ' ').split('&').map((pair) => pair.split(/=(.*)/s, 2));
+  return { view: view || 'cluster', parameters: new Map(pairs.map(([name = '', value = '']) => [name, percentDecode(value)])) };
 }
 
 /**

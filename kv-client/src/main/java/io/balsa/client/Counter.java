@@ -3,6 +3,7 @@ package io.balsa.client;
 import io.balsa.client.internal.call.Futures;
 import io.balsa.client.internal.support.OneLine;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
@@ -19,7 +20,7 @@ public final class Counter {
 
     Counter(BalsaClient client, Key key) {
         this.client = client;
-        this.key = TxnOperation.checked(key);
+        this.key = Objects.requireNonNull(key, "key is null");
     }
 
     /**

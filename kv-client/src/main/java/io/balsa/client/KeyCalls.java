@@ -177,7 +177,7 @@ final class KeyCalls {
         return new HttpTransport.Request(method, full, options.headers(condition), () -> body);
     }
 
-    /** Null for a key that the servers refuse, so that it makes no batch with others. */
+    /** Null for a key that is not UTF-8, which a batch cannot contain. */
     private static @Nullable BatchEntry batchEntry(
             BatchEntry.Queue queue,
             String op,

@@ -19,8 +19,7 @@ import java.util.Objects;
  *         .otherwise(get("from"), get("to")));
  * }</pre>
  *
- * <p>Each branch can write a key at most once. Keys must be valid UTF-8; the factory methods throw
- * {@link IllegalArgumentException} for other keys.
+ * <p>Each branch can write a key at most once.
  */
 public final class Txn {
     final List<TxnCondition> conditions;

@@ -1,6 +1,7 @@
 package io.balsa.client;
 
 import io.balsa.client.internal.support.JsonBytes;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,7 +28,7 @@ public final class TxnCondition {
             Key key, String member, @Nullable String json, byte[] bytes, String relation, boolean isPrefix) {
         this.relation = relation;
         this.isPrefix = isPrefix;
-        this.key = TxnOperation.checked(key);
+        this.key = Objects.requireNonNull(key, "key is null");
         this.member = member;
         this.json = json;
         this.bytes = bytes;
@@ -91,14 +92,18 @@ public final class TxnCondition {
      * for a missing key.
      *
      * @return the modified copy
+     * @throws IllegalStateException if the key is not valid UTF-8
      */
     public TxnCondition forPrefix() {
+        if (key.text() == null) {
+            throw new IllegalStateException("a prefix in a transaction must be valid UTF-8; got " + key);
+        }
         return new TxnCondition(key, member, json, bytes, relation, true);
     }
 
     void writeTo(JsonBytes out) {
         out.raw(isPrefix ? "{\"prefix\":" : "{\"key\":");
-        out.text(key.bytes(), Integer.MAX_VALUE);
+        out.key(key.bytes());
         if (json == null) {
             out.value(bytes);
         } else {

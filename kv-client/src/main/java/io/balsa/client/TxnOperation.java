@@ -2,7 +2,6 @@ package io.balsa.client;
 
 import io.balsa.client.internal.protocol.Lifetime;
 import io.balsa.client.internal.support.JsonBytes;
-import io.balsa.client.internal.support.Utf8;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -38,7 +37,7 @@ public final class TxnOperation {
 
     private TxnOperation(Kind kind, Key key, byte @Nullable [] value, long by, @Nullable Lifetime lifetime) {
         this.kind = kind;
-        this.key = checked(key);
+        this.key = Objects.requireNonNull(key, "key is null");
         this.value = value;
         this.by = by;
         this.lifetime = lifetime;
@@ -63,14 +62,6 @@ public final class TxnOperation {
         return new TxnOperation(kind, key, null, 0, null);
     }
 
-    /** The same key; throws IllegalArgumentException when it is not UTF-8, which JSON cannot say. */
-    static Key checked(Key key) {
-        if (!Utf8.isValid(Objects.requireNonNull(key, "key is null").bytes())) {
-            throw new IllegalArgumentException("a key in a transaction must be valid UTF-8; got " + key);
-        }
-        return key;
-    }
-
     /** Without which it is not to be done. */
     List<Lease> leases() {
         return lifetime == null ? List.of() : lifetime.leases();
@@ -80,7 +71,7 @@ public final class TxnOperation {
         out.raw("{\"")
                 .raw(kind.member)
                 .raw(kind == Kind.LIST || kind == Kind.DELETE_PREFIX ? "\":{\"prefix\":" : "\":{\"key\":");
-        out.text(key.bytes(), Integer.MAX_VALUE);
+        out.key(key.bytes());
         if (value != null) {
             out.value(value);
         }

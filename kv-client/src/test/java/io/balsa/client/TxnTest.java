@@ -209,7 +209,8 @@ final class TxnTest {
     @Test
     void argumentsThatCannotBeMeantAreRefusedAtOnce() {
         assertThatThrownBy(() -> modRevision("a", -1)).hasMessageContaining("got -1");
-        assertThatThrownBy(() -> put(Key.of(new byte[] {-1}), new byte[0])).hasMessageContaining("UTF-8");
+        assertThatThrownBy(() -> Txn.present(Key.of(new byte[] {-1})).forPrefix())
+                .hasMessageContaining("UTF-8");
         assertThatThrownBy(() -> put("a", "\ud800")).isInstanceOf(IllegalArgumentException.class);
     }
 

@@ -25,7 +25,9 @@ import org.jspecify.annotations.Nullable;
 
 /** A forwarded command, which already names its caller. The argument is {@code since} of {@link Node#writeOnce}, or -1. */
 final class WriteCall extends Call<WriteResult> {
-    private static final int VALUE_BYTES_MAX = 1 << 20;
+    /** The etcd port accepts larger values than the HTTP API. */
+    private static final int VALUE_BYTES_MAX = 3 << 19;
+
     private static final int LARGE_BYTES = 16 << 10;
     private static final int TXN_RESULT_BYTES = 64;
 

@@ -169,6 +169,15 @@ public final class JsonBuffer {
         field("encoding", isText ? "utf8" : "base64");
     }
 
+    /** The field {@code key}: text if the bytes are UTF-8, and otherwise base64, followed by {@code keyEncoding}. */
+    public void keyFields(byte[] key) {
+        name("key");
+        if (!tryText(key, 0, key.length)) {
+            text(Base64.getEncoder().encodeToString(key));
+            field("keyEncoding", "base64");
+        }
+    }
+
     private void name(String name) {
         separate();
         put('"');

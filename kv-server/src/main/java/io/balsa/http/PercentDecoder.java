@@ -17,11 +17,12 @@ public final class PercentDecoder {
      *
      * @param what is named in the refusal
      * @throws Refused when an escape is not complete, a character may not be there, or the bytes are not UTF-8
+     *     although some non-ASCII ones are unescaped, which suggests a terminal with another encoding
      */
     static byte[] decode(String raw, int from, int to, String what) {
         byte[] bytes = new byte[to - from];
         int length = 0;
-        boolean ascii = true;
+        boolean escaped = true;
         for (int at = from; at < to; at++) {
             char c = raw.charAt(at);
             int value = c;
@@ -38,11 +39,11 @@ public final class PercentDecoder {
                 throw new Refused(Problem.badRequest(what + " contains a character that must be percent-encoded"));
             }
             bytes[length++] = (byte) value;
-            ascii &= value < 0x80;
+            escaped &= c < 0x80;
         }
         byte[] decoded = length == bytes.length ? bytes : Arrays.copyOf(bytes, length);
-        if (!ascii && !Utf8.isValid(decoded)) {
-            throw new Refused(Problem.badRequest(what + " is not valid UTF-8"));
+        if (!escaped && !Utf8.isValid(decoded)) {
+            throw new Refused(Problem.badRequest(what + " is not valid UTF-8; percent-encode binary data"));
         }
         return decoded;
     }

@@ -80,7 +80,7 @@ class HttpTrapsTest {
                 "/v1/kv/a%",
                 "/v1/kv/%C3%2",
                 "/v1/kv?key=%x1",
-                "/v1/kv/%FF",
+                "/v1/kv/\u00ff",
                 "/v1/kv/a\u0001"
             })
     void badEscapesAndBadUtf8AreRefused(String target) throws IOException {

@@ -66,8 +66,6 @@ final class QueryFuzzTest implements FuzzTest {
     }
 
     private static void isDecoded(byte[] bytes) {
-        assertThat(new String(bytes, StandardCharsets.UTF_8).getBytes(StandardCharsets.UTF_8))
-                .isEqualTo(bytes);
         StringBuilder encoded = new StringBuilder();
         for (byte each : bytes) {
             encoded.append(String.format("%%%02x", each));

@@ -10,6 +10,7 @@ import io.balsa.api.support.NodeGateway;
 import io.balsa.api.support.PageCursor;
 import io.balsa.api.support.RevisionParameter;
 import io.balsa.api.support.RoutePermission;
+import io.balsa.client.internal.support.Utf8;
 import io.balsa.http.Exchange;
 import io.balsa.http.JsonBuffer;
 import io.balsa.http.Parameter;
@@ -25,7 +26,10 @@ import io.balsa.kv.KeyValue;
 import io.balsa.kv.Outcome;
 import io.balsa.kv.Query;
 import io.balsa.kv.QueryResult;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Base64;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** {@code /v1/kv}: ranges of keys, a page at a time. */
@@ -212,11 +216,7 @@ public final class RangeService implements Service {
         json.endArray();
         byte[] delimiter = delimiter(parameters);
         if (delimiter != null) {
-            json.beginArray("folders");
-            for (Key folder : page.folders()) {
-                json.textElement(folder.toBytes());
-            }
-            json.endArray();
+            folders(json, page.folders());
         }
         json.field("more", page.more());
         byte[] last = page.last();
@@ -224,6 +224,25 @@ public final class RangeService implements Service {
             PageCursor.Position next =
                     new PageCursor.Position(last, pinned ? page.revision() : RevisionParameter.ABSENT);
             json.field("cursor", PageCursor.encode(range(parameters), parameters.flag(REVERSE), delimiter, next));
+        }
+    }
+
+    private static void folders(JsonBuffer json, List<Key> folders) {
+        List<String> binary = new ArrayList<>();
+        json.beginArray("folders");
+        for (Key folder : folders) {
+            byte[] bytes = folder.toBytes();
+            if (Utf8.isValid(bytes)) {
+                json.textElement(bytes);
+            } else {
+                binary.add(Base64.getEncoder().encodeToString(bytes));
+            }
+        }
+        json.endArray();
+        if (!binary.isEmpty()) {
+            json.beginArray("binaryFolders");
+            binary.forEach(json::textElement);
+            json.endArray();
         }
     }
 

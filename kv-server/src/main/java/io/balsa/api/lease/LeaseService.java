@@ -139,7 +139,7 @@ public final class LeaseService implements Service {
     private void list(Exchange exchange) {
         Conditions.check(exchange.head());
         String cursor = exchange.parameters().word(CURSOR);
-        if (cursor != null && !cursor.matches("[0-9]{1,18}")) {
+        if (cursor != null && !cursor.matches("[0-9]{1,18}") && !LeaseParameters.isId(cursor)) {
             throw new Refused(Problem.badRequest("invalid cursor: pass the one from the previous page"));
         }
         int limit = exchange.parameters().positive(LIMIT, RangeService.PAGE_ITEMS_DEFAULT, RangeService.PAGE_ITEMS_MAX);

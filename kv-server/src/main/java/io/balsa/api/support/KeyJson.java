@@ -12,7 +12,7 @@ public final class KeyJson {
     private KeyJson() {}
 
     public static void fields(JsonBuffer json, KeyValue keyValue, boolean withValue) {
-        json.textField("key", keyValue.key().toBytes());
+        json.keyFields(keyValue.key().toBytes());
         if (withValue) {
             json.valueFields(keyValue.value());
         }
@@ -31,7 +31,7 @@ public final class KeyJson {
             fields(json, written, withValue);
             return;
         }
-        json.textField("key", change.key().toBytes());
+        json.keyFields(change.key().toBytes());
         if (change.expired()) {
             json.field("expired", true);
         }
@@ -49,7 +49,7 @@ public final class KeyJson {
     }
 
     public static void fields(JsonBuffer json, Key key, Outcome.Written written) {
-        json.textField("key", key.toBytes());
+        json.keyFields(key.toBytes());
         json.field("version", written.version());
         json.field("createRevision", written.createRevision());
         json.field("modRevision", written.modRevision());

@@ -1,5 +1,6 @@
 package io.balsa.api.support;
 
+import io.balsa.client.internal.support.Utf8;
 import io.balsa.http.Exchange;
 import io.balsa.http.JsonBuffer;
 import io.balsa.http.Parameter;
@@ -60,20 +61,28 @@ public final class LeaseParameters {
     /** Reads the number of a lease. Throws {@link Refused}. */
     public static long id(byte[] text) {
         String digits = new String(text, StandardCharsets.ISO_8859_1);
-        if (!digits.matches("[1-9][0-9]{0,17}")) {
+        if (!isId(digits)) {
             throw new Refused(Problem.badRequest("a lease id must be a positive integer, not '"
                     + Problems.shown(new String(text, StandardCharsets.UTF_8)) + "'"));
         }
         return Long.parseLong(digits);
     }
 
-    /** Throws {@link Refused} when it is too short or too long. */
+    /** Returns whether the text is a positive 64-bit number. etcd clients can choose any of them as a lease ID. */
+    public static boolean isId(String text) {
+        return text.matches("[1-9][0-9]{0,18}") && Long.parseUnsignedLong(text) > 0;
+    }
+
+    /** Throws {@link Refused} when it is too short, too long or not UTF-8. */
     public static Key lockName(byte[] bytes) {
         if (bytes.length == 0) {
             throw new Refused(Problem.badRequest("the lock name is empty"));
         }
         if (bytes.length > LeaseCommand.LOCK_BYTES_MAX) {
             throw new Refused(Problem.tooLarge("the lock name", LeaseCommand.LOCK_BYTES_MAX, bytes.length));
+        }
+        if (!Utf8.isValid(bytes)) {
+            throw new Refused(Problem.badRequest("the lock name is not valid UTF-8"));
         }
         return Key.of(bytes);
     }

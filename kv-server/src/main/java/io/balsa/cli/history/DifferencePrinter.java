@@ -35,7 +35,7 @@ record DifferencePrinter(PrintWriter out, boolean json, boolean keysOnly) {
 
     private void write(JsonGenerator fields, String type, Difference difference) throws IOException {
         fields.writeStringField("type", type);
-        fields.writeStringField("key", difference.key().toString());
+        Json.key(fields, difference.key().bytes());
         Json.keyValueField(fields, "before", difference.before(), !keysOnly);
         Json.keyValueField(fields, "after", difference.after(), !keysOnly);
     }
@@ -47,7 +47,7 @@ record DifferencePrinter(PrintWriter out, boolean json, boolean keysOnly) {
             return "";
         }
         boolean changes = before != after && difference.before() != null && difference.after() != null;
-        return "  (" + (changes ? lease(before) + " -> " + lease(after) : lease(Math.max(before, after))) + ")";
+        return "  (" + (changes ? lease(before) + " -> " + lease(after) : lease(before == 0 ? after : before)) + ")";
     }
 
     private static String lease(long id) {

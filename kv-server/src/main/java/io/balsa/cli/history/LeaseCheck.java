@@ -29,6 +29,9 @@ final class LeaseCheck {
     }
 
     private Optional<String> query(long lease) {
+        if (lease < 0) {
+            return Optional.of("lease " + lease + " has a negative ID, which only etcd clients can use");
+        }
         try {
             client.leaseInfo(lease);
             return Optional.empty();

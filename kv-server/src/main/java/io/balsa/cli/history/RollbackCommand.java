@@ -1,5 +1,6 @@
 package io.balsa.cli.history;
 
+import io.balsa.api.keys.KeyService;
 import io.balsa.cli.support.ClientCommand;
 import io.balsa.cli.support.ExitCodes;
 import io.balsa.cli.support.FenceOptions;
@@ -86,7 +87,9 @@ public final class RollbackCommand extends ClientCommand {
         }
         RevisionView target = to.view(client);
         try (RollbackPlan plan = new RollbackPlan()) {
-            prepare(client, target, plan);
+            if (!prepare(client, target, plan)) {
+                return ExitCodes.NOT_APPLIED;
+            }
             if (plan.writes() == 0) {
                 summarize("nothing to roll back" + skippedText(), plan, null);
                 return ExitCodes.OK;
@@ -107,8 +110,8 @@ public final class RollbackCommand extends ClientCommand {
         }
     }
 
-    /** Prints the changes and adds them to the plan. */
-    private void prepare(BalsaClient client, RevisionView target, RollbackPlan plan) throws IOException {
+    /** Prints the changes and adds them to the plan. Returns false if one of them cannot be written. */
+    private boolean prepare(BalsaClient client, RevisionView target, RollbackPlan plan) throws IOException {
         DifferencePrinter printer = new DifferencePrinter(line().getOut(), json(), keysOnly);
         LeaseCheck leases = new LeaseCheck(client);
         Differences differences = keys.compare(client, client.history().pin(), target);
@@ -118,11 +121,20 @@ public final class RollbackCommand extends ClientCommand {
             if (obstacle.isPresent()) {
                 printer.printSkipped(next, obstacle.get());
                 skipped++;
+            } else if (restored != null && restored.value().remaining() > KeyService.VALUE_BYTES_MAX) {
+                line().getErr()
+                        .println("balsa: cannot restore '"
+                                + Values.escaped(next.key().toString()) + "': the value has "
+                                + restored.value().remaining() + " bytes, and the limit outside the etcd port is "
+                                + KeyService.VALUE_BYTES_MAX + "; nothing was rolled back; restore this key with an"
+                                + " etcd client first");
+                return false;
             } else {
                 printer.print(next);
                 plan.add(next);
             }
         }
+        return true;
     }
 
     /** Returns whether the rollback may continue. */

@@ -88,7 +88,7 @@ public final class TxnCommand implements Callable<Integer> {
                 TxnFile.Step step = steps.get(i);
                 table.row(
                         step.kind().name().toLowerCase(Locale.ROOT).replace('_', ' '),
-                        step.key(),
+                        step.key().toString(),
                         text(result, i, step));
                 if (step.kind() == TxnFile.Kind.LIST) {
                     for (KeyValue item : result.list(i).items()) {
@@ -131,7 +131,7 @@ public final class TxnCommand implements Callable<Integer> {
             switch (step.kind()) {
                 case PUT -> {
                     PutResult put = result.put(i);
-                    json.writeStringField("key", step.key());
+                    Json.key(json, step.key().bytes());
                     json.writeNumberField("version", put.version());
                     json.writeNumberField("createRevision", put.createRevision());
                     json.writeNumberField("modRevision", put.modRevision());

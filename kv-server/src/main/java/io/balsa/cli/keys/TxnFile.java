@@ -30,7 +30,7 @@ record TxnFile(Command.Txn parsed) {
     }
 
     /** One operation of a branch. */
-    record Step(Kind kind, String key, io.balsa.client.TxnOperation call) {}
+    record Step(Kind kind, Key key, io.balsa.client.TxnOperation call) {}
 
     /** Parses the contents of the file {@code name}. The size limits for values are left to the server. */
     static TxnFile read(byte[] bytes, String name) throws IOException {
@@ -108,18 +108,17 @@ record TxnFile(Command.Txn parsed) {
     private static Step step(TxnOperation operation) {
         if (operation instanceof TxnOperation.GetRange list) {
             String prefix = new String(list.read().range().start(), StandardCharsets.UTF_8);
-            return new Step(
-                    Kind.LIST, prefix, Txn.list(prefix, (int) list.read().limit()));
+            return new Step(Kind.LIST, Key.of(prefix), Txn.list(prefix, (int)
+                    list.read().limit()));
         }
         if (operation instanceof TxnOperation.DeleteRange delete) {
             String prefix = new String(delete.range().start(), StandardCharsets.UTF_8);
-            return new Step(Kind.DELETE_PREFIX, prefix, Txn.deletePrefix(prefix));
+            return new Step(Kind.DELETE_PREFIX, Key.of(prefix), Txn.deletePrefix(prefix));
         }
-        String key = new String(((TxnOperation.OfKey) operation).key().toBytes(), StandardCharsets.UTF_8);
+        Key key = Key.of(((TxnOperation.OfKey) operation).key().toBytes());
         if (operation instanceof TxnOperation.Put put) {
             byte[] value = bytes(put.value());
-            return new Step(
-                    Kind.PUT, key, put.lease() == 0 ? Txn.put(key, value) : Txn.put(Key.of(key), value, put.lease()));
+            return new Step(Kind.PUT, key, put.lease() == 0 ? Txn.put(key, value) : Txn.put(key, value, put.lease()));
         }
         if (operation instanceof TxnOperation.Increment increment) {
             return new Step(Kind.INCR, key, Txn.increment(key, increment.by()));

@@ -112,7 +112,7 @@ public final class WatchCommand implements Callable<Integer> {
                         if (change.now().isPresent()) {
                             Json.keyValue(json, change.now().get(), true);
                         } else {
-                            json.writeStringField("key", change.key().toString());
+                            Json.key(json, change.key().bytes());
                         }
                         if (change.previous().isPresent()) {
                             Json.keyValueField(

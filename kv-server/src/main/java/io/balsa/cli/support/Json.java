@@ -5,6 +5,7 @@ import com.fasterxml.jackson.core.JsonGenerator;
 import io.balsa.client.ClusterRight;
 import io.balsa.client.KeyValue;
 import io.balsa.client.Role;
+import io.balsa.client.internal.support.Utf8;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -74,8 +75,18 @@ public final class Json {
         json.writeEndObject();
     }
 
+    /** Writes a key as the HTTP API does: as text if it is valid UTF-8, and otherwise as base64. */
+    public static void key(JsonGenerator json, byte[] key) throws IOException {
+        if (Utf8.isValid(key)) {
+            json.writeStringField("key", new String(key, StandardCharsets.UTF_8));
+        } else {
+            json.writeStringField("key", Base64.getEncoder().encodeToString(key));
+            json.writeStringField("keyEncoding", "base64");
+        }
+    }
+
     public static void keyValue(JsonGenerator json, KeyValue found, boolean withValue) throws IOException {
-        json.writeStringField("key", found.key().toString());
+        key(json, found.key().bytes());
         if (withValue) {
             try {
                 String text = StandardCharsets.UTF_8

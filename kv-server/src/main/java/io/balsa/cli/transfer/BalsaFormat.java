@@ -103,6 +103,7 @@ final class BalsaFormat {
         String count = "no";
         byte @Nullable [] key;
         byte @Nullable [] value;
+        String keyEncoding = "utf8";
         String encoding = "utf8";
         boolean leased;
 
@@ -114,6 +115,7 @@ final class BalsaFormat {
             switch (name) {
                 case "key" -> key = in.utf8();
                 case "value" -> value = in.utf8();
+                case "keyEncoding" -> keyEncoding = in.string();
                 case "encoding" -> encoding = in.string();
                 case "lease" -> leased = in.isNonZero();
                 case "version", "createRevision", "modRevision" -> in.skipValue();
@@ -138,18 +140,22 @@ final class BalsaFormat {
             if (key == null || value == null) {
                 throw invalid(position.line(), "\"" + (key == null ? "key" : "value") + "\" is missing");
             }
-            return new Entry(position, key, decoded(position.line(), value), leased);
+            return new Entry(
+                    position,
+                    decoded(position.line(), "key", key, "keyEncoding", keyEncoding),
+                    decoded(position.line(), "value", value, "encoding", encoding),
+                    leased);
         }
 
-        private byte[] decoded(int line, byte[] text) {
+        private byte[] decoded(int line, String field, byte[] text, String encodingField, String encodingName) {
             try {
-                return switch (encoding) {
+                return switch (encodingName) {
                     case "utf8" -> text;
                     case "base64" -> Base64.getDecoder().decode(text);
-                    default -> throw invalid(line, "\"encoding\" must be \"utf8\" or \"base64\"");
+                    default -> throw invalid(line, "\"" + encodingField + "\" must be \"utf8\" or \"base64\"");
                 };
             } catch (IllegalArgumentException malformed) {
-                throw invalid(line, "\"value\" is not valid base64");
+                throw invalid(line, "\"" + field + "\" is not valid base64");
             }
         }
     }

@@ -1,8 +1,8 @@
 package io.balsa.cli.transfer;
 
 import io.balsa.cli.support.Table;
+import io.balsa.client.Key;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 
 /**
  * A key and its value in an imported file.
@@ -30,8 +30,9 @@ record Entry(Position position, byte[] key, byte[] value, boolean leased) {
         void accept(Entry entry) throws IOException;
     }
 
+    /** Returns the key for display, in hexadecimal if it is not valid UTF-8. */
     String keyText() {
-        return new String(key, StandardCharsets.UTF_8);
+        return key.length == 0 ? "" : Key.of(key).toString();
     }
 
     /** Returns the position and the key, shortened and without control characters, for messages. */

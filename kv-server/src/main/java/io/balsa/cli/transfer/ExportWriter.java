@@ -3,6 +3,7 @@ package io.balsa.cli.transfer;
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonFactoryBuilder;
 import com.fasterxml.jackson.core.JsonGenerator;
+import io.balsa.cli.support.Json;
 import io.balsa.client.internal.support.Utf8;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -41,7 +42,7 @@ final class ExportWriter {
     /** @param lease 0 if the key has none */
     void write(byte[] key, byte[] value, long lease) throws IOException {
         json.writeStartObject();
-        json.writeStringField("key", new String(key, StandardCharsets.UTF_8));
+        Json.key(json, key);
         if (Utf8.isValid(value)) {
             json.writeStringField("value", new String(value, StandardCharsets.UTF_8));
         } else {

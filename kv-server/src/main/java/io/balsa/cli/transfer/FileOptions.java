@@ -16,11 +16,6 @@ final class FileOptions {
     LeasePolicy leased = LeasePolicy.SKIP;
 
     @Option(
-            names = "--escape-keys",
-            description = "Percent-encode keys that are not valid UTF-8, instead of rejecting the file.")
-    boolean escapeKeys;
-
-    @Option(
             names = "--skip-oversized",
             description = "Skip and list entries whose key or value is too large, instead of rejecting the file.")
     boolean skipOversized;

@@ -142,7 +142,7 @@ public final class ImportCommand extends ClientCommand {
                     : Json.word(action == Action.OVERWRITE_LEASED ? Action.OVERWRITE : action);
             print(String.format("%-9s  %s", word, Table.cell(entry.keyText(), Integer.MAX_VALUE)), json -> {
                 json.writeStringField("action", word);
-                json.writeStringField("key", entry.keyText());
+                Json.key(json, entry.key());
                 json.writeNumberField("line", entry.position().line());
             });
         } else if (action == Action.CONFLICT && !skipExisting && conflictsShown < CONFLICTS_SHOWN_MAX) {

@@ -7,7 +7,6 @@ import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.core.StreamReadFeature;
 import io.balsa.api.keys.KeyService;
 import io.balsa.cli.support.TextFile;
-import io.balsa.client.internal.support.Utf8;
 import io.balsa.json.SyntaxErrors;
 import io.balsa.kv.Key;
 import java.io.CharConversionException;
@@ -40,7 +39,6 @@ final class ImportFile implements Closeable {
     private long otherPrefix;
     private long leased;
     private long oversized;
-    private long escaped;
 
     ImportFile(FileOptions options, Progress progress, Consumer<String> warnings) throws IOException {
         this.options = options;
@@ -96,45 +94,27 @@ final class ImportFile implements Closeable {
         }
     }
 
-    private void add(Entry read) throws IOException {
-        progress.update("keys validated", read.position().number());
-        byte[] key = read.key();
+    private void add(Entry entry) throws IOException {
+        progress.update("keys validated", entry.position().number());
+        byte[] key = entry.key();
         if (!Arrays.equals(key, 0, Math.min(key.length, prefix.length), prefix, 0, prefix.length)) {
             otherPrefix++;
             return;
         }
-        if (read.leased() && options.leased.skip()) {
+        if (entry.leased() && options.leased.skip()) {
             leased++;
             return;
         }
         if (key.length == 0) {
-            throw new InvalidFileException(read.position() + ": the key is empty");
+            throw new InvalidFileException(entry.position() + ": the key is empty");
         }
-        boolean isText = Utf8.isValid(key);
-        Entry entry = isText ? read : withEscapedKey(read);
         if (fits(entry, "key", entry.key(), Key.BYTES_MAX)
                 && fits(entry, "value", entry.value(), KeyService.VALUE_BYTES_MAX)) {
             leased += entry.leased() ? 1 : 0;
-            escaped += isText ? 0 : 1;
             ascending &= Arrays.compareUnsigned(previousKey, entry.key()) < 0;
             previousKey = entry.key();
             spool.add(entry);
         }
-    }
-
-    /** Percent-encodes every byte but printable ASCII, and the percent sign, so that the key can be decoded again. */
-    private Entry withEscapedKey(Entry binary) {
-        StringBuilder key = new StringBuilder();
-        for (byte each : binary.key()) {
-            key.append(each < ' ' || each > '~' || each == '%' ? String.format("%%%02X", each) : (char) each);
-        }
-        Entry entry = new Entry(
-                binary.position(), key.toString().getBytes(StandardCharsets.UTF_8), binary.value(), binary.leased());
-        if (!options.escapeKeys) {
-            throw new InvalidFileException(entry.describe() + ": the key is not valid UTF-8, which Balsa requires; use"
-                    + " --escape-keys to import it percent-encoded, as shown here");
-        }
-        return entry;
     }
 
     private boolean fits(Entry entry, String part, byte[] bytes, int limit) {
@@ -155,9 +135,6 @@ final class ImportFile implements Closeable {
         if (leased > 0 && options.leased.skip()) {
             warnings.accept("skipping " + Progress.keys(leased) + " with a lease; to import such keys, use a TTL such"
                     + " as --leased 10m, or --leased permanent");
-        }
-        if (escaped > 0) {
-            warnings.accept("percent-encoding " + Progress.keys(escaped) + " with invalid UTF-8");
         }
         if (!repeats.isEmpty()) {
             warnings.accept("identical duplicate entries ignored: " + repeats.cardinality());

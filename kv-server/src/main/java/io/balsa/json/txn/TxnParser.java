@@ -30,7 +30,16 @@ public final class TxnParser {
     private static final List<String> COMPARISONS =
             List.of("modRevision", "createRevision", "version", "value", "exists");
     private static final List<String> CONDITION_FIELDS = List.of(
-            "key", "modRevision", "createRevision", "version", "value", "exists", "encoding", "prefix", "compare");
+            "key",
+            "modRevision",
+            "createRevision",
+            "version",
+            "value",
+            "exists",
+            "encoding",
+            "prefix",
+            "compare",
+            "keyEncoding");
     private static final List<String> OPERATIONS = List.of("put", "delete", "get", "incr", "list");
 
     private final JsonParser json;
@@ -200,11 +209,11 @@ public final class TxnParser {
         }
         String name = json.currentName();
         List<String> allowed = switch (name) {
-            case "put" -> List.of("key", "value", "encoding", "lease");
-            case "delete" -> List.of("key", "prefix");
-            case "get" -> List.of("key");
+            case "put" -> List.of("key", "value", "encoding", "lease", "keyEncoding");
+            case "delete" -> List.of("key", "prefix", "keyEncoding");
+            case "get" -> List.of("key", "keyEncoding");
             case "list" -> List.of("prefix", "limit");
-            case "incr" -> List.of("key", "by");
+            case "incr" -> List.of("key", "by", "keyEncoding");
             default -> throw invalid(position + ": " + JsonFields.unknown("operation", name, OPERATIONS));
         };
         json.nextToken();
@@ -246,6 +255,9 @@ public final class TxnParser {
         if (fields.has("key")) {
             throw fields.invalid("'key' and 'prefix' cannot be combined");
         }
+        if (fields.has("keyEncoding")) {
+            throw fields.invalid("'keyEncoding' is allowed only with 'key'");
+        }
         if (prefix.length == 0) {
             throw fields.invalid("the prefix is empty");
         }
@@ -254,7 +266,7 @@ public final class TxnParser {
     }
 
     private static Key key(JsonFields fields) throws InvalidTxnException {
-        byte[] key = fields.text("key");
+        byte[] key = decoded(fields, "key", "keyEncoding");
         if (key.length == 0) {
             throw fields.invalid("the key is empty");
         }
@@ -263,23 +275,24 @@ public final class TxnParser {
     }
 
     private ByteBuffer value(JsonFields fields) throws InvalidTxnException {
-        String encoding = fields.has("encoding") ? new String(fields.text("encoding"), StandardCharsets.UTF_8) : "utf8";
-        byte[] value = switch (encoding) {
-            case "utf8" -> fields.text("value");
-            case "base64" -> base64(fields);
-            default -> throw fields.invalid("'encoding' must be \"utf8\" or \"base64\"");
-        };
+        byte[] value = decoded(fields, "value", "encoding");
         totalBytes += value.length;
         fields.checkSize("the value", value.length, valueBytesMax);
         fields.checkSize("the transaction", totalBytes, totalBytesMax);
         return ByteBuffer.wrap(value);
     }
 
-    private static byte[] base64(JsonFields fields) throws InvalidTxnException {
+    private static byte[] decoded(JsonFields fields, String name, String encodingName) throws InvalidTxnException {
+        String encoding =
+                fields.has(encodingName) ? new String(fields.text(encodingName), StandardCharsets.UTF_8) : "utf8";
         try {
-            return Base64.getDecoder().decode(fields.text("value"));
+            return switch (encoding) {
+                case "utf8" -> fields.text(name);
+                case "base64" -> Base64.getDecoder().decode(fields.text(name));
+                default -> throw fields.invalid("'" + encodingName + "' must be \"utf8\" or \"base64\"");
+            };
         } catch (IllegalArgumentException malformed) {
-            throw fields.invalid("'value' is not valid base64: " + malformed.getMessage());
+            throw fields.invalid("'" + name + "' is not valid base64: " + malformed.getMessage());
         }
     }
 

@@ -100,7 +100,7 @@ class RangeContractTest {
                 "count&limit=1",
                 "consistency=strong",
                 "wait=1s",
-                "prefix=%FF"
+                "cursor=%FF"
             })
     void aListingThatIsNotUnderstoodIsRefused(String query) {
         assertThat(server.get("/v1/kv?" + query).status()).isEqualTo(400);

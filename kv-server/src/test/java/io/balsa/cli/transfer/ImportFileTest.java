@@ -165,13 +165,13 @@ final class ImportFileTest {
     }
 
     @Test
-    void binaryKeysAreRejectedOrEscapedReversibly() throws IOException {
+    void binaryKeysArePreserved() throws IOException {
         String binary = etcdKey(new byte[] {'a', '%', (byte) 0xff, 1}, new byte[] {1});
-        assertRejected("{\"kvs\":[" + binary + "]}", "entry 1", "'a%25%FF%01'", "--escape-keys");
-        options.escapeKeys = true;
-        assertThat(load("{\"kvs\":[" + binary + "]}")).isEqualTo(Map.of("a%25%FF%01", "01"));
-        String collision = etcdKey("a%25%FF%01".getBytes(UTF_8), new byte[] {2});
-        assertRejected("{\"kvs\":[" + binary + "," + collision + "]}", "entry 2", "a different value");
+        assertThat(load("{\"kvs\":[" + binary + "]}")).isEqualTo(Map.of("0x6125ff01", "01"));
+        String line = "{\"key\":\"YSX/AQ==\",\"keyEncoding\":\"base64\",\"value\":\"1\"}";
+        assertThat(load(line)).isEqualTo(Map.of("0x6125ff01", "31"));
+        assertRejected(line.replace("YSX", "?"), "line 1", "\"key\" is not valid base64");
+        assertRejected(line.replace("base64", "hex"), "line 1", "\"keyEncoding\" must be");
     }
 
     @Test

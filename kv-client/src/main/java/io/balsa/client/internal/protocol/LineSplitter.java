@@ -6,8 +6,8 @@ import java.util.Arrays;
 
 /** Splits a stream of byte chunks into lines. Used by one thread at a time. */
 public final class LineSplitter {
-    /** Far above a value of 1 MiB of which each byte is escaped. */
-    private static final int LINE_BYTES_MAX = 16 << 20;
+    /** Above a value and a previous value of 1.5 MiB each, in which every byte is escaped as six. */
+    private static final int LINE_BYTES_MAX = 24 << 20;
 
     private final ByteArrayOutputStream begun = new ByteArrayOutputStream();
 

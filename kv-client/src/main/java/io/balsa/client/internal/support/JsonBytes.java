@@ -81,6 +81,14 @@ public final class JsonBytes {
         }
     }
 
+    /** The value of a member {@code key}: text if it is UTF-8, and otherwise base64 with a member that says so. */
+    public void key(byte[] key) {
+        if (!text(key, Integer.MAX_VALUE)) {
+            base64(key);
+            raw(",\"keyEncoding\":\"base64\"");
+        }
+    }
+
     private void base64(byte[] value) {
         put('"');
         byte[] encoded = Base64.getEncoder().encode(value);
