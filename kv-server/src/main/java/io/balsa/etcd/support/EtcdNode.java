@@ -105,6 +105,10 @@ public final class EtcdNode {
      * @param next runs otherwise
      */
     public void whenReady(Call<?> call, Runnable next) {
+        whenReady(call, next, true);
+    }
+
+    private void whenReady(Call<?> call, Runnable next, boolean mayRetry) {
         if (setup.isReady()) {
             next.run();
             return;
@@ -113,6 +117,9 @@ public final class EtcdNode {
             if (result instanceof WriteResult.Applied applied) {
                 written(applied);
                 next.run();
+            } else if (mayRetry && result instanceof WriteResult.NotApplied early && early.reason() == Refusal.BUSY) {
+                // A new leader cannot raise the command version before its first commit, which a read waits for.
+                currentRevision(call, revision -> whenReady(call, next, false));
             } else {
                 call.fail(
                         result instanceof WriteResult.NotApplied refused ? error(refused.reason()) : Errors.NO_LEADER);
