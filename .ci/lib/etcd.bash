@@ -41,3 +41,9 @@ need_etcd() {
   } 9>"$CI_RESULTS/etcd.lock"
   [[ $("$ETCD" --version) == "etcd Version: $ETCD_VERSION"$'\n'* ]] || fail "$ETCD is not version $ETCD_VERSION"
 }
+
+# compare_with_etcd REQUESTS SEED: compares three Balsa servers with the real etcd.
+compare_with_etcd() {
+  need_etcd
+  maven_tests EtcdComparison -Dbalsa.etcd.home="${ETCD%/*}" -Dbalsa.etcd.requests="$1" -Dbalsa.etcd.seed="$2" -pl kv-server -am test
+}

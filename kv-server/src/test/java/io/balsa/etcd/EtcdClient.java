@@ -34,6 +34,7 @@ import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
 import javax.net.ssl.HttpsURLConnection;
 import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
@@ -115,6 +116,14 @@ public final class EtcdClient implements AutoCloseable {
     /** Starts a call of any kind without waiting for it. */
     public <Q extends Message, R extends Message> Exchange<Q, R> open(Method<Q, R> method) {
         return new Exchange<>(newCall(method, WAIT_MAX));
+    }
+
+    /** Starts a call that has only this request, without waiting for it. */
+    public <Q extends Message, R extends Message> Exchange<Q, R> start(Method<Q, R> method, Q request) {
+        Exchange<Q, R> exchange = open(method);
+        exchange.send(request);
+        exchange.halfClose();
+        return exchange;
     }
 
     private <Q extends Message, R extends Message> ClientCall<Q, R> newCall(Method<Q, R> method, Duration deadline) {
@@ -232,6 +241,21 @@ public final class EtcdClient implements AutoCloseable {
         public R next() throws InterruptedException {
             call.request(1);
             return responses.take().orElseThrow(() -> new AssertionError("the call ended with " + status.join()));
+        }
+
+        /** Like {@link #next}, but returns null after this time. The response is then read whenever it arrives. */
+        public @Nullable R poll(Duration timeout) throws InterruptedException {
+            call.request(1);
+            Optional<R> response = responses.poll(timeout.toMillis(), TimeUnit.MILLISECONDS);
+            return response == null
+                    ? null
+                    : response.orElseThrow(() -> new AssertionError("the call ended with " + status.join()));
+        }
+
+        /** Waits for the end of the call, and returns its {@link RpcError}, or else its first response. */
+        public Object result() throws InterruptedException {
+            RpcError error = awaitEnd();
+            return error != null ? error : responses.take().orElseThrow();
         }
 
         /** Discards the remaining responses, and returns the call's error, or null if it succeeded. */

@@ -27,6 +27,18 @@ class OutcomeCodecTest {
             new Outcome.Invalid(12, "why: été"),
             new Outcome.NotANumber(13, Key.of("n"), true),
             new Outcome.AnswerTooLarge(14, 2 << 20),
+            new Outcome.FutureRevision(17),
+            new Outcome.Compacted(18, 3),
+            new Outcome.LeaseExists(19, -1),
+            new Outcome.Transacted(
+                    20,
+                    true,
+                    List.of(
+                            new TxnResult.Updated(PREVIOUS),
+                            new TxnResult.Range(9, true, List.of(PREVIOUS, PREVIOUS)),
+                            new TxnResult.Nested(
+                                    false,
+                                    List.of(new TxnResult.Updated(null), new TxnResult.Range(0, false, List.of()))))),
             new Outcome.Transacted(15, false, List.of()),
             new Outcome.Transacted(
                     16,

@@ -43,6 +43,7 @@ public final class LocalNode implements AutoCloseable {
     public final String http = "127.0.0.1:" + Ports.free();
     public final String raft = "127.0.0.1:" + Ports.free();
     private @Nullable Server server;
+    private long memoryBytes = Runtime.getRuntime().maxMemory();
 
     public LocalNode(Path parent, String id) throws IOException {
         this.id = id;
@@ -70,6 +71,11 @@ public final class LocalNode implements AutoCloseable {
         return command.config();
     }
 
+    /** From its next start on, the server derives its buffer limits from this heap size. */
+    public void limitMemory(long bytes) {
+        memoryBytes = bytes;
+    }
+
     /** Starts the server, and returns what was logged meanwhile. */
     public String start(String... options) throws IOException, InterruptedException {
         return startUntilLogged("", options);
@@ -87,8 +93,7 @@ public final class LocalNode implements AutoCloseable {
         Logger root = (Logger) LoggerFactory.getLogger(Logger.ROOT_LOGGER_NAME);
         root.addAppender(appender);
         try {
-            server = Server.start(
-                    config(options), Host.guest(Runtime.getRuntime().maxMemory()), 0);
+            server = Server.start(config(options), Host.guest(memoryBytes), 0);
             await().pollDelay(Duration.ZERO)
                     .atMost(WAIT_MAX)
                     .untilAsserted(() -> assertThat(log.toString()).contains(text));
