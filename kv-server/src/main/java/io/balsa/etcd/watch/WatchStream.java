@@ -57,7 +57,8 @@ final class WatchStream implements RequestStream<WatchRequest> {
         } else if (request.hasCancelRequest()) {
             StreamWatcher watcher = watchers.get(request.getCancelRequest().getWatchId());
             if (watcher != null) {
-                cancel(watcher, response(watcher.id, knownRevision()));
+                // The node's status may be older than what the watch has already reported.
+                cancel(watcher, response(watcher.id, Math.max(knownRevision(), watcher.sentRevision())));
             }
         } else if (request.hasProgressRequest() && !watchers.isEmpty()) {
             progressFrom = Math.max(1, node.writtenRevision());
