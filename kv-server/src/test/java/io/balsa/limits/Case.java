@@ -9,6 +9,7 @@ import java.util.function.IntFunction;
  *
  * @param route as the route table names it
  * @param target of each client, by its number
+ * @param body of each client, by its number
  * @param expected a regular expression for the outcomes that are correct, besides rejections by a budget
  * @param trigger runs once all clients have sent their requests
  */
@@ -16,16 +17,19 @@ record Case(
         String route,
         String name,
         IntFunction<String> target,
-        String body,
+        IntFunction<String> body,
         String expected,
         Kind kind,
-        Consumer<BalsaClient> trigger) {
+        Consumer<BalsaClient> trigger,
+        boolean atFollower) {
     enum Kind {
         SMALL_RESPONSE,
         /** Also tried with slow and stalled readers. */
         LARGE_RESPONSE,
         /** Like a large response, but the client leaves after one value. */
-        STREAM
+        STREAM,
+        /** A chunked response that the server ends. */
+        FINITE_STREAM
     }
 
     static Case of(String route, String name, String target) {
@@ -33,23 +37,31 @@ record Case(
     }
 
     static Case of(String route, String name, IntFunction<String> target) {
-        return new Case(route, name, target, "", "20.", Kind.SMALL_RESPONSE, client -> {});
+        return new Case(route, name, target, client -> "", "20.", Kind.SMALL_RESPONSE, client -> {}, false);
     }
 
     Case withBody(String text) {
-        return new Case(route, name, target, text, expected, kind, trigger);
+        return withBody(client -> text);
+    }
+
+    Case withBody(IntFunction<String> text) {
+        return new Case(route, name, target, text, expected, kind, trigger, atFollower);
     }
 
     Case expecting(String outcomes) {
-        return new Case(route, name, target, body, outcomes, kind, trigger);
+        return new Case(route, name, target, body, outcomes, kind, trigger, atFollower);
     }
 
     Case as(Kind other) {
-        return new Case(route, name, target, body, expected, other, trigger);
+        return new Case(route, name, target, body, expected, other, trigger, atFollower);
     }
 
     Case triggeredBy(Consumer<BalsaClient> action) {
-        return new Case(route, name, target, body, expected, kind, action);
+        return new Case(route, name, target, body, expected, kind, action, atFollower);
+    }
+
+    Case sentToAFollower() {
+        return new Case(route, name, target, body, expected, kind, trigger, true);
     }
 
     String method() {

@@ -51,11 +51,11 @@ public final class Cases {
                 .toList();
     }
 
-    private static String large(int client) {
+    static String large(int client) {
         return "large/" + client % LARGE_VALUES;
     }
 
-    private static String array(int count, IntFunction<String> element) {
+    static String array(int count, IntFunction<String> element) {
         return IntStream.range(0, count).mapToObj(element).collect(Collectors.joining(",", "[", "]"));
     }
 

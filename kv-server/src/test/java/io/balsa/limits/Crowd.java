@@ -12,6 +12,7 @@ import java.nio.channels.SocketChannel;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -35,18 +36,23 @@ final class Crowd {
     private static final Duration TIMEOUT = Duration.ofSeconds(90);
     private static final int SLOW_READ_BYTES = 8 << 10;
     private static final Pattern CODE = Pattern.compile("\"code\":\"(\\w+)\"");
+    private static final Pattern ETCD_ERROR = Pattern.compile("\"message\":\"((?:etcdserver|balsa): [^\"]*)\"");
+    private static final int ENDING_CHARS = 500;
     private static final Pattern LENGTH = Pattern.compile("(?i)content-length: (\\d+)");
 
     private final Case request;
-    private final ByteBuffer body;
+    private final Map<String, ByteBuffer> bodies = new HashMap<>();
     private final ByteBuffer scratch = ByteBuffer.allocateDirect(256 << 10);
     private final Map<String, Integer> outcomes = new TreeMap<>();
     private int open;
 
     private Crowd(Case request) {
         this.request = request;
-        byte[] bytes = request.body().getBytes(StandardCharsets.UTF_8);
-        body = ByteBuffer.allocateDirect(bytes.length).put(bytes).flip();
+    }
+
+    private static ByteBuffer encode(String body) {
+        byte[] bytes = body.getBytes(StandardCharsets.UTF_8);
+        return ByteBuffer.allocateDirect(bytes.length).put(bytes).flip();
     }
 
     /** Returns how often each outcome occurred, such as {@code 200} or {@code 429 busy}. */
@@ -88,6 +94,7 @@ final class Crowd {
         private final SelectionKey key;
         private final ByteBuffer[] unsent;
         private final StringBuilder beginning = new StringBuilder();
+        private final StringBuilder ending = new StringBuilder();
         private long received;
 
         Connection(Selector selector, int port, int client) throws IOException {
@@ -96,6 +103,7 @@ final class Crowd {
             socket.connect(new InetSocketAddress(InetAddress.getLoopbackAddress(), port));
             key = socket.configureBlocking(false)
                     .register(selector, SelectionKey.OP_READ | SelectionKey.OP_WRITE, this);
+            ByteBuffer body = bodies.computeIfAbsent(request.body().apply(client), Crowd::encode);
             String head = request.method() + " " + request.target().apply(client)
                     + " HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\nContent-Length: " + body.remaining()
                     + "\r\n\r\n";
@@ -135,6 +143,10 @@ final class Crowd {
             while (scratch.hasRemaining() && beginning.length() < 2_000) {
                 beginning.append((char) scratch.get());
             }
+            for (int at = Math.max(0, scratch.limit() - ENDING_CHARS); at < scratch.limit(); at++) {
+                ending.append((char) scratch.get(at));
+            }
+            ending.delete(0, Math.max(0, ending.length() - ENDING_CHARS));
             return request.kind() != Case.Kind.STREAM || received < Cases.VALUE_BYTES;
         }
 
@@ -144,6 +156,13 @@ final class Crowd {
                 return "disconnected";
             }
             String status = beginning.substring(9, 12);
+            Matcher etcdError = ETCD_ERROR.matcher(ending); // In a stream it follows the status 200.
+            if (etcdError.find()) {
+                return status + " " + etcdError.group(1);
+            }
+            if (request.kind() == Case.Kind.FINITE_STREAM) {
+                return ending.toString().endsWith("\r\n0\r\n\r\n") ? status : status + " disconnected";
+            }
             Matcher length = LENGTH.matcher(beginning);
             if (received < (length.find() ? headEnd + 4 + Long.parseLong(length.group(1)) : Cases.VALUE_BYTES)) {
                 return status + " disconnected";

@@ -16,14 +16,19 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Runs the cases and prints a Markdown table. Arguments: the cluster's directory, its first port, a filter, and the paces. */
+/**
+ * Runs the cases and prints a Markdown table. Arguments: the cluster's directory, its first port, a filter, and the paces. If the
+ * system property {@code balsa.etcdPort} names the first etcd port, {@link EtcdCases} run instead of {@link Cases}.
+ */
 public final class LimitsSuite {
     private static final int CLIENTS = 1_000;
+    private static final int ETCD_PORT = Integer.getInteger("balsa.etcdPort", 0);
     private static final long MEMORY_MEBIBYTES_MAX = 1_024;
-    private static final String BY_A_BUDGET = "429 busy|503 response_dropped";
+    private static final String BY_A_BUDGET = "429 busy|503 response_dropped|" + EtcdCases.BY_A_BUDGET;
 
     /** Correct only if the leader has changed. */
-    private static final String BY_AN_ELECTION = "307 not_leader|503 (no_leader|leader_changed)";
+    private static final String BY_AN_ELECTION =
+            "307 not_leader|503 (no_leader|leader_changed)|" + EtcdCases.BY_AN_ELECTION;
 
     private final LocalCluster cluster;
     private final BalsaClient client;
@@ -62,6 +67,11 @@ public final class LimitsSuite {
         System.out.println(
                 "| request | readers | outcomes | elections | longest turn, CPU ms | bystander's longest wait, ms | peak MiB |");
         System.out.println("|---|---|---|---|---|---|---|");
+        if (ETCD_PORT != 0) {
+            EtcdCases.fill(cluster, ETCD_PORT);
+            run(selected(EtcdCases.all(), filter), paces);
+            return;
+        }
         run(selected(Cases.all(lease), filter), paces);
         AtomicLong historyStart = new AtomicLong();
         List<Case> withHistory = selected(Cases.withHistory(historyStart::get), filter);
@@ -142,8 +152,9 @@ public final class LimitsSuite {
         long term = cluster.term();
         int port = cluster.leaderPort();
         Map<Double, Long> turnsBefore = cluster.turns(port);
-        Map<String, Integer> outcomes =
-                Crowd.send(request, CLIENTS, pace, port, () -> request.trigger().accept(client));
+        int target = ETCD_PORT == 0 ? port : cluster.port(ETCD_PORT, request.atFollower());
+        Map<String, Integer> outcomes = Crowd.send(
+                request, CLIENTS, pace, target, () -> request.trigger().accept(client));
         sampleMemory();
         client.put("drained", "", CallOption.exactlyOnce());
         long elections = cluster.term() - term;

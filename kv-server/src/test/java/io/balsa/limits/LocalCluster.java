@@ -77,6 +77,11 @@ final class LocalCluster {
         throw new IOException("the cluster has no leader");
     }
 
+    /** Returns the port of the leader, or of a follower, among ports that start at {@code first} and are in the servers' order. */
+    int port(int first, boolean ofFollower) throws IOException, InterruptedException {
+        return first + (leaderPort() - basePort + (ofFollower ? 1 : 0)) % SIZE;
+    }
+
     long term() throws IOException, InterruptedException {
         return number(request(leaderPort(), "GET", "/v1/status", ""), "\"term\":");
     }
