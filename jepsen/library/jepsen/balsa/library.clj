@@ -7,6 +7,7 @@
              [generator :as gen] [independent :as independent] [nemesis :refer [Nemesis Reflection]] [tests :as tests]
              [util :as util]]
             [jepsen.balsa.client :as balsa]
+            [jepsen.balsa.etcd.workloads :as etcd]
             [jepsen.balsa.kv :as kv]
             [jepsen.balsa.lists :as lists]
             [jepsen.balsa.tests :refer [workloads]]
@@ -167,7 +168,7 @@
                    (cli/single-test-cmd
                     {:test-fn balsa-test
                      :opt-spec [["-w" "--workload NAME" "What clients do"
-                                 :default "register" :validate [workloads "unknown"]]
+                                 :default "register" :validate [(apply dissoc workloads (keys etcd/workloads)) "unknown"]]
                                 [nil "--rate HZ" "Operations a second" :default 200 :parse-fn parse-long]
                                 [nil "--jar FILE" "The server" :default "../kv-server/target/kv-server.jar"]
                                 [nil "--faults NAMES" "Some of kill, pause, partition" :default [:kill :partition]

@@ -58,7 +58,7 @@
             ["Usage: jepsen/run COMMAND [OPTIONS]"
              ""
              "  test         run one workload with the selected faults"
-             "  test-all     run every workload with the faults most likely to break it"
+             "  test-all     run every native workload with the faults most likely to break it"
              "  test-recipes run the Java client workloads with kills, pauses and partitions, directly and via a proxy"
              "  controls     run servers with planted bugs; each bug must be detected within two minutes"
              "  analyze DIR  check the history of an earlier run again"

@@ -1,12 +1,18 @@
 (ns jepsen.balsa.client
   "What a workload's client is: Jepsen's protocol, less what Balsa does not need."
-  (:require [jepsen.balsa.kv :as kv])
+  (:require [jepsen.balsa.db :as db]
+            [jepsen.balsa.kv :as kv])
   (:import (clojure.lang ExceptionInfo)
            (java.lang AutoCloseable)))
 
 (defprotocol Client
   (open! [client test node] "A client that talks to this node.")
   (invoke! [client test op] "Does what the operation says; returns it as :ok, :fail or :info."))
+
+(defn server
+  "A node as a server for jepsen.balsa.kv: its URL, unless the test can :connect to another API."
+  [test node]
+  ((:connect test db/url) test node))
 
 (defn close!
   "Ends what the client has of its own, if it has anything, such as a program."

@@ -4,6 +4,7 @@
   (:require [clojure.java.io :as io]
             [clojure.string :as str]
             [jepsen.balsa.core :as core]
+            [jepsen.balsa.etcd.workloads :as etcd]
             [jepsen.balsa.history :as history]
             [jepsen.balsa.linearizable :as linearizable]
             [jepsen.balsa.obstacles :as obstacles]
@@ -40,16 +41,12 @@
 
 (def controls
   "Each as [bug workload nemesis options]."
-  (into server-controls client-bugs/controls))
-
-(def ^:private history-patches
-  {"a delete leaves no tombstone"
-   [["kv/machine/HistoryBlocks.java" "if (kind == ChangeLog.REMOVED || kind == ChangeLog.EXPIRED) {" "if (false) {"]]})
+  (vec (concat server-controls client-bugs/controls etcd/controls)))
 
 (defn- planted
   "All planted bugs, by name, with their patches as [file snippet replacement]."
   []
-  (into (merge client-bugs/patches history-patches)
+  (into (merge client-bugs/patches etcd/patches)
         (concat
          (for [^Bug bug (BugZoo/all)]
            [(.name bug) (map (fn [^Bug$Patch patch] [(.file patch) (.snippet patch) (.replacement patch)])

@@ -31,7 +31,7 @@
 
 (defn- server
   "A node's place on disk and on the network; the process is not started yet."
-  ^ServerProcess [{:keys [dir faults server-args via] :as test} net node arguments]
+  ^ServerProcess [{:keys [dir etcd-ports faults server-args via] :as test} net node arguments]
   (let [{:keys [host http raft]} (net/address net node)
         java (cond->> (jvm/command test)
                (:clock faults) (clock/command test node))
@@ -44,6 +44,7 @@
                            "--state-map-gb" "2"]
                           (when (= "proxy" via) ["--advertise-http" (unreachable-url! (str host ":" http))])
                           (when (:snapshot faults) ["--compact-entries" "60" "--compact-tail" "10"])
+                          (when etcd-ports ["--etcd-port" (str (etcd-ports node))])
                           arguments
                           server-args)]
     (ServerProcess. node http (net/command net node java) arguments

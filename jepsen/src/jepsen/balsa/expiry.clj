@@ -10,53 +10,59 @@
             [jepsen.balsa.random :as random]))
 
 (def ^:private prefix "life/")
-(def ^:private ttl-ms 1500)
+(def ^:private default-ttl-ms 1500)
 (def ^:private renewals-max 8)
-(def ^:private silence-ms
-  "Behind the last renewal, at the end: its ttl, and what the leader may be behind with."
-  (+ ttl-ms 3000))
+(def ^:private lag-ms
+  "How much longer than the ttl the last check waits, because the leader may be behind."
+  3000)
 
 (def ^:private drift-part
   "By which clocks may be wrong."
   1/10)
 
+(defn- native-leases
+  "Functions that write a key with a new lease and renew a lease. A test can provide :leases for another API."
+  [test node]
+  (let [url (db/url test node)]
+    {:put! (fn [key value ttl-ms] (:lease (kv/request! url "PUT" (str "/v1/kv/" key "?ttl=" ttl-ms "ms") {:body value})))
+     :keep-alive! (fn [lease] (kv/request! url "POST" (str "/v1/leases/" lease "/keepalive") {}))}))
+
 (defn- renew!
   "Renews the lease and looks at the key: when that was sent which was answered last, and, where the key is gone, when that
   was seen."
-  [server key lease kept]
+  [server {:keys [keep-alive!]} key lease kept]
   (let [sent (history/now)
-        path (str "/v1/leases/" lease "/keepalive")
-        renewed (client/with-errors {} (assoc (kv/request! server "POST" path {}) :type :ok))
+        renewed (client/with-errors {} (keep-alive! lease) {:type :ok})
         kept (if (= :ok (:type renewed)) sent kept)
         seen (client/with-errors {} (kv/get server key))]
     {:kept kept, :gone (when (and (= :ok (:type seen)) (nil? (:found seen))) (history/now))}))
 
 (defn- live!
   "Writes a key with a ttl and keeps it alive for a while."
-  [server {n :value, :as op}]
+  [server leases ttl-ms {n :value, :as op}]
   (let [key (str prefix n)
         sent (history/now)
-        {:keys [lease]} (kv/request! server "PUT" (str "/v1/kv/" key "?ttl=" ttl-ms "ms") {:body n})]
+        lease ((:put! leases) key n ttl-ms)]
     (loop [renewals (random/below renewals-max), life {:kept sent}]
       (if (or (zero? renewals) (:gone life))
         (merge op life {:type :ok})
         (do (Thread/sleep (long (random/between 100 (quot ttl-ms 2))))
-            (recur (dec renewals) (renew! server key lease (:kept life))))))))
+            (recur (dec renewals) (renew! server leases key lease (:kept life))))))))
 
-(defrecord ExpiryClient [server]
+(defrecord ExpiryClient [server leases]
   client/Client
   (open! [client test node]
-    (assoc client :server (db/url test node)))
+    (assoc client :server (client/server test node), :leases ((:leases test native-leases) test node)))
 
-  (invoke! [_ _test {:keys [f] :as op}]
+  (invoke! [_ {:keys [ttl-ms] :or {ttl-ms default-ttl-ms}} {:keys [f] :as op}]
     (case f
-      :live (live! server op)
-      :left (do (Thread/sleep (long silence-ms))
+      :live (live! server leases ttl-ms op)
+      :left (do (Thread/sleep (long (+ ttl-ms lag-ms)))
                 (assoc op :type :ok :value (vec (keys (kv/scan server prefix))))))))
 
 (defn check-lives
   "Holds what was seen of each key to when it was renewed."
-  [_test history]
+  [{:keys [ttl-ms] :or {ttl-ms default-ttl-ms}} history]
   (let [{lives :live, looks :left} (group-by :f (filter #(= :ok (:type %)) (history/completions history)))
         least (* ttl-ms 1000000 (- 1 drift-part))
         early (filter (fn [{:keys [kept gone]}] (and gone (< gone (+ kept least)))) lives)
@@ -71,7 +77,7 @@
   "At the end, when all have been silent for long enough, each client asks what is left."
   [{:keys [concurrency]}]
   (let [n (atom 0)]
-    {:client (->ExpiryClient nil)
+    {:client (->ExpiryClient nil nil)
      :generator (fn [_test _ctx] {:f :live, :value (swap! n inc)})
      :early-checker check-lives
      :checker (checker/compose {:lives check-lives})

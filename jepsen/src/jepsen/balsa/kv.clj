@@ -5,7 +5,9 @@
      :type :ok, :revision 19, :version 3, :create-revision 2, :mod-revision 19}
 
   :type is :ok with an answer (with :conflict true when a condition did not hold), :fail when nothing happened and nothing
-  will, :info when nobody knows. Calls are judged by jepsen.balsa.linearizable, whatever the workload made of them."
+  will, :info when nobody knows. Calls are judged by jepsen.balsa.linearizable, whatever the workload made of them.
+
+  A server is a base URL or, for another API, a function that makes a call and returns its result."
   (:refer-clojure :exclude [get])
   (:require [clojure.data.json :as json]
             [clojure.string :as str]
@@ -99,7 +101,7 @@
       (header "Raft-Node") (assoc :node (header "Raft-Node"))
       (= :get f) (assoc :consistency (header "Raft-Consistency")))))
 
-(defn- answer-or-error
+(defn answer-or-error
   "What ask returns; where it got no answer, what that proves."
   [ask]
   (try
@@ -119,9 +121,9 @@
 
 (defn- call!
   "Makes the call and returns it with its answer. Without one it throws an ex-info with :type and :error."
-  [call request]
+  [server call request]
   (let [start (history/now)
-        done (remember! call start (answer-or-error #(understand call (request))))]
+        done (remember! call start (answer-or-error #(if (fn? server) (server call) (understand call (request)))))]
     (when (not= :ok (:type done))
       (throw (ex-info (str "no answer to " call) done)))
     done))
@@ -145,7 +147,7 @@
   "Reads a key; :found is its value, or nil. The consistency is linearizable unless said otherwise."
   ([server key] (get server key "linearizable"))
   ([server key consistency]
-   (call! {:f :get, :key key, :asked consistency}
+   (call! server {:f :get, :key key, :asked consistency}
           #(exchange! "GET" (str (url server key) "&consistency=" consistency) {}))))
 
 (defn put!
@@ -153,7 +155,7 @@
   :idempotency-key the call may be repeated."
   ([server key value] (put! server key value {}))
   ([server key value {:keys [if-match if-none-match idempotency-key] :as conditions}]
-   (call! (merge {:f :put, :key key, :value value} conditions)
+   (call! server (merge {:f :put, :key key, :value value} conditions)
           #(exchange! "PUT" (url server key)
                       {:body value
                        :headers {"If-Match" (when if-match (str \" if-match \"))
@@ -191,19 +193,19 @@
 (defn delete!
   "Deletes a key, if it is there."
   [server key]
-  (call! {:f :delete, :key key} #(exchange! "DELETE" (url server key) {})))
+  (call! server {:f :delete, :key key} #(exchange! "DELETE" (url server key) {})))
 
 (defn append!
   "Writes a value under a new key, which is in the answer: the prefix, then this write's revision."
   [server prefix value]
-  (call! {:f :append, :prefix prefix, :value value}
+  (call! server {:f :append, :prefix prefix, :value value}
          #(exchange! "POST" (url server prefix) {:body value})))
 
 (defn txn!
   "Looks at several keys and changes several, as one. The transaction has :if, :then and :else as POST /v1/txn takes them;
   the answer says whether it :succeeded and has :results, one for each operation."
   [server txn]
-  (call! (assoc txn :f :txn)
+  (call! server (assoc txn :f :txn)
          #(exchange! "POST" (str server "/v1/txn?timeout=" *timeout-ms* "ms") {:body (json/write-str txn)})))
 
 (defn page
@@ -211,7 +213,7 @@
   :cursor, which continues."
   ([server prefix limit] (page server prefix limit nil))
   ([server prefix limit cursor]
-   (call! {:f :page, :prefix prefix}
+   (call! server {:f :page, :prefix prefix}
           #(exchange! "GET"
                       (str server "/v1/kv?limit=" limit "&timeout=" *timeout-ms* "ms&prefix="
                            (URLEncoder/encode ^String prefix "UTF-8")

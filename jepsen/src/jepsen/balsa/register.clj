@@ -1,7 +1,6 @@
 (ns jepsen.balsa.register
   "Reads, writes and compare-and-sets of many independent registers, at all servers."
   (:require [jepsen.balsa.client :as client]
-            [jepsen.balsa.db :as db]
             [jepsen.balsa.kv :as kv]
             [jepsen.balsa.linearizable :as linearizable]
             [jepsen.balsa.random :as random]))
@@ -15,7 +14,7 @@
 (defrecord RegisterClient [server]
   client/Client
   (open! [client test node]
-    (assoc client :server (db/url test node)))
+    (assoc client :server (client/server test node)))
 
   (invoke! [_ test op]
     (let [[k v] (:value op)]

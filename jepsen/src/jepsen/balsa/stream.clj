@@ -9,8 +9,8 @@
 
 (defn lines
   "What a GET answers, line by line, until there are enough, or the time is over; whatever came by then. The connection is
-  closed, wherever the server was."
-  [url headers {:keys [lines-max ms]}]
+  closed, wherever the server was. With a :body the request is a POST."
+  [url headers {:keys [body lines-max ms]}]
   (let [^HttpURLConnection connection (.openConnection (.toURL (URI/create url)))
         end (+ (System/nanoTime) (* 1000000 ms))]
     (.setConnectTimeout connection ms)
@@ -18,6 +18,9 @@
     (doseq [[header value] headers]
       (.setRequestProperty connection header value))
     (try
+      (when body
+        (.setDoOutput connection true)
+        (spit (.getOutputStream connection) body))
       (if (= 200 (.getResponseCode connection))
         (with-open [in (BufferedReader. (InputStreamReader. (.getInputStream connection) "UTF-8"))]
           (loop [lines []]

@@ -7,6 +7,7 @@
             [jepsen.balsa.bank :as bank]
             [jepsen.balsa.batch :as batch]
             [jepsen.balsa.core :as core]
+            [jepsen.balsa.etcd.workloads :as etcd]
             [jepsen.balsa.expiry :as expiry]
             [jepsen.balsa.history :as history]
             [jepsen.balsa.idempotency :as idempotency]
@@ -30,27 +31,29 @@
 
 (def workloads
   "By name, what makes each workload out of the options."
-  {"append" append/workload
-   "bank" bank/workload
-   "batch" batch/workload
-   "cache" cache/workload
-   "client-election" (partial client-lock/workload :election)
-   "client-lock" (partial client-lock/workload :lock)
-   "election" lock/election
-   "history" past/workload
-   "idempotency" idempotency/workload
-   "lease" expiry/workload
-   "lease-read" lease/workload
-   "lock" lock/workload
-   "long-fork" long-fork/workload
-   "member" member/workload
-   "queue" queue/workload
-   "register" register/workload
-   "semaphore" semaphore/workload
-   "set" set/workload
-   "stale" stale/workload
-   "txn" txn/workload
-   "watch" watch/workload})
+  (merge
+   etcd/workloads
+   {"append" append/workload
+    "bank" bank/workload
+    "batch" batch/workload
+    "cache" cache/workload
+    "client-election" (partial client-lock/workload :election)
+    "client-lock" (partial client-lock/workload :lock)
+    "election" lock/election
+    "history" past/workload
+    "idempotency" idempotency/workload
+    "lease" expiry/workload
+    "lease-read" lease/workload
+    "lock" lock/workload
+    "long-fork" long-fork/workload
+    "member" member/workload
+    "queue" queue/workload
+    "register" register/workload
+    "semaphore" semaphore/workload
+    "set" set/workload
+    "stale" stale/workload
+    "txn" txn/workload
+    "watch" watch/workload}))
 
 (def matrix
   "What test-all runs: each workload with the faults that it has most to fear from, and other options."

@@ -4,7 +4,6 @@
   (:require [jepsen.balsa.append :as append]
             [jepsen.balsa.checker :as checker]
             [jepsen.balsa.client :as client]
-            [jepsen.balsa.db :as db]
             [jepsen.balsa.kv :as kv]
             [jepsen.balsa.lists :as lists]
             [jepsen.balsa.random :as random]
@@ -41,7 +40,7 @@
 (defrecord TxnClient [server]
   client/Client
   (open! [client test node]
-    (assoc client :server (db/url test node)))
+    (assoc client :server (client/server test node)))
 
   (invoke! [_ _test {:keys [f value] :as op}]
     (case f

@@ -14,7 +14,7 @@
 (def ^:private keys-per-prefix 4)
 (def ^:private patience-ms 30000)
 
-(def ^:private selections
+(def ^:private native-selections
   "What a watcher may want: some keys, or all of the store."
   [["prefix=w0/"] ["prefix=w1/" "prefix=w2/"] ["prefix=w2/" "key=w0/1" "key=probe"] []])
 
@@ -54,10 +54,11 @@
 
 (defn- borrow!
   "A watcher that nobody uses, the one with this id if there is one, or a new one."
-  [watchers id]
+  [test watchers id]
   (locking watchers
     (let [idle (remove :busy? (vals @watchers))
           new-id (count @watchers)
+          selections (:selections test native-selections)
           watcher (cond
                     id (@watchers id)
                     (seq idle) (random/one-of idle)
@@ -65,12 +66,17 @@
       (swap! watchers assoc (:id watcher) (assoc watcher :busy? true))
       watcher)))
 
+(defn- native-watch
+  "The events of a watch at a node, unless the test has a :watch function for another API."
+  [test node & arguments]
+  (apply stream/watch (db/url test node) arguments))
+
 (defn- listen!
   "Has the watcher listen at another server than before, in one of three ways; it, with the :steps that it did."
   [test {:keys [selectors after node] :as watcher} until]
   (let [node (random/one-of (remove #{node} (:nodes test)))
         form (random/one-of [:server-sent :lines :poll])
-        done (steps (nil? after) (not= :poll form) (stream/watch (db/url test node) selectors after form until))
+        done (steps (nil? after) (not= :poll form) ((:watch test native-watch) test node selectors after form until))
         done (if (= [[:anew]] done) [] done)]
     (assoc watcher :node node, :after (place after done), :steps (into (:steps watcher []) done))))
 
@@ -87,7 +93,7 @@
 (defn- watch!
   "One watcher's next steps."
   [test server watchers {{:keys [watcher to-the-end?]} :value, :as op}]
-  (let [{:keys [id selectors] :as before} (borrow! watchers watcher)
+  (let [{:keys [id selectors] :as before} (borrow! test watchers watcher)
         {:keys [steps behind?] :as after} (if to-the-end?
                                             (listen-to-the-end! test server before)
                                             (listen! test before {:ms (random/between 100 1500)
@@ -104,7 +110,7 @@
 (defrecord WatchClient [server watchers]
   client/Client
   (open! [client test node]
-    (assoc client :server (db/url test node)))
+    (assoc client :server (client/server test node)))
 
   (invoke! [_ test {:keys [f value] :as op}]
     (case f

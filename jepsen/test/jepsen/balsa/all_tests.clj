@@ -10,6 +10,7 @@
             [jepsen.balsa.client-lock-test]
             [jepsen.balsa.controls-test]
             [jepsen.balsa.counterexample-test]
+            [jepsen.balsa.etcd-test]
             [jepsen.balsa.expiry-test]
             [jepsen.balsa.idempotency-test]
             [jepsen.balsa.kv-test]

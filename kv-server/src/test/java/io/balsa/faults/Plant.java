@@ -45,7 +45,7 @@ public enum Plant {
     /** Loses updates of whoever looked at several keys. */
     LAST_CONDITION(
             "a transaction looks at its last condition alone",
-            new Patch("kv/machine/Transactions.java", "succeeded &= keys.satisfies(", "succeeded = keys.satisfies("));
+            new Patch("kv/machine/Transactions.java", "succeeded &= holds(", "succeeded = holds("));
 
     /** A failure that changes nothing. */
     private static final class Ignored {

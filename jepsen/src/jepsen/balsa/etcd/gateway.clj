@@ -1,0 +1,170 @@
+(ns jepsen.balsa.etcd.gateway
+  "The etcd port's JSON gateway. Results have the form of jepsen.balsa.kv and jepsen.balsa.stream, for their checkers."
+  (:require [clojure.data.json :as json]
+            [clojure.string :as str]
+            [jepsen.balsa.kv :as kv]
+            [jepsen.balsa.stream :as stream])
+  (:import (clojure.lang ExceptionInfo)
+           (java.util Base64)))
+
+(def ^:private not-applied
+  "The errors that promise that a write has no effect."
+  #{"etcdserver: no leader" "etcdserver: too many requests" "etcdserver: not capable"
+    "etcdserver: requested lease not found"})
+
+(defn- encode
+  "Text as base64."
+  [^String text]
+  (.encodeToString (Base64/getEncoder) (.getBytes text "UTF-8")))
+
+(defn- decode
+  "Base64 as text."
+  [^String base64]
+  (String. (.decode (Base64/getDecoder) base64) "UTF-8"))
+
+(defn- number
+  "A 64-bit number, which the gateway writes as a string, and omits if it is 0."
+  [text]
+  (if text (parse-long text) 0))
+
+(defn- revision
+  "The revision in a response's header."
+  [response]
+  (number (get-in response [:header :revision])))
+
+(defn- item
+  "A key-value pair with the field names of the native API."
+  [{:keys [key value version create_revision mod_revision]}]
+  {:key (decode key), :value (some-> value decode), :version (number version)
+   :createRevision (number create_revision), :modRevision (number mod_revision)})
+
+(defn- post!
+  "Returns the body of a successful response. Otherwise throws an ex-info with :type and :error."
+  [url path request]
+  (let [{:keys [status body] :as answer}
+        (kv/answer-or-error #(kv/exchange! "POST" (str url "/v3/" path)
+                                           {:body (json/write-str request)
+                                            :headers {"Grpc-Timeout" (str kv/*timeout-ms* "m")}}))
+        message (or (:message body) (:message (:error body)))]
+    (cond
+      (nil? status) (throw (ex-info (str "no response to " path) answer))
+      (and (= 200 status) (nil? message)) body
+      :else (throw (ex-info (str path " failed")
+                            {:type (if (not-applied message) :fail :info)
+                             :error (keyword (str/replace (or message (str "status " status)) #"\W+" "-"))})))))
+
+(defn- prefix-range
+  "The range of the keys with an ASCII prefix, or of all keys."
+  [prefix]
+  (if (empty? prefix)
+    {:key (encode "\u0000"), :range_end (encode "\u0000")}
+    {:key (encode prefix), :range_end (encode (str (str/join (butlast prefix)) (char (inc (int (last prefix))))))}))
+
+(defn- txn!
+  "Runs a native transaction of gets and puts, with conditions on the mod revision."
+  [url {conditions :if, :keys [then else]}]
+  (let [operation (fn [{:keys [get put]}]
+                    (if get
+                      {:request_range {:key (encode (:key get))}}
+                      {:request_put {:key (encode (:key put)), :value (encode (:value put)), :prev_kv true}}))]
+    (post! url "kv/txn" {:compare (for [{:keys [key modRevision]} conditions]
+                                    {:key (encode key), :target "MOD", :result "EQUAL", :mod_revision modRevision})
+                         :success (map operation then)
+                         :failure (map operation else)})))
+
+(defn- found
+  "The first key of a range response, or nil."
+  [response]
+  (some-> response :kvs first item))
+
+(defn- written
+  "The result of a put. etcd's response lacks the new version, which follows from the previous one."
+  [at {:keys [prev_kv]}]
+  (let [{:keys [version createRevision] :or {version 0, createRevision at}} (some-> prev_kv item)]
+    {:revision at, :version (inc version), :create-revision createRevision, :mod-revision at}))
+
+(defn- put!
+  "A put, or a transaction if it has a condition."
+  [url {:keys [key value if-match if-none-match]}]
+  (if (or if-match if-none-match)
+    (let [{[result] :responses, :as response} (txn! url {:if [{:key key, :modRevision (or if-match 0)}]
+                                                         :then [{:put {:key key, :value value}}]
+                                                         :else [{:get {:key key}}]})]
+      (if (:succeeded response)
+        (written (revision response) (:response_put result))
+        {:conflict true, :revision (revision response), :mod-revision (:modRevision (found (:response_range result)) 0)}))
+    (let [response (post! url "kv/put" {:key (encode key), :value (encode value), :prev_kv true})]
+      (written (revision response) response))))
+
+(defn- perform!
+  "Returns the result of a call, or throws as post! does."
+  [url {:keys [f key prefix] :as call}]
+  (case f
+    :get (let [response (post! url "kv/range" {:key (encode key)})
+               {:keys [value version createRevision modRevision]} (found response)]
+           {:revision (revision response), :found value
+            :version version, :create-revision createRevision, :mod-revision modRevision})
+    :put (put! url call)
+    :delete (let [response (post! url "kv/deleterange" {:key (encode key)})]
+              {:revision (revision response), :deleted (number (:deleted response))})
+    :txn (let [response (txn! url call)]
+           {:revision (revision response), :succeeded (boolean (:succeeded response))
+            :results (mapv (comp found :response_range) (:responses response))})
+    :page (let [response (post! url "kv/range" (prefix-range prefix))]
+            {:revision (revision response), :items (map item (:kvs response))})))
+
+(defn server
+  "A server for jepsen.balsa.kv."
+  [url]
+  (fn [call]
+    (try
+      (assoc (perform! url call) :type :ok)
+      (catch ExceptionInfo failure (ex-data failure)))))
+
+(defn put-with-lease!
+  "Grants a lease, attaches a key to it, and returns its ID."
+  [url key value ttl-ms]
+  (let [{lease :ID} (post! url "lease/grant" {:TTL (quot ttl-ms 1000)})]
+    (post! url "kv/put" {:key (encode key), :value (encode (str value)), :lease lease})
+    lease))
+
+(defn keep-alive!
+  "Renews a lease, or throws as post! does. The TTL of an unknown lease is 0."
+  [url lease]
+  (when (zero? (number (get-in (post! url "lease/keepalive" {:ID lease}) [:result :TTL])))
+    (throw (ex-info "the lease has ended" {:type :fail, :error :lease-not-found}))))
+
+(defn- progress
+  "The event that says that all changes up to a revision were delivered."
+  [at]
+  {:type "progress", :revision at, :whole true})
+
+(defn events
+  "The events of a watch response. A client resumes after the last event's revision, so each response must end one."
+  [from-now? {:keys [created canceled compact_revision], changes :events, :as response}]
+  (cond
+    compact_revision [{:type "compacted"}]
+    (or canceled (nil? response)) []
+    created (when from-now? [(progress (revision response))])
+    (empty? changes) [(progress (revision response))]
+    :else (let [items (map (comp item :kv) changes)]
+            (map (fn [{:keys [modRevision] :as change} following]
+                   (assoc change :type "change", :revision modRevision, :whole (not= modRevision (:modRevision following))))
+                 items
+                 (concat (rest items) [nil])))))
+
+(defn watch
+  "Like jepsen.balsa.stream/watch, for at most one selector. As in Kubernetes, a range read provides the initial keys."
+  [url [selector] after form until]
+  (let [[kind text] (some-> selector (str/split #"="))
+        selected (if (= "key" kind) {:key (encode text)} (prefix-range text))]
+    (try
+      (let [listing (when-not (or after (= :poll form)) (post! url "kv/range" selected))
+            after (if listing (revision listing) after)
+            requests [{:create_request (assoc selected :start_revision (if after (inc after) 0), :progress_notify true)}
+                      {:progress_request {}}]
+            lines (stream/lines (str url "/v3/watch") {} (assoc until :body (str/join (map json/write-str requests))))]
+        (concat (for [pair (:kvs listing)] (assoc (item pair) :type "change"))
+                (when listing [(progress after)])
+                (mapcat #(events (nil? after) (:result (json/read-str % :key-fn keyword))) lines)))
+      (catch ExceptionInfo _ []))))
