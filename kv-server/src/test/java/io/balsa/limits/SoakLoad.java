@@ -107,7 +107,9 @@ final class SoakLoad implements AutoCloseable {
         puts("churn/" + round + "/", 1_000_000, 1 << 10, 50);
         long revision = client.put("churn/" + round + "/last", "v", ONCE).modRevision();
         client.deletePrefix("churn/", ONCE);
-        client.at(revision).get("churn/" + round + "/last").orElseThrow();
+        if (client.at(revision).get("churn/" + round + "/last").isEmpty()) {
+            throw new IllegalStateException("a key is missing at revision " + revision);
+        }
     }
 
     private void leaseAndLock(long round) {
