@@ -99,6 +99,11 @@ public final class InProcess implements AutoCloseable {
         return runner.server().localUrl();
     }
 
+    /** Returns the advertised URL of the etcd port, or an empty string if it is off. */
+    public String etcdUrl() {
+        return runner.server().etcdUrl();
+    }
+
     /** Blocks until the server is ready, or returns false if it stops first. */
     public boolean awaitReady() throws InterruptedException {
         do {

@@ -73,6 +73,7 @@ class EmbeddedConfiguration {
         ifSet(properties.clusterId(), builder::clusterId);
         ifSet(properties.http(), builder::http);
         ifSet(properties.advertiseHttp(), builder::advertiseHttp);
+        ifSet(properties.etcdPort(), builder::etcdPort);
         ifSet(properties.raft(), builder::raft);
         ifSet(properties.advertiseRaft(), builder::advertiseRaft);
         ifSet(properties.operatorTokenFile(), builder::authentication);

@@ -21,6 +21,7 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  * @param clusterId Name of the cluster. Nodes with different names reject each other.
  * @param http Host and port to listen on for clients. Defaults to 127.0.0.1:8081.
  * @param advertiseHttp URL at which clients and other instances reach this node.
+ * @param etcdPort Port for etcd clients, on the host of the HTTP address. Closed by default.
  * @param raft Host and port to listen on for other nodes. Defaults to this node's entry in the peers.
  * @param advertiseRaft Host and port at which other nodes reach this node.
  * @param operatorTokenFile File that contains the operator's token. Setting it enables authentication.
@@ -39,6 +40,7 @@ public record EmbeddedProperties(
         @Nullable String clusterId,
         @Nullable String http,
         @Nullable String advertiseHttp,
+        @Nullable Integer etcdPort,
         @Nullable String raft,
         @Nullable String advertiseRaft,
         @Nullable Path operatorTokenFile,

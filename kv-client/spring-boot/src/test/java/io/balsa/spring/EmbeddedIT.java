@@ -13,6 +13,9 @@ import io.balsa.client.Holder;
 import io.balsa.embedded.BalsaNode;
 import io.balsa.process.Ports;
 import io.micrometer.core.instrument.MeterRegistry;
+import java.io.InputStream;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -69,8 +72,14 @@ class EmbeddedIT {
         Jobs.Quick job = new Jobs.Quick();
         BalsaNode node;
         long fence;
-        try (Instance instance = start("n1", List.of(), job, WritesOnShutdown.class, Actuator.class)) {
+        List<String> etcd = List.of("balsa.embedded.etcd-port=0");
+        try (Instance instance = start("n1", etcd, job, WritesOnShutdown.class, Actuator.class)) {
             node = instance.context.getBean(BalsaNode.class);
+            try (InputStream version = URI.create(node.etcdUrl().orElseThrow() + "/version")
+                    .toURL()
+                    .openStream()) {
+                assertThat(version).asString(StandardCharsets.UTF_8).contains("etcdserver");
+            }
             assertThat(instance.client()).isSameAs(node.client());
             Held held = next(job.runs);
             fence = held.fence();

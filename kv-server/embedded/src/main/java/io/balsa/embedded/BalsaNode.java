@@ -23,6 +23,7 @@ import org.jspecify.annotations.Nullable;
 public final class BalsaNode implements AutoCloseable {
     private final String id;
     private final String url;
+    private final String etcdUrl;
     private final IsolatedServer server;
     private final BalsaClient client;
     private final CompletableFuture<Void> ready = new CompletableFuture<>();
@@ -35,6 +36,7 @@ public final class BalsaNode implements AutoCloseable {
     BalsaNode(String id, IsolatedServer server, BalsaClient client) {
         this.id = id;
         this.url = server.url();
+        this.etcdUrl = server.etcdUrl();
         this.server = server;
         this.client = client;
         this.stopped = server.ended()
@@ -102,6 +104,11 @@ public final class BalsaNode implements AutoCloseable {
     /** {@return the URL of this node's HTTP API and dashboard, such as {@code http://127.0.0.1:8081}} */
     public String url() {
         return url;
+    }
+
+    /** {@return the URL for etcd clients, or empty unless {@link NodeBuilder#etcdPort} was set} */
+    public Optional<String> etcdUrl() {
+        return etcdUrl.isEmpty() ? Optional.empty() : Optional.of(etcdUrl);
     }
 
     /**

@@ -48,6 +48,10 @@ final class IsolatedServer {
         return (String) call("url");
     }
 
+    String etcdUrl() {
+        return (String) call("etcdUrl");
+    }
+
     boolean awaitReady() {
         return (Boolean) call("awaitReady");
     }

@@ -113,6 +113,16 @@ public final class NodeBuilder {
     }
 
     /**
+     * Also serves etcd's v3 API, on the host of {@link #http}. This turns history on. The port is closed by default.
+     *
+     * @param port the port, or 0 for a free one, which {@link BalsaNode#etcdUrl} reports
+     * @return this builder
+     */
+    public NodeBuilder etcdPort(int port) {
+        return setting("etcd-port", String.valueOf(port));
+    }
+
+    /**
      * Sets the address for connections from other nodes. The default is this node's address in {@link #peers}, or a free
      * loopback port for a single node.
      *

@@ -28,4 +28,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 public @interface BalsaCluster {
     /** {@return the number of servers, from 1 to 9} */
     int nodes() default 3;
+
+    /** {@return whether the servers also serve etcd's v3 API, at {@link TestCluster#etcdUrls}} */
+    boolean etcd() default false;
 }

@@ -33,10 +33,13 @@ final class BalsaExtension implements ParameterResolver, AfterEachCallback {
         return ofClass.getStore(NAMESPACE)
                 .getOrComputeIfAbsent(
                         TestCluster.class,
-                        key -> new Running(TestCluster.start(
-                                test.getAnnotation(BalsaCluster.class).nodes())),
+                        key -> new Running(start(test.getAnnotation(BalsaCluster.class))),
                         Running.class)
                 .cluster();
+    }
+
+    private static TestCluster start(BalsaCluster settings) {
+        return settings.etcd() ? TestCluster.startWithEtcd(settings.nodes()) : TestCluster.start(settings.nodes());
     }
 
     /** The first is what older versions of JUnit 5 close, the second what JUnit 6 does. */

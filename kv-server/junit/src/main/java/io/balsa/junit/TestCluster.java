@@ -39,6 +39,7 @@ public final class TestCluster implements AutoCloseable {
 
     private final Path directory;
     private final Map<String, Integer> httpPorts = new TreeMap<>();
+    private final Map<String, Integer> etcdPorts = new TreeMap<>();
     private final Map<String, Integer> raftPorts = new TreeMap<>();
     private final Map<String, Integer> nowherePorts = new TreeMap<>();
     /** By who dials and who is dialled. */
@@ -49,12 +50,15 @@ public final class TestCluster implements AutoCloseable {
 
     private @Nullable BalsaClient client;
 
-    private TestCluster(int nodes) throws IOException {
+    private TestCluster(int nodes, boolean etcd) throws IOException {
         directory = Files.createTempDirectory("balsa-junit");
         for (int i = 1; i <= nodes; i++) {
             httpPorts.put("n" + i, Ports.free());
             raftPorts.put("n" + i, Ports.free());
             nowherePorts.put("n" + i, Ports.free());
+            if (etcd) {
+                etcdPorts.put("n" + i, Ports.free());
+            }
         }
         for (String from : raftPorts.keySet()) {
             for (String to : raftPorts.keySet()) {
@@ -74,12 +78,28 @@ public final class TestCluster implements AutoCloseable {
      * @throws UncheckedIOException if the directory or the sockets cannot be created
      */
     public static TestCluster start(int nodes) {
+        return start(nodes, false);
+    }
+
+    /**
+     * Starts a cluster whose servers also serve etcd's v3 API, at {@link #etcdUrls}.
+     *
+     * @param nodes the number of servers
+     * @return the cluster, which the caller must close
+     * @throws IllegalArgumentException if the number of servers is not between 1 and 9
+     * @throws UncheckedIOException if the directory or the sockets cannot be created
+     */
+    public static TestCluster startWithEtcd(int nodes) {
+        return start(nodes, true);
+    }
+
+    private static TestCluster start(int nodes, boolean etcd) {
         if (nodes < 1 || nodes > 9) {
             throw new IllegalArgumentException("a test cluster must have 1 to 9 servers; got " + nodes);
         }
         NodeTesting.limitLog(logLevel());
         try {
-            TestCluster cluster = new TestCluster(nodes);
+            TestCluster cluster = new TestCluster(nodes, etcd);
             cluster.heal();
             return cluster;
         } catch (IOException failed) {
@@ -106,6 +126,32 @@ public final class TestCluster implements AutoCloseable {
     /** {@return the client URLs of all servers} */
     public List<String> urls() {
         return nodes().stream().map(this::url).toList();
+    }
+
+    /**
+     * Returns the URL of a server for etcd clients. It stays the same when the server restarts.
+     *
+     * @param node the server ID, such as {@code n1}
+     * @return the URL
+     * @throws IllegalArgumentException if the server ID is unknown
+     * @throws IllegalStateException if the cluster was started without the etcd port
+     */
+    public String etcdUrl(String node) {
+        if (etcdPorts.isEmpty()) {
+            throw new IllegalStateException(
+                    "the etcd port is off; use @BalsaCluster(etcd = true) or TestCluster.startWithEtcd");
+        }
+        return "http://127.0.0.1:" + etcdPorts.get(checked(node));
+    }
+
+    /**
+     * Returns the URLs of all servers for etcd clients.
+     *
+     * @return the URLs
+     * @throws IllegalStateException if the cluster was started without the etcd port
+     */
+    public List<String> etcdUrls() {
+        return nodes().stream().map(this::etcdUrl).toList();
     }
 
     /** {@return a shared client for all servers, which is closed with the cluster} */
@@ -186,6 +232,7 @@ public final class TestCluster implements AutoCloseable {
                 .advertiseRaft(nowhere)
                 .peers(peers(node))
                 .memoryMib(MEMORY_MIB)
+                .setting("etcd-port", Objects.toString(etcdPorts.get(node), ""))
                 .setting("preset", "lan")
                 .setting("scrub", "never")
                 .setting("log-map-gb", "1")

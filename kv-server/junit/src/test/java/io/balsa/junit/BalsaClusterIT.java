@@ -1,17 +1,22 @@
 package io.balsa.junit;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.balsa.client.BalsaClient;
 import io.balsa.client.CallOption;
 import io.balsa.client.Held;
 import io.balsa.client.KeyValue;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** The cluster as its users see it. */
-@BalsaCluster(nodes = 3)
+@BalsaCluster(nodes = 3, etcd = true)
 @Timeout(120)
 final class BalsaClusterIT {
     private static String value(BalsaClient client, String key) {
@@ -43,10 +48,30 @@ final class BalsaClusterIT {
     }
 
     @Test
+    void everyServerServesEtcdClientsAlsoAfterARestart(TestCluster cluster) throws Exception {
+        cluster.restart("n1");
+        cluster.client().put("etcd", "shared", CallOption.exactlyOnce());
+        HttpClient http =
+                HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
+        assertThat(cluster.etcdUrls()).hasSize(3);
+        for (String url : cluster.etcdUrls()) {
+            HttpRequest range = HttpRequest.newBuilder(URI.create(url + "/v3/kv/range"))
+                    .POST(HttpRequest.BodyPublishers.ofString("{\"key\":\"ZXRjZA==\"}"))
+                    .build();
+            HttpResponse<String> response;
+            do { // 503 during an election
+                response = http.send(range, HttpResponse.BodyHandlers.ofString());
+            } while (response.statusCode() == 503);
+            assertThat(response.body()).contains("\"value\":\"c2hhcmVk\"");
+        }
+    }
+
+    @Test
     void oneMayStandBesideIt() {
         try (TestCluster other = TestCluster.start(1)) {
             other.client().put("own", "x");
             assertThat(value(other.client(), "own")).isEqualTo("x");
+            assertThatThrownBy(other::etcdUrls).hasMessageContaining("etcd = true");
         }
     }
 }
