@@ -110,7 +110,7 @@ final class ForwardingNodeTest {
         assertThat(leader.writes).isEmpty();
         hasMemory.set(true);
         ticks(1);
-        assertThat(leader.writes).hasSize(16);
+        assertThat(leader.writes).hasSize(11); // 16 MiB, at 1.5 MiB for each previous value.
     }
 
     @Test

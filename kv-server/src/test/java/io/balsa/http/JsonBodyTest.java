@@ -53,7 +53,8 @@ class JsonBodyTest {
                 "{\"id\"",
                 "{\"id\":",
                 "{\"id\":\"n4\"}{}",
-                "{\"id\":4}",
+                "{\"id\":4.5}",
+                "{\"id\":9223372036854775808}",
                 "{\"id\":{}}",
                 "{\"id\":[\"n4\"]}",
                 "{\"id\":\"n4\",\"id\":\"n5\"}",
@@ -64,6 +65,13 @@ class JsonBodyTest {
                 .isInstanceOfSatisfying(
                         Refused.class,
                         refused -> assertThat(refused.problem().code()).isEqualTo(Problem.BAD_REQUEST));
+    }
+
+    @Test
+    void anIntegerIsNotText() {
+        JsonBody body = read("{\"id\":4}");
+        assertThat(body.number("id")).isEqualTo(4);
+        assertThatThrownBy(() -> body.text("id")).isInstanceOf(Refused.class);
     }
 
     @Test
