@@ -153,7 +153,7 @@ final class ClientTxnTest {
             }
             for (int kill = 0; kill < KILLS; kill++) {
                 long before = added.get();
-                await().until(() -> added.get() > before + 200);
+                await().atMost(Duration.ofSeconds(60)).until(() -> added.get() > before + 200);
                 ServerProcess leader = cluster.awaitLeader();
                 leader.kill();
                 leader.start();

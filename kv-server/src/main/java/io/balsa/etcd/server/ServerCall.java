@@ -109,7 +109,11 @@ final class ServerCall<Q extends Message, R extends Message> implements Call<R> 
         if (!counted) {
             throw new RpcException(Errors.TOO_MANY_REQUESTS);
         }
-        if (!connection.dispatcher.environment.hasLeader().getAsBoolean() && requiresLeader()) {
+        // Clients reopen their streams during the election after a crash, and give up on this error. The sweep ends
+        // those.
+        if (!method.kind().isLongLived()
+                && !connection.dispatcher.environment.hasLeader().getAsBoolean()
+                && requiresLeader()) {
             throw new RpcException(Errors.NO_LEADER);
         }
         String timeout = request.getHeader(GrpcTimeout.HEADER);

@@ -335,6 +335,11 @@ final class EtcdServerTest {
             required.next();
             echo.hasLeader.set(false);
             assertThat(strict.failure(Methods.PUT, PUT)).isEqualTo(Errors.NO_LEADER);
+            try (var reopened = strict.open(Methods.WATCH)) {
+                reopened.send(WatchRequest.getDefaultInstance());
+                assertThat(reopened.next().getCreated()).isTrue();
+                assertThat(reopened.awaitEnd()).isEqualTo(Errors.NO_LEADER);
+            }
             assertThat(required.awaitEnd()).isEqualTo(Errors.NO_LEADER);
             tolerant.send(WatchRequest.getDefaultInstance());
             assertThat(tolerant.next().getCreated()).isTrue();
