@@ -16,7 +16,7 @@ final class HistoryBugs {
 
     static List<Bug> all() {
         return List.of(
-                simulated("a delete leaves no tombstone", "history", "PastReadsFollowTheLog")
+                simulated("a delete leaves no tombstone", "history", "PastReadsFollowTheLog", "OutcomesFollowTheLog")
                         .from(FIRST_SEED)
                         .by(BLOCKS, "if (kind == ChangeLog.REMOVED || kind == ChangeLog.EXPIRED) {", "if (false) {"),
                 tested(
