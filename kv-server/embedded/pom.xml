@@ -117,6 +117,9 @@
               </systemPropertyVariables>
               <classpathDependencyExcludes>
                 <exclude>io.balsa:kv-server</exclude>
+                <!-- The client jar has shaded copies of these, and its published POM omits them. Only the reactor adds them. -->
+                <exclude>io.netty:*</exclude>
+                <exclude>com.fasterxml.jackson.core:*</exclude>
               </classpathDependencyExcludes>
             </configuration>
           </execution>
