@@ -74,9 +74,10 @@ final class CleaningTest {
         int keys = 500;
         int valueBytes = 16 << 10;
         long live = (long) keys * valueBytes;
+        int tableBytes = 1 << 20;
         Random random = new Random(1);
         try (LmdbState state =
-                LmdbState.open(directory, MAP_BYTES, 1 << 20, System::nanoTime, CheckpointObserver.NONE)) {
+                LmdbState.open(directory, MAP_BYTES, tableBytes, System::nanoTime, CheckpointObserver.NONE)) {
             int index = 0;
             while (index < 8 * keys) {
                 state.put(bytes("key " + (index < keys ? index : random.nextInt(keys))), new byte[valueBytes]);
@@ -90,9 +91,11 @@ final class CleaningTest {
             state.put(bytes("small"), new byte[1]);
             state.applied(++index);
             state.checkpoint();
+            // Compaction stops within a table of its target, and the segments that it copied last stay until the next
+            // checkpoint.
             await().atMost(60, TimeUnit.SECONDS).until(() -> {
                 state.hasRoom();
-                return snapshotBytes(state) < 7 * live / 4;
+                return snapshotBytes(state) < 3 * live / 2 + 3L * tableBytes;
             });
         }
     }
