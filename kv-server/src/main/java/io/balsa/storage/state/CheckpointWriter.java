@@ -4,8 +4,8 @@ import java.io.File;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.Collection;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 import org.lmdbjava.Dbi;
 import org.lmdbjava.Txn;
 
@@ -109,14 +109,14 @@ final class CheckpointWriter {
                 break; // The next segments are about as full. Waiting lets more of their records become obsolete.
             }
         }
-        put(txn, writer, finder, table.changes());
+        put(txn, writer, finder, table);
         writer.end();
         changes.countSegments(writer.number() - first);
         written = new Extent(first, used, writer.number(), usedBytes + writer.bytes());
     }
 
     private long deferrableBytes(MemTable table) {
-        if (table.bytes() <= (long) LARGE_CHANGE_BYTES * table.changes().size()) {
+        if (table.bytes() <= (long) LARGE_CHANGE_BYTES * table.size()) {
             return 0;
         }
         long bytes = Math.min(liveBytes() / 2 * 3, DEFERRED_TABLES_MAX * tableBytes);
@@ -146,23 +146,24 @@ final class CheckpointWriter {
         return bytes;
     }
 
-    private void put(
-            Txn<ByteBuffer> txn, SegmentWriter writer, RecordFinder finder, Collection<MemTable.Change> changed) {
-        long[] hashes = changed.stream()
-                .mapToLong(change -> index.hash(change.key(), change.key().length))
-                .toArray();
+    private void put(Txn<ByteBuffer> txn, SegmentWriter writer, RecordFinder finder, MemTable table) {
+        long[] hashes = new long[table.size()];
+        for (int change = 0; change < hashes.length; change++) {
+            byte[] key = table.key(change);
+            hashes[change] = index.hash(key, key.length);
+        }
         index.touch(hashes, hashes.length);
         List<byte[]> newKeys = new ArrayList<>();
-        int i = 0;
-        for (MemTable.Change change : changed) {
-            long hash = hashes[i++];
-            byte[] key = change.key();
-            long slot = change.wasStored() ? index.findOnly(hash) : KeyIndex.NONE;
+        for (int change = 0; change < hashes.length; change++) {
+            long hash = hashes[change];
+            byte[] key = table.key(change);
+            long slot = table.wasStored(change) ? index.findOnly(hash) : KeyIndex.NONE;
             if (slot == KeyIndex.NONE) {
                 slot = finder.slotOf(key, key.length, hash);
             }
-            put(txn, writer, change, hash, slot);
-            if (slot == KeyIndex.NONE && change.value() != MemTable.REMOVED) {
+            ByteBuffer value = table.isRemoval(change) ? null : table.valueView(change);
+            put(txn, writer, key, value, hash, slot);
+            if (slot == KeyIndex.NONE && value != null) {
                 newKeys.add(key);
             }
         }
@@ -172,23 +173,25 @@ final class CheckpointWriter {
         }
     }
 
-    /** @param slot where the index has the key; {@link KeyIndex#NONE}: nowhere */
-    private void put(Txn<ByteBuffer> txn, SegmentWriter writer, MemTable.Change change, long hash, long slot) {
-        byte[] key = change.key();
-        byte[] value = change.value();
+    /**
+     * @param value null removes the key
+     * @param slot where the index has the key; {@link KeyIndex#NONE}: nowhere
+     */
+    private void put(
+            Txn<ByteBuffer> txn, SegmentWriter writer, byte[] key, @Nullable ByteBuffer value, long hash, long slot) {
         boolean isKnown = slot != KeyIndex.NONE;
         writtenHistoryBytes -= isKnown ? HistoryFootprint.of(key, key.length, index.bytesAt(slot)) : 0;
-        if (value == MemTable.REMOVED) {
+        if (value == null) {
             if (isKnown) {
-                writer.put(key, value);
+                writer.put(key, MemTable.REMOVED);
                 dbi.delete(txn, tables.key(key));
                 changes.remove(slot, hash);
                 changes.grow(-index.bytesAt(slot));
             }
             return;
         }
+        int bytes = Segment.sizeOf(key, value.remaining());
         long place = writer.put(key, value);
-        int bytes = Segment.sizeOf(key, value);
         writtenHistoryBytes += HistoryFootprint.of(key, key.length, KeyIndex.rounded(bytes));
         if (isKnown) {
             changes.move(slot, place, bytes);

@@ -2,14 +2,11 @@ package io.balsa.storage.state;
 
 import io.balsa.node.StorageException;
 import io.balsa.raft.Check;
-import java.lang.invoke.MethodHandles;
-import java.lang.invoke.VarHandle;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.SplittableRandom;
 
 /**
  * An off-heap hash index from keys to record locations, at 16 bytes per key, whose buckets split individually
@@ -49,11 +46,8 @@ final class KeyIndex {
     private static final int SIZE_BITS = 24;
     private static final long SIZE_MASK = (1L << SIZE_BITS) - 1;
     private static final int SIZE_UNIT_BYTES = 16;
-    private static final VarHandle WORDS = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
 
-    /** Differs from process to process, so that nobody can choose keys that all fall into one bucket. */
-    private final long seed = new SplittableRandom().nextLong() | 1;
-
+    private final KeyHash keyHash = new KeyHash();
     private final long hashMask;
     private final List<ByteBuffer> slabs = new ArrayList<>();
     private int[] directory = {0, 0};
@@ -90,21 +84,7 @@ final class KeyIndex {
 
     /** The hash of a key's first {@code length} bytes. */
     long hash(byte[] key, int length) {
-        long hash = seed ^ length;
-        int at = 0;
-        for (; at <= length - Long.BYTES; at += Long.BYTES) {
-            hash = mixed(hash ^ (long) WORDS.get(key, at));
-        }
-        long rest = 0;
-        for (; at < length; at++) {
-            rest = rest << 8 | (key[at] & 0xff);
-        }
-        return mixed(hash ^ rest) & hashMask;
-    }
-
-    private long mixed(long word) {
-        long other = seed ^ 0x9e3779b97f4a7c15L; // 2^64 divided by the golden ratio.
-        return Math.multiplyHigh(word, other) ^ (word * other) ^ (word >>> 32);
+        return keyHash.of(key, length) & hashMask;
     }
 
     /** The first slot that may be the key's; {@link #NONE}: the key is not here. */

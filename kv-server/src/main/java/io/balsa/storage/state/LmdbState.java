@@ -68,6 +68,10 @@ public final class LmdbState implements State, AutoCloseable {
 
     private MemTable active = new MemTable();
     private @Nullable MemTable flushing;
+
+    /** Empty. It becomes the active table at the next checkpoint, so that two tables alternate and keep their memory. */
+    private MemTable spare = new MemTable();
+
     private @Nullable Future<IndexChanges> flush;
     private final SplittableRandom random = new SplittableRandom();
     private double dueShare = random.nextDouble(DUE_SHARE_MIN, 1);
@@ -230,7 +234,8 @@ public final class LmdbState implements State, AutoCloseable {
 
     private Future<IndexChanges> startFlush() {
         flushing = active;
-        active = new MemTable();
+        active = spare;
+        spare = flushing; // Emptied when its checkpoint is durable, before another one can start.
         lastStored = MemTable.REMOVED; // It may be among those that go now.
         changedBytes = 0;
         dueShare = random.nextDouble(DUE_SHARE_MIN, 1);
@@ -253,6 +258,7 @@ public final class LmdbState implements State, AutoCloseable {
                 }
                 flush = null;
                 flushing = null;
+                spare.clear(tableBytes + tableBytes / 4);
                 noteMemory();
             }
         }
@@ -348,6 +354,7 @@ public final class LmdbState implements State, AutoCloseable {
                 disk.installed(),
                 lastIncluded);
         active = new MemTable();
+        spare = new MemTable();
         flushing = null;
         flush = null;
         lastApplied = lastIncluded.index();

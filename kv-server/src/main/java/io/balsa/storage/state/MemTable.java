@@ -1,9 +1,8 @@
 package io.balsa.storage.state;
 
+import java.nio.ByteBuffer;
 import java.util.Arrays;
-import java.util.Collection;
-import java.util.LinkedHashMap;
-import java.util.Map;
+import java.util.BitSet;
 import java.util.NavigableMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -13,93 +12,48 @@ import org.jspecify.annotations.Nullable;
  * handed to the checkpointer nobody changes it, so both may read it. Sorted only for who asks for a range: most tables are never
  * asked.
  *
- * <p>A value that takes the place of one of the same length is copied over it: a new array for each change of a key that changes often
- * would live just long enough for the collector to copy it twice. So the arrays are this table's own, and what it hands out is a copy.
+ * <p>Changes are numbered from 0, in the order in which their keys were first changed. It keeps no object per change: the records
+ * are in a {@link RecordArena}, and a hash table with linear probing finds their numbers.
  */
 final class MemTable {
     /** Stands for a key that was removed; told from an empty value by identity. */
     static final byte[] REMOVED = new byte[0];
 
-    /** What a place in the index, a change and two array headers take, about. */
+    /** The approximate size of a record's header and of its entries in the hash table and the sorted map. */
     private static final int OVERHEAD_BYTES = 96;
 
-    /** A key and what it has become; equal to another one of the same key. */
-    static final class Change implements Comparable<Change> {
-        private byte[] key;
-        private int hash;
-        private byte[] value;
-        private boolean wasStored;
+    private static final int CHANGES_MIN = 64;
+    private static final int NONE = -1;
 
-        private Change(byte[] key, byte[] value) {
-            this.key = key;
-            this.hash = Arrays.hashCode(key);
-            this.value = value;
-        }
+    private final KeyHash keyHash = new KeyHash();
+    private final RecordArena records = new RecordArena();
+    private final BitSet stored = new BitSet();
 
-        byte[] key() {
-            return key;
-        }
+    // By the number of a change.
+    private long[] addresses = new long[CHANGES_MIN];
+    private int[] hashes = new int[CHANGES_MIN];
 
-        /** Or {@link #REMOVED}. The table's own: whoever keeps it takes a {@link #copy}. */
-        byte[] value() {
-            return value;
-        }
-
-        byte[] copy() {
-            return MemTable.copy(value);
-        }
-
-        /** Whether the key is known to have been in LMDB when this table was begun; false: perhaps. */
-        boolean wasStored() {
-            return wasStored;
-        }
-
-        private Change as(byte[] anotherKey) {
-            key = anotherKey;
-            hash = Arrays.hashCode(anotherKey);
-            return this;
-        }
-
-        @Override
-        public int compareTo(Change other) {
-            return Arrays.compareUnsigned(key, other.key);
-        }
-
-        @Override
-        public boolean equals(@Nullable Object other) {
-            return other instanceof Change change && Arrays.equals(key, change.key);
-        }
-
-        @Override
-        public int hashCode() {
-            return hash;
-        }
-    }
-
-    private final Map<Change, Change> index = new LinkedHashMap<>();
-    private final Change probe = new Change(REMOVED, REMOVED);
+    /** Each holds the number of a change plus 1, or 0. At least half are empty. */
+    private int[] slots = new int[2 * CHANGES_MIN];
 
     // The last two keys that were looked for, the very arrays, and what was found: whoever reads a key mostly changes
     // it next.
     private byte[] recentKey = REMOVED;
     private byte[] earlierKey = REMOVED;
-    private @Nullable Change recent;
-    private @Nullable Change earlier;
+    private int recent = NONE;
+    private int earlier = NONE;
 
-    private @Nullable TreeMap<byte[], Change> sorted;
+    private @Nullable TreeMap<byte[], Integer> sorted;
+    private int size;
     private long bytes;
-
-    private static byte[] copy(byte[] value) {
-        return value == REMOVED ? REMOVED : value.clone();
-    }
 
     /** A copy of the value, {@link #REMOVED}, or null when this table knows nothing of the key. */
     byte @Nullable [] get(byte[] key) {
-        Change change = find(key);
-        return change == null ? null : change.copy();
+        int change = find(key);
+        return change == NONE ? null : value(change, Integer.MAX_VALUE);
     }
 
-    private @Nullable Change find(byte[] key) {
+    private int find(byte[] key) {
         if (key == recentKey) {
             return recent;
         }
@@ -109,71 +63,149 @@ final class MemTable {
         earlierKey = recentKey;
         earlier = recent;
         recentKey = key;
-        recent = index.get(probe.as(key));
+        recent = size == 0 ? NONE : search(key);
         return recent;
+    }
+
+    private int search(byte[] key) {
+        int hash = (int) keyHash.of(key, key.length);
+        int mask = slots.length - 1;
+        for (int slot = hash & mask; slots[slot] != 0; slot = (slot + 1) & mask) {
+            int change = slots[slot] - 1;
+            if (hashes[change] == hash && records.hasKey(addresses[change], key)) {
+                return change;
+            }
+        }
+        return NONE;
     }
 
     void put(byte[] key, byte[] value) {
         put(key, value, false);
     }
 
-    /** @param isStored see {@link Change#wasStored} */
+    /** @param isStored see {@link #wasStored} */
     void put(byte[] key, byte[] value, boolean isStored) {
-        bytes += value.length;
-        Change known = find(key);
-        if (known != null) {
-            bytes -= known.value.length;
-            if (known.value.length == value.length && value.length > 0) {
-                System.arraycopy(value, 0, known.value, 0, value.length);
-            } else {
-                known.value = copy(value);
-            }
-            return;
+        int change = find(key);
+        if (change == NONE) {
+            add(key, value, isStored);
+        } else if (value.length <= records.capacity(addresses[change])) {
+            records.setValue(addresses[change], value);
+        } else {
+            // The old record stays behind. The slack keeps a value that grows in small steps from filling the table.
+            addresses[change] = addRecord(key, value, value.length + value.length / 4);
         }
-        bytes += key.length + OVERHEAD_BYTES;
-        Change change = new Change(key, copy(value));
-        change.wasStored = isStored;
-        index.put(change, change);
+    }
+
+    private long addRecord(byte[] key, byte[] value, int capacity) {
+        bytes += key.length + capacity + OVERHEAD_BYTES;
+        return records.add(key, value, capacity);
+    }
+
+    private void add(byte[] key, byte[] value, boolean isStored) {
+        if (size == addresses.length) {
+            resize(2 * size);
+        }
+        int change = size++;
+        addresses[change] = addRecord(key, value, value.length);
+        hashes[change] = (int) keyHash.of(key, key.length);
+        stored.set(change, isStored);
+        index(change);
         recentKey = key;
         recent = change;
         earlierKey = REMOVED; // Perhaps another array of this key, for which nothing was found before.
-        earlier = null;
+        earlier = NONE;
         if (sorted != null) {
             sorted.put(key, change);
         }
     }
 
-    /** In the order in which the keys were first changed, for the checkpointer. */
-    Collection<Change> changes() {
-        return index.values();
+    private void index(int change) {
+        int mask = slots.length - 1;
+        int slot = hashes[change] & mask;
+        while (slots[slot] != 0) {
+            slot = (slot + 1) & mask;
+        }
+        slots[slot] = change + 1;
+    }
+
+    private void resize(int changes) {
+        addresses = Arrays.copyOf(addresses, changes);
+        hashes = Arrays.copyOf(hashes, changes);
+        slots = new int[2 * changes];
+        for (int change = 0; change < size; change++) {
+            index(change);
+        }
+    }
+
+    /** Returns the number of changes. */
+    int size() {
+        return size;
+    }
+
+    /** Returns a copy of a change's key. */
+    byte[] key(int change) {
+        return records.key(addresses[change]);
+    }
+
+    boolean isRemoval(int change) {
+        return records.isRemoval(addresses[change]);
+    }
+
+    /** Returns a copy of at most {@code bytesMax} of a change's value, or {@link #REMOVED}. */
+    byte[] value(int change, int bytesMax) {
+        return records.value(addresses[change], bytesMax);
+    }
+
+    /** Returns a change's value without copying it, valid until this table changes. It must not be a removal. */
+    ByteBuffer valueView(int change) {
+        return records.valueView(addresses[change]);
+    }
+
+    /** Whether the key is known to have been in LMDB when this table was begun; false: perhaps. */
+    boolean wasStored(int change) {
+        return stored.get(change);
     }
 
     /** The changes in a range, in key order or against it. */
     Entries range(byte[] start, byte @Nullable [] end, boolean reverse) {
-        NavigableMap<byte[], Change> all = sorted();
-        NavigableMap<byte[], Change> range =
+        NavigableMap<byte[], Integer> all = sorted();
+        NavigableMap<byte[], Integer> range =
                 end == null ? all.tailMap(start, true) : all.subMap(start, true, end, false);
         return new TableEntries(
-                (reverse ? range.descendingMap() : range).values().iterator());
+                this, (reverse ? range.descendingMap() : range).entrySet().iterator());
     }
 
-    private NavigableMap<byte[], Change> sorted() {
-        TreeMap<byte[], Change> present = sorted;
+    private NavigableMap<byte[], Integer> sorted() {
+        TreeMap<byte[], Integer> present = sorted;
         if (present == null) {
             present = new TreeMap<>(Arrays::compareUnsigned);
-            for (Change change : index.values()) {
-                present.put(change.key, change);
+            for (int change = 0; change < size; change++) {
+                present.put(key(change), change);
             }
             sorted = present;
         }
         return present;
     }
 
-    boolean isEmpty() {
-        return index.isEmpty();
+    /** Empties the table for reuse, and keeps about {@code keptBytesMax} of its memory at most. */
+    void clear(long keptBytesMax) {
+        long expected = Math.max(CHANGES_MIN, Math.min(size, keptBytesMax / OVERHEAD_BYTES));
+        size = 0;
+        if (addresses.length > 4 * expected) {
+            resize(2 * Integer.highestOneBit((int) expected));
+        } else {
+            Arrays.fill(slots, 0);
+        }
+        records.clear(keptBytesMax);
+        recentKey = REMOVED;
+        earlierKey = REMOVED;
+        recent = NONE;
+        earlier = NONE;
+        sorted = null;
+        bytes = 0;
     }
 
-    /** What it takes in memory, about. */
+    /** What its changes take in memory, about. */
     long bytes() {
         return bytes;
     }

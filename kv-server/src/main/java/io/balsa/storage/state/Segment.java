@@ -65,16 +65,21 @@ public final class Segment {
     }
 
     /** What a record takes. */
-    static int sizeOf(byte[] key, byte[] value) {
-        return RECORD_HEADER_BYTES + key.length + value.length;
+    static int sizeOf(byte[] key, int valueBytes) {
+        return RECORD_HEADER_BYTES + key.length + valueBytes;
     }
 
     /** Writes a record where the target stands. */
     static void write(ByteBuffer target, byte[] key, byte[] value, CRC32C crc) {
+        write(target, key, ByteBuffer.wrap(value), value == MemTable.REMOVED, crc);
+    }
+
+    /** Writes a record with the remaining bytes of {@code value}, of which a removal has none. */
+    static void write(ByteBuffer target, byte[] key, ByteBuffer value, boolean isRemoval, CRC32C crc) {
         int start = target.position();
         target.putInt(0)
                 .putShort((short) key.length)
-                .putInt(value == MemTable.REMOVED ? REMOVED : value.length)
+                .putInt(isRemoval ? REMOVED : value.remaining())
                 .put(key)
                 .put(value);
         target.putInt(start, checksum(target, start + KEY_SIZE_AT, target.position(), crc));

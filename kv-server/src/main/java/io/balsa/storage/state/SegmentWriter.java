@@ -48,9 +48,18 @@ final class SegmentWriter {
 
     /** Appends a record, or that the key is gone if the value is {@link MemTable#REMOVED}; returns its place. */
     long put(byte[] key, byte[] value) {
-        makeRoom(Segment.sizeOf(key, value));
+        return put(key, ByteBuffer.wrap(value), value == MemTable.REMOVED);
+    }
+
+    /** Appends a record with the remaining bytes of {@code value}; returns its place. */
+    long put(byte[] key, ByteBuffer value) {
+        return put(key, value, false);
+    }
+
+    private long put(byte[] key, ByteBuffer value, boolean isRemoval) {
+        makeRoom(Segment.sizeOf(key, value.remaining()));
         int at = segment.position();
-        Segment.write(segment, key, value, crc);
+        Segment.write(segment, key, value, isRemoval, crc);
         return Segment.place(number, at);
     }
 

@@ -1,26 +1,28 @@
 package io.balsa.storage.state;
 
-import java.util.Arrays;
 import java.util.Iterator;
+import java.util.Map;
 
 /** Iterates over all or part of a {@link MemTable}. */
 final class TableEntries implements Entries {
-    private final Iterator<MemTable.Change> iterator;
+    private final MemTable table;
+    private final Iterator<Map.Entry<byte[], Integer>> changes;
     private byte[] key = MemTable.REMOVED;
-    private byte[] value = MemTable.REMOVED;
+    private int change;
 
-    TableEntries(Iterator<MemTable.Change> iterator) {
-        this.iterator = iterator;
+    TableEntries(MemTable table, Iterator<Map.Entry<byte[], Integer>> changes) {
+        this.table = table;
+        this.changes = changes;
     }
 
     @Override
     public boolean next() {
-        if (!iterator.hasNext()) {
+        if (!changes.hasNext()) {
             return false;
         }
-        MemTable.Change current = iterator.next();
-        key = current.key();
-        value = current.value();
+        Map.Entry<byte[], Integer> current = changes.next();
+        key = current.getKey();
+        change = current.getValue();
         return true;
     }
 
@@ -31,11 +33,11 @@ final class TableEntries implements Entries {
 
     @Override
     public boolean isRemoval() {
-        return value == MemTable.REMOVED;
+        return table.isRemoval(change);
     }
 
     @Override
     public byte[] value(int bytesMax) {
-        return Arrays.copyOf(value, Math.min(value.length, bytesMax));
+        return table.value(change, bytesMax);
     }
 }

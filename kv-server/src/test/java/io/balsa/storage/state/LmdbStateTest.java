@@ -215,7 +215,11 @@ final class LmdbStateTest {
         assertThat(state.memoryBytes()).isBetween(10_000L, 11_000L);
         state.remove(bytes("a"));
         state.applied(51);
-        assertThat(state.memoryBytes()).isLessThan(1_000);
+        state.put(bytes("a"), new byte[9_000]);
+        state.applied(52);
+        assertThat(state.memoryBytes()).isBetween(10_000L, 11_000L);
+        state.checkpoint();
+        assertThat(state.memoryBytes()).isZero();
     }
 
     @Test

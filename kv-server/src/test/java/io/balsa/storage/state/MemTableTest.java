@@ -2,6 +2,7 @@ package io.balsa.storage.state;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -51,7 +52,7 @@ final class MemTableTest {
         assertThat(table.get(key)).isSameAs(MemTable.REMOVED);
         table.put(key, new byte[0]);
         assertThat(table.get(key)).hasSize(0).isNotSameAs(MemTable.REMOVED);
-        assertThat(table.changes().iterator().next().value()).isNotSameAs(MemTable.REMOVED);
+        assertThat(table.isRemoval(0)).isFalse();
     }
 
     /** What the random test below found: nothing was known of the second one, and that was remembered. */
@@ -93,11 +94,66 @@ final class MemTableTest {
             assertThat(table.get(key)).as("step %d", step).isEqualTo(expected);
             assertThat(table.get(key) == MemTable.REMOVED).isEqualTo(expected == MemTable.REMOVED);
         }
-        assertThat(table.changes()).hasSize(model.size());
-        long bytes = model.entrySet().stream()
-                .mapToLong(entry -> entry.getKey().length + entry.getValue().length + 96L)
-                .sum();
-        assertThat(table.bytes()).isEqualTo(bytes);
+        assertThat(table.size()).isEqualTo(model.size());
+        // Each key has had at most one record for each of the three lengths.
+        assertThat(table.bytes()).isBetween(6 * (5 + 96L), 6 * 3 * (5 + 96L + 2));
+    }
+
+    @Test
+    void aReusedTableMatchesAMapForValuesOfAllSizes() {
+        long seed = System.nanoTime();
+        Random random = new Random(seed);
+        for (int keys : new int[] {3_000, 10, 500, 3_000}) {
+            TreeMap<byte[], byte[]> model = new TreeMap<>(Arrays::compareUnsigned);
+            for (int step = 0; step < 2 * keys; step++) {
+                byte[] key = key("key " + random.nextInt(keys));
+                assertThat(table.get(key)).as("seed %d", seed).isEqualTo(model.get(key));
+                byte[] value = new byte[random.nextInt(random.nextInt(100) == 0 ? 300_000 : 600)];
+                random.nextBytes(value);
+                model.put(key, random.nextInt(8) == 0 ? MemTable.REMOVED : value);
+                table.put(key, model.get(key));
+                if (step == keys) {
+                    assertThat(table.range(START, null, true).next()).isTrue(); // From here on it stays sorted.
+                }
+            }
+            Entries range = table.range(START, null, false);
+            model.forEach((key, value) -> {
+                assertThat(range.next()).as("seed %d", seed).isTrue();
+                assertThat(range.key()).isEqualTo(key);
+                assertThat(range.isRemoval()).isEqualTo(value == MemTable.REMOVED);
+                assertThat(range.value(10)).isEqualTo(Arrays.copyOf(value, Math.min(10, value.length)));
+            });
+            assertThat(range.next()).isFalse();
+            for (int change = 0; change < table.size(); change++) {
+                if (!table.isRemoval(change)) {
+                    assertThat(table.valueView(change)).isEqualTo(ByteBuffer.wrap(model.get(table.key(change))));
+                }
+            }
+            table.clear(1 << 20);
+            assertThat(table.bytes()).isZero();
+        }
+    }
+
+    @Test
+    void aValueThatGrowsInSmallStepsTakesAFewTimesItsSize() {
+        for (int length = 1; length <= 10_000; length++) {
+            table.put(key("a"), new byte[length]);
+        }
+        assertThat(table.bytes()).isBetween(10_000L, 70_000L);
+    }
+
+    @Test
+    void anArenaKeepsBoundedMemoryAndReleasesItWhenTheLoadFalls() {
+        RecordArena arena = new RecordArena();
+        for (int i = 0; i < 1_000; i++) {
+            long unused = arena.add(key("a"), new byte[10_000], 10_000);
+        }
+        arena.clear(4 << 20);
+        assertThat(arena.heapBytes()).isEqualTo(4 << 20);
+        long unused = arena.add(key("a"), new byte[1], 1);
+        assertThat(arena.heapBytes()).isEqualTo(4 << 20);
+        arena.clear(4 << 20);
+        assertThat(arena.heapBytes()).isEqualTo(512 << 10);
     }
 
     private static byte[] key(String text) {
