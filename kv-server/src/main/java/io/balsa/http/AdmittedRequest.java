@@ -27,6 +27,12 @@ public final class AdmittedRequest {
         bytes += more;
     }
 
+    /** Counts heap that the parsed request occupies beyond its body. It is not charged to the client's transfer rate. */
+    public void addHeapBytes(long more) {
+        admission.grow(more);
+        bytes += more;
+    }
+
     void addRequests(int more) {
         admission.enterMore(more);
         client.hasMore(more);

@@ -9,6 +9,7 @@ import io.balsa.etcd.proto.PutRequest;
 import io.balsa.etcd.proto.PutResponse;
 import io.balsa.etcd.proto.RangeRequest;
 import io.balsa.etcd.proto.RangeResponse;
+import io.balsa.etcd.proto.RequestOp;
 import io.balsa.etcd.proto.TxnRequest;
 import io.balsa.etcd.proto.TxnResponse;
 import io.balsa.etcd.rpc.Call;
@@ -40,6 +41,12 @@ import java.util.function.Consumer;
 /** Serves Range, Put, DeleteRange, Txn and Compact. Owned by one event loop. */
 public final class KvService implements Service {
     private static final int REMEMBERED_COUNTS = 64;
+
+    /**
+     * What a comparison or operation counts as, apart from its keys and value. Its message and command take a quarter of that,
+     * but in a dozen small objects, and a heap full of those makes a collection long enough to cause an election.
+     */
+    private static final int TXN_ENTRY_HEAP_BYTES = 2 << 10;
 
     private final EtcdNode node;
     private final ResponseMemory memory;
@@ -119,6 +126,7 @@ public final class KvService implements Service {
     /** A transaction without writes also goes through the log, where its work is paced like that of any other. */
     private void txn(TxnRequest request, Call<TxnResponse> call) {
         Command.Txn txn = Requests.txn(request);
+        call.reserve((long) TXN_ENTRY_HEAP_BYTES * entries(request));
         call.auditTarget(() -> firstKey(request));
         write(
                 request,
@@ -126,6 +134,18 @@ public final class KvService implements Service {
                 txn,
                 Outcome.Transacted.class,
                 done -> call.reply(TxnResponses.of(txn, done, node.header(done.revision()))));
+    }
+
+    private static int entries(TxnRequest request) {
+        return request.getCompareCount() + entries(request.getSuccessList()) + entries(request.getFailureList());
+    }
+
+    private static int entries(List<RequestOp> operations) {
+        int entries = operations.size();
+        for (RequestOp operation : operations) {
+            entries += operation.hasRequestTxn() ? entries(operation.getRequestTxn()) : 0;
+        }
+        return entries;
     }
 
     private static String firstKey(TxnRequest request) {

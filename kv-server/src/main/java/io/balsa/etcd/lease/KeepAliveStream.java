@@ -13,21 +13,42 @@ import java.util.concurrent.TimeUnit;
 final class KeepAliveStream implements RequestStream<LeaseKeepAliveRequest> {
     private static final int IN_FLIGHT_MAX = 256;
 
+    /** Beyond this number for all streams of an event loop, each stream has only one renewal in flight. */
+    private static final int SHARED_IN_FLIGHT_MAX = 1_024;
+
+    /** Counts the renewals in flight on all streams of one event loop. */
+    static final class Shared {
+        private int inFlight;
+    }
+
     private final EtcdNode node;
+    private final Shared shared;
     private final Call<LeaseKeepAliveResponse> call;
     private int inFlight;
     private boolean halfClosed;
 
-    KeepAliveStream(EtcdNode node, Call<LeaseKeepAliveResponse> call) {
+    KeepAliveStream(EtcdNode node, Shared shared, Call<LeaseKeepAliveResponse> call) {
         this.node = node;
+        this.shared = shared;
         this.call = call;
+        call.onClose(() -> count(-inFlight));
+    }
+
+    private void count(int renewals) {
+        inFlight += renewals;
+        shared.inFlight += renewals;
+    }
+
+    private boolean isFull() {
+        return inFlight >= IN_FLIGHT_MAX || (inFlight > 0 && shared.inFlight >= SHARED_IN_FLIGHT_MAX);
     }
 
     @Override
     public void onRequest(LeaseKeepAliveRequest request) {
         long id = request.getID();
         call.auditTarget(() -> "lease " + id);
-        if (++inFlight == IN_FLIGHT_MAX) {
+        count(1);
+        if (isFull()) {
             call.pause();
         }
         node.whenReady(
@@ -37,6 +58,10 @@ final class KeepAliveStream implements RequestStream<LeaseKeepAliveRequest> {
     }
 
     private void renewed(long id, Outcome outcome) {
+        if (!call.isOpen()) {
+            return;
+        }
+        count(-1);
         call.send(LeaseKeepAliveResponse.newBuilder()
                 .setHeader(node.header(outcome.revision()))
                 .setID(id)
@@ -45,7 +70,7 @@ final class KeepAliveStream implements RequestStream<LeaseKeepAliveRequest> {
                                 ? TimeUnit.MILLISECONDS.toSeconds(granted.ttlMillis())
                                 : 0)
                 .build());
-        if (inFlight-- == IN_FLIGHT_MAX) {
+        if (!isFull()) {
             call.resume();
         }
         finishIfDone();

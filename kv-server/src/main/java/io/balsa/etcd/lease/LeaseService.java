@@ -37,6 +37,7 @@ public final class LeaseService implements Service {
 
     private final EtcdNode node;
     private final ResponseMemory memory;
+    private final KeepAliveStream.Shared renewals = new KeepAliveStream.Shared();
 
     public LeaseService(EtcdNode node, ResponseMemory memory) {
         this.node = node;
@@ -49,7 +50,7 @@ public final class LeaseService implements Service {
         handlers.unary(Methods.LEASE_REVOKE, this::revoke);
         handlers.unary(Methods.LEASE_TIME_TO_LIVE, this::timeToLive);
         handlers.unary(Methods.LEASE_LEASES, (request, call) -> list(call));
-        handlers.stream(Methods.LEASE_KEEP_ALIVE, call -> new KeepAliveStream(node, call));
+        handlers.stream(Methods.LEASE_KEEP_ALIVE, call -> new KeepAliveStream(node, renewals, call));
     }
 
     private void grant(LeaseGrantRequest request, Call<LeaseGrantResponse> call) {

@@ -28,6 +28,13 @@ public interface Call<R extends Message> {
     long timeoutMillis();
 
     /**
+     * Counts memory as in flight until a unary call has ended. If the budget is used up, it throws and the call is rejected.
+     *
+     * @param heapBytes what the parsed request occupies beyond its encoded size
+     */
+    void reserve(long heapBytes);
+
+    /**
      * Sends the only or last response, and ends the call.
      *
      * @param response the response

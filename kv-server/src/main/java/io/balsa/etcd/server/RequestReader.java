@@ -15,6 +15,9 @@ final class RequestReader<Q extends Message> {
     /** How long a stream waits when it is over a limit. It is slowed down rather than failed, since it may carry many watches. */
     private static final long THROTTLE_MILLIS = 100;
 
+    /** The limit of the larger encoding. Beyond it, parsing reports the error. */
+    private static final int UNPARSED_BYTES_MAX = JsonWire.MESSAGE_BYTES_MAX;
+
     private final ServerCall<Q, ?> call;
     private final HttpServerRequest request;
     private final Wire wire;
@@ -82,6 +85,10 @@ final class RequestReader<Q extends Message> {
         }
     }
 
+    void reserve(long heapBytes) {
+        admitted.addHeapBytes(heapBytes);
+    }
+
     private boolean admitOrThrottle(Buffer chunk) {
         try {
             admit(chunk.length());
@@ -126,6 +133,10 @@ final class RequestReader<Q extends Message> {
     }
 
     private void deliverSingle(RequestStream<Q> receiver) {
+        // A parsed message can be many times larger than its bytes, so it must not wait for the end of the body.
+        if (!ended && input.size() <= UNPARSED_BYTES_MAX) {
+            return;
+        }
         for (Q next = wire.parse(input, method.request()); next != null; next = wire.parse(input, method.request())) {
             if (single != null) {
                 throw new RpcException(wire.malformed("this method takes only one message"));

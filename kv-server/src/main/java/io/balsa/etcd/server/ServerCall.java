@@ -178,6 +178,11 @@ final class ServerCall<Q extends Message, R extends Message> implements Call<R> 
         return Math.min(REQUEST_MILLIS_MAX, Math.max(0, remainingMillis())) + DEADLINE_SLACK_MILLIS;
     }
 
+    @Override
+    public void reserve(long heapBytes) {
+        reader.reserve(heapBytes);
+    }
+
     private long remainingMillis() {
         return timeoutMillis == NO_DEADLINE
                 ? NO_DEADLINE
@@ -209,7 +214,11 @@ final class ServerCall<Q extends Message, R extends Message> implements Call<R> 
             return true;
         }
         // A write has been applied, and a stream should be resumed: neither may look like a rejection.
-        fail(mayRetry && !method.kind().streamsResponses() ? Errors.TOO_MANY_REQUESTS : Errors.TIMEOUT);
+        if (method.kind().streamsResponses()) {
+            fail(Errors.MEMORY_EXHAUSTED);
+        } else {
+            fail(mayRetry ? Errors.TOO_MANY_REQUESTS : Errors.TIMEOUT);
+        }
         return false;
     }
 

@@ -5,7 +5,7 @@ import io.balsa.etcd.proto.KeyValue;
 import io.balsa.etcd.proto.WatchCreateRequest;
 import io.balsa.etcd.proto.WatchCreateRequest.FilterType;
 import io.balsa.etcd.proto.WatchResponse;
-import io.balsa.etcd.rpc.StatusCode;
+import io.balsa.etcd.rpc.Errors;
 import io.balsa.etcd.support.Keys;
 import io.balsa.kv.Change;
 import io.balsa.watch.Selection;
@@ -48,7 +48,16 @@ final class StreamWatcher implements Watcher {
     StreamWatcher(WatchStream stream, long id, WatchCreateRequest request, long storeRevision) {
         this.stream = stream;
         this.id = id;
-        this.request = request;
+        // Only the options are kept, because the keys and unknown fields of a request can take megabytes.
+        this.request = WatchCreateRequest.newBuilder()
+                .addAllFilters(request.getFiltersList().stream()
+                        .filter(filter -> filter != FilterType.UNRECOGNIZED)
+                        .distinct()
+                        .toList())
+                .setPrevKv(request.getPrevKv())
+                .setFragment(request.getFragment())
+                .setProgressNotify(request.getProgressNotify())
+                .build();
         this.firstRevision = request.getStartRevision() > 0 ? request.getStartRevision() : storeRevision + 1;
     }
 
@@ -113,8 +122,7 @@ final class StreamWatcher implements Watcher {
             pendingBytes += bytes;
             pending.add(event);
         } else {
-            // Clients open a new stream after this code, and resume their watches.
-            stream.call.fail(StatusCode.UNAVAILABLE.error("balsa: the memory for responses is exhausted"));
+            stream.call.fail(Errors.MEMORY_EXHAUSTED);
         }
     }
 
