@@ -38,6 +38,14 @@ import org.lmdbjava.Txn;
 final class LogTree implements AutoCloseable {
     private static final int HEAD_KEY = 0;
 
+    /**
+     * A block that begins with an entry of this size may be several times larger than usual. Every block is padded to whole pages,
+     * which added 8% to the log of 16 KiB values.
+     */
+    private static final int LARGE_ENTRY_BYTES = 4 << 10;
+
+    private static final int LARGE_BLOCK_TIMES = 4;
+
     private static final long TRIM_BYTES_MIN = 512 << 10;
     private static final int TRIM_BLOCKS = 512;
 
@@ -251,8 +259,9 @@ final class LogTree implements AutoCloseable {
         int from = 0;
         while (from < added.size()) {
             int size = EntryCodec.BLOCK_HEADER_BYTES + EntryCodec.sizeOf(added.get(from));
+            int sizeMax = size < LARGE_ENTRY_BYTES ? blockBytes : LARGE_BLOCK_TIMES * blockBytes;
             int to = from + 1;
-            while (to < added.size() && size + EntryCodec.sizeOf(added.get(to)) <= blockBytes) {
+            while (to < added.size() && size + EntryCodec.sizeOf(added.get(to)) <= sizeMax) {
                 size += EntryCodec.sizeOf(added.get(to));
                 to++;
             }
