@@ -54,7 +54,8 @@ public final class Compare implements Callable<Integer> {
                     + " balsa-pipelined, etcd-pipelined, etcd-h2load: the same, with several requests in"
                     + " flight per connection; balsa-tls, etcd-tls: Java clients with TLS; balsa-other: see"
                     + " --other-balsa-jar; balsa-history: with history on; balsa-etcd: etcd's Java client on Balsa's"
-                    + " etcd port; balsa-follower: writes forwarded by one follower; redis-alone:"
+                    + " etcd port; balsa-etcd-h2load: h2load on that port;"
+                    + " balsa-follower: writes forwarded by one follower; redis-alone:"
                     + " one unreplicated server that flushes each write; kafka (controllers), redis (with"
                     + " Sentinel), mongodb: only with --fail-over.")
     private List<String> systemNames = List.of();
@@ -342,6 +343,12 @@ public final class Compare implements Callable<Integer> {
                         balsa(name, balsaJar, balsaJavaOptions).with(Feature.ETCD_PORT),
                         DriverKind.JETCD_ON_BALSA,
                         null);
+            case "balsa-etcd-h2load" ->
+                new MeasuredSystem(
+                        name,
+                        balsa(name, balsaJar, balsaJavaOptions).with(Feature.ETCD_PORT),
+                        DriverKind.JETCD_ON_BALSA,
+                        Tool.H2LOAD);
             case "balsa-other" -> new MeasuredSystem(name, otherBalsa(name), DriverKind.BALSA_CLIENT, null);
             case "balsa-follower" ->
                 new MeasuredSystem(name, balsa(name, balsaJar, balsaJavaOptions), DriverKind.BALSA_FOLLOWER, null);

@@ -2,6 +2,7 @@ package io.balsa.benchmarks;
 
 import io.balsa.benchmarks.MeasuredSystem.Tool;
 import io.balsa.benchmarks.cluster.Address;
+import io.balsa.benchmarks.cluster.BalsaServers;
 import io.balsa.benchmarks.cluster.Shell;
 import io.balsa.benchmarks.load.Keys;
 import io.balsa.benchmarks.load.Latencies;
@@ -173,7 +174,7 @@ final class ForeignTool implements LoadGenerator {
                 "-d" + request,
                 "-Hcontent-type: application/grpc",
                 "-Hte: trailers",
-                leader.clientUrl() + "/etcdserverpb.KV/Put");
+                (servers.equals("etcd") ? leader.clientUrl() : BalsaServers.etcdUrl(leader)) + "/etcdserverpb.KV/Put");
     }
 
     /** gRPC is meant to be spoken over few connections with many streams, and pipelines are few and long. */
