@@ -3,6 +3,7 @@ package io.balsa;
 import io.balsa.launch.ServerCommand;
 import io.balsa.launch.ServerRunner;
 import io.balsa.server.Host;
+import io.balsa.server.NativeHeap;
 import io.balsa.server.config.ServerConfig;
 import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
@@ -60,6 +61,7 @@ public final class InProcess implements AutoCloseable {
         server.spawn("balsa-node", server::run);
         try {
             server.started.join();
+            server.spawn("balsa-trim", () -> NativeHeap.trimDuringStartup(server.ending));
             return server;
         } catch (CompletionException failed) {
             if (failed.getCause() instanceof IOException io) {

@@ -327,7 +327,7 @@ public final class ServerCommand implements Callable<Integer> {
     private static Host process() {
         // Without flags, the JVM derives the heap's limit from the container's, and allows as much off the heap.
         Runtime jvm = Runtime.getRuntime();
-        return new Host(jvm.maxMemory(), Logging.console(), () -> jvm.halt(ServerRunner.EXIT_HALTED));
+        return new Host(jvm.maxMemory(), Logging.console(), () -> jvm.halt(ServerRunner.EXIT_HALTED), false);
     }
 
     /** Returns what a start would report. */

@@ -287,7 +287,9 @@ public final class Server implements AutoCloseable {
         vertx.setPeriodic(AddressUpdater.INTERVAL_MILLIS, timer -> moves.record());
         manageTokens();
         vertx.setPeriodic(WATCHES_RELAX_MILLIS, timer -> watches.relax());
-        vertx.setTimer(JVM_METERS_MILLIS, timer -> vertx.executeBlocking(Executors.callable(metrics::addJvm)));
+        if (!host.isGuest()) { // An application usually has its own JVM metrics, so a guest waits for a scrape.
+            vertx.setTimer(JVM_METERS_MILLIS, timer -> vertx.executeBlocking(Executors.callable(metrics::addJvm)));
+        }
         LOG.info(
                 "{} {} of cluster {} serves HTTP{} on {}:{}, peers{} on port {}, data in {}, network transport {}",
                 config.id(),
