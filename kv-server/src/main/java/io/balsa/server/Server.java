@@ -284,7 +284,10 @@ public final class Server implements AutoCloseable {
         opened.closeLater(() -> await(Future.join(http.stop(), etcd.stop()), STOP_SECONDS_MAX));
         await(etcd.start(vertx, EVENT_LOOPS, api, http, encryption.http(), audit, transport), START_SECONDS_MAX);
         listeners.close();
-        vertx.setPeriodic(AddressUpdater.INTERVAL_MILLIS, timer -> moves.record());
+        vertx.setPeriodic(AddressUpdater.INTERVAL_MILLIS, timer -> {
+            moves.record();
+            peers.checkForRemoval();
+        });
         manageTokens();
         vertx.setPeriodic(WATCHES_RELAX_MILLIS, timer -> watches.relax());
         if (!host.isGuest()) { // An application usually has its own JVM metrics, so a guest waits for a scrape.

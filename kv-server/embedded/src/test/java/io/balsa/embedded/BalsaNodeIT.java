@@ -6,13 +6,16 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.balsa.client.BalsaClient;
+import io.balsa.client.CallOption;
 import io.balsa.client.ElectionInfo;
 import io.balsa.client.Held;
 import io.balsa.client.KeyValue;
 import io.balsa.client.LeaderElection;
+import io.balsa.client.NewMember;
 import io.balsa.client.UnauthenticatedException;
 import java.io.IOException;
 import java.io.InputStream;
+import java.net.HttpURLConnection;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
@@ -83,6 +86,16 @@ final class BalsaNodeIT {
     private static String fetch(String url) throws IOException {
         try (InputStream in = URI.create(url).toURL().openStream()) {
             return new String(in.readAllBytes(), StandardCharsets.UTF_8);
+        }
+    }
+
+    /** Returns the body of an error response, or an empty string after a success. */
+    private static String errorOf(String url) throws IOException {
+        HttpURLConnection connection =
+                (HttpURLConnection) URI.create(url).toURL().openConnection();
+        try (InputStream in =
+                connection.getResponseCode() < 400 ? connection.getInputStream() : connection.getErrorStream()) {
+            return connection.getResponseCode() < 400 ? "" : new String(in.readAllBytes(), StandardCharsets.UTF_8);
         }
     }
 
@@ -255,6 +268,37 @@ final class BalsaNodeIT {
         try (Stream<Path> files = Files.list(directory.resolve("a"))) {
             assertThat(files).anyMatch(file -> file.getFileName().toString().startsWith("set-aside-"));
         }
+    }
+
+    @Test
+    void aNodeJoinsARunningClusterAndTakesOverFromTheRemovedFounder() throws IOException {
+        BalsaNode founder = start(node("a").peers(Map.of("a", freeAddress())));
+        founder.client().put("greeting", "hello");
+        String address = freeAddress();
+        BalsaNode joiner = start(node("b").join(true).raft(address));
+        assertThat(joiner.ready()).isNotDone();
+
+        founder.client().addMember(NewMember.of(joiner.serverId(), address));
+        joiner.ready().join();
+        assertThat(value(joiner, "greeting")).isEqualTo("hello");
+
+        // The removal is rejected until the new node has been promoted to a voter.
+        await().atMost(PATIENCE)
+                .ignoreExceptions()
+                .until(() -> joiner.client().cluster().members().size() == 1
+                        || joiner.client()
+                                        .removeMember(founder.serverId(), null)
+                                        .members()
+                                        .size()
+                                == 1);
+        joiner.client().put("greeting", "goodbye", CallOption.exactlyOnce());
+        assertThat(joiner.client().cluster().leader()).isEqualTo(joiner.serverId());
+        assertThat(founder.failure()).isEmpty();
+        await().atMost(PATIENCE)
+                .until(() -> errorOf(founder.url() + "/v1/kv/greeting").contains("was removed from the cluster"));
+        await().atMost(PATIENCE)
+                .untilAsserted(() -> assertThatThrownBy(() -> fetch(founder.url() + "/readyz"))
+                        .hasMessageContaining("503"));
     }
 
     private static void handsOverBothLeaderships(BalsaNode a, BalsaNode n2) {

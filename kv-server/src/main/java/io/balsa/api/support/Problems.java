@@ -213,6 +213,14 @@ public final class Problems {
                 NO_LEADER, by + " reports that this server was removed from the cluster; use another server", null);
     }
 
+    /** This server has no leader, and its own log says that it is not a member. */
+    static Problem notAMember() {
+        return passing(
+                NO_LEADER,
+                "this server was removed from the cluster, or is still being added; use another server",
+                null);
+    }
+
     /**
      * The outcome of a write is not known.
      *

@@ -211,6 +211,11 @@ public final class Peers implements SpaceStatus {
         return hasMoved && node.get().status().membership().voters().size() == 1 ? own.toString() : null;
     }
 
+    /** Logs a warning if this server has been removed. Call it periodically. */
+    public void checkForRemoval() {
+        removal.observe(node.get().status());
+    }
+
     /** Who says that this server was removed from the cluster; null: nobody does. */
     public @Nullable NodeId removedBy() {
         return removal.by();

@@ -16,6 +16,20 @@ final class RemovalDetector {
     private static final Logger LOG = LoggerFactory.getLogger(RemovalDetector.class);
 
     private volatile @Nullable NodeId by;
+    private volatile boolean warnedOfOwnLog;
+
+    /** Warns once if this server's own log has the removal, as that of a removed leader does. Call it periodically. */
+    void observe(NodeStatus own) {
+        boolean isOutside = !own.membership().isEmpty() && !own.membership().contains(own.id());
+        if (isOutside && own.leader() == null && !warnedOfOwnLog) {
+            warnedOfOwnLog = true;
+            LOG.warn(
+                    "{} was removed from the cluster, according to its own log, unless it is still being added. A removed"
+                            + " server no longer serves requests and should be stopped. To add it again, start it with an"
+                            + " empty data directory and --join",
+                    own.id());
+        }
+    }
 
     /** Another server said who it is. */
     void met(Greeting greeting, NodeStatus own) {
