@@ -403,4 +403,32 @@ final class NettyTransportTest {
             answer.countDown();
         }
     }
+
+    /** The body is supplied in a task of the event loop, after the loop has checked whether it is shutting down. */
+    @Test
+    void closingWhileTheEventLoopRunsATaskStillClosesTheConnections() throws Exception {
+        try (ServerSocket server = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+            HttpTransport transport = transport(1);
+            Endpoint endpoint = Endpoint.parse("http://127.0.0.1:" + server.getLocalPort());
+            Exchange first = transport.open(endpoint, put("/first", "x"));
+            first.start();
+            try (Socket connection = server.accept()) {
+                connection.setSoTimeout(30_000);
+                assertThat(connection.getInputStream().read()).isEqualTo('P');
+                connection
+                        .getOutputStream()
+                        .write("HTTP/1.1 200 OK\r\nContent-Length: 0\r\n\r\n".getBytes(StandardCharsets.UTF_8));
+                first.reply().get();
+                transport
+                        .open(endpoint, put("/second", () -> {
+                            transport.close();
+                            return new byte[0];
+                        }))
+                        .start();
+                assertThat(connection.getInputStream().readAllBytes())
+                        .asString(StandardCharsets.UTF_8)
+                        .contains("/first");
+            }
+        }
+    }
 }

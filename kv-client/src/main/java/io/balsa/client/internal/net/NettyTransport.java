@@ -2,8 +2,6 @@ package io.balsa.client.internal.net;
 
 import io.balsa.client.internal.support.DaemonThreads;
 import io.netty.channel.EventLoop;
-import io.netty.channel.SingleThreadIoEventLoop;
-import io.netty.channel.nio.NioIoHandler;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Objects;
@@ -66,7 +64,7 @@ public final class NettyTransport implements HttpTransport {
         Connection.loadClasses();
         // Not in a group: the end of one is told by a thread that Netty starts for that, and which keeps the program
         // alive.
-        this.loop = new SingleThreadIoEventLoop(null, new DaemonThreads(name + "-io"), NioIoHandler.newFactory());
+        this.loop = new ClosingEventLoop(new DaemonThreads(name + "-io"));
     }
 
     private static ExecutorService newThreads(String name) {
