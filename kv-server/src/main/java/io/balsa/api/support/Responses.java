@@ -139,19 +139,11 @@ public final class Responses {
     public Problem problem(Refusal reason, @Nullable NodeId leads) {
         NodeId remover = reason == Refusal.NO_LEADER ? cluster.removedBy().get() : null;
         if (remover != null) {
-            return Problems.removed(remover);
-        }
-        if (reason == Refusal.NO_LEADER && isOutsideMembership()) {
-            return Problems.notAMember();
+            return remover.equals(cluster.node().status().id()) ? Problems.notAMember() : Problems.removed(remover);
         }
         return reason == Refusal.SPACE_QUOTA
                 ? Problems.spaceQuota(room.shortage())
                 : Problems.of(reason, leads, url(leads));
-    }
-
-    private boolean isOutsideMembership() {
-        NodeStatus own = cluster.node().status();
-        return !own.membership().isEmpty() && !own.membership().contains(own.id());
     }
 
     /** Where the client finds the leader, when {@code problem} says that another server leads; else null. */

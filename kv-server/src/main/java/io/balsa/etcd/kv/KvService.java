@@ -43,8 +43,8 @@ public final class KvService implements Service {
     private static final int REMEMBERED_COUNTS = 64;
 
     /**
-     * What a comparison or operation counts as, apart from its keys and value. Its message and command take a quarter of that,
-     * but in a dozen small objects, and a heap full of those makes a collection long enough to cause an election.
+     * What a comparison or operation counts as, apart from its keys and value. Its message and command take an estimated quarter of that,
+     * but in a dozen small objects, and a heap full of those can make a collection long enough to cause an election.
      */
     private static final int TXN_ENTRY_HEAP_BYTES = 2 << 10;
 

@@ -218,7 +218,7 @@ public final class Peers implements SpaceStatus {
 
     /** Who says that this server was removed from the cluster; null: nobody does. */
     public @Nullable NodeId removedBy() {
-        return removal.by();
+        return removal.by(node.get().status());
     }
 
     /** Of any other voter that tells of one: what is written must fit on all of them. */

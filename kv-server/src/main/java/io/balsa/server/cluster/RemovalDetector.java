@@ -20,8 +20,7 @@ final class RemovalDetector {
 
     /** Warns once if this server's own log has the removal, as that of a removed leader does. Call it periodically. */
     void observe(NodeStatus own) {
-        boolean isOutside = !own.membership().isEmpty() && !own.membership().contains(own.id());
-        if (isOutside && own.leader() == null && !warnedOfOwnLog) {
+        if (isOutside(own) && own.leader() == null && !warnedOfOwnLog) {
             warnedOfOwnLog = true;
             LOG.warn(
                     "{} was removed from the cluster, according to its own log, unless it is still being added. A removed"
@@ -29,6 +28,10 @@ final class RemovalDetector {
                             + " empty data directory and --join",
                     own.id());
         }
+    }
+
+    private static boolean isOutside(NodeStatus own) {
+        return !own.membership().isEmpty() && !own.membership().contains(own.id());
     }
 
     /** Another server said who it is. */
@@ -49,9 +52,10 @@ final class RemovalDetector {
         }
     }
 
-    /** Who says that this server was removed; null: nobody does. */
+    /** Who says that this server was removed, which may be its own log; null: nobody does. */
     @Nullable
-    NodeId by() {
-        return by;
+    NodeId by(NodeStatus own) {
+        NodeId other = by;
+        return other == null && isOutside(own) ? own.id() : other;
     }
 }
