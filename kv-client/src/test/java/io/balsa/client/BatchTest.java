@@ -111,14 +111,14 @@ final class BatchTest extends BatchFixture {
             call.get();
         }
         List<Seen> seen = server.seen();
-        assertThat(seen).extracting(Seen::method).containsExactly("PUT", "POST", "POST", "POST", "POST", "POST", "PUT");
-        assertThat(seen.subList(1, 6)).allSatisfy(batch -> {
+        List<Seen> batches =
+                seen.stream().filter(request -> request.method().equals("POST")).toList();
+        assertThat(seen).hasSize(7); // Full batches are sent concurrently, so they arrive in any order.
+        assertThat(batches).hasSize(5).allSatisfy(batch -> {
             assertThat(operations(batch)).isLessThanOrEqualTo(BatchLane.OPERATIONS_MAX);
             assertThat(batch.body().length()).isLessThanOrEqualTo(BatchLane.BYTES_MAX);
         });
-        assertThat(seen.subList(1, 6).stream()
-                        .mapToInt(BatchFixture::operations)
-                        .sum())
+        assertThat(batches.stream().mapToInt(BatchFixture::operations).sum())
                 .isEqualTo(2 * BatchLane.OPERATIONS_MAX + 6);
     }
 
@@ -138,6 +138,28 @@ final class BatchTest extends BatchFixture {
         }
         assertThat(Duration.ofNanos(System.nanoTime() - start))
                 .as("later the first request holds up nothing")
+                .isLessThan(BatchLane.REQUEST_MAX);
+        assertThat(left).isNotDone();
+        firstMayEnd.countDown();
+        left.get();
+        assertThat(server.seen()).extracting(Seen::method).containsExactly("PUT", "POST", "PUT");
+    }
+
+    @Test
+    void aBatchIsAlsoFullByItsSize() throws Exception {
+        FakeServer server = holdingTheFirst(BatchFixture::allWritten);
+        BalsaClient client = client(server.url());
+        long start = System.nanoTime();
+        keepBusy(client.putAsync("k", "v"));
+        byte[] third = new byte[BatchLane.BYTES_MAX / 3]; // Two fit into a batch as base64.
+        List<CompletableFuture<?>> full =
+                List.of(client.putAsync(Key.of("k1"), third), client.putAsync(Key.of("k2"), third));
+        CompletableFuture<?> left = client.putAsync(Key.of("left"), third);
+        for (CompletableFuture<?> call : full) {
+            call.get();
+        }
+        assertThat(Duration.ofNanos(System.nanoTime() - start))
+                .as("after this time, the first request no longer blocks others")
                 .isLessThan(BatchLane.REQUEST_MAX);
         assertThat(left).isNotDone();
         firstMayEnd.countDown();

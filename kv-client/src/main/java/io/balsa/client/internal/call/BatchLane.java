@@ -49,6 +49,7 @@ public final class BatchLane {
 
     // Guarded by this.
     private final Deque<BatchedExchange> waiting = new ArrayDeque<>();
+    private long waitingBytes;
     private int requests;
     private boolean sending;
     /** The server does not know batches. */
@@ -70,6 +71,7 @@ public final class BatchLane {
     void enter(BatchedExchange exchange) {
         synchronized (this) {
             waiting.add(exchange);
+            waitingBytes += exchange.form.bytesMax();
         }
         sendWhatMayGo();
     }
@@ -114,6 +116,7 @@ public final class BatchLane {
                 break;
             }
             waiting.remove();
+            waitingBytes -= more;
             if (first.isGivenUp()) {
                 continue;
             }
@@ -130,7 +133,8 @@ public final class BatchLane {
             // One stalled request must not delay the renewals of other leases.
             return onlyAlone || requests < (waiting.size() >= RENEWALS_MAX ? RENEWAL_REQUESTS_MAX : REQUESTS_MAX);
         }
-        return requests == 0 || onlyAlone || (requests < REQUESTS_MAX && waiting.size() >= OPERATIONS_MAX);
+        boolean isFull = waiting.size() >= OPERATIONS_MAX || waitingBytes >= BYTES_MAX;
+        return requests == 0 || onlyAlone || (requests < REQUESTS_MAX && isFull);
     }
 
     private void sendAlone(BatchedExchange exchange, @Nullable Slot slot) {
@@ -193,6 +197,7 @@ public final class BatchLane {
             for (int i = left.size() - 1; i >= 0; i--) {
                 left.get(i).waits();
                 waiting.addFirst(left.get(i));
+                waitingBytes += left.get(i).form.bytesMax();
             }
         }
     }
