@@ -11,6 +11,7 @@ import io.balsa.benchmarks.load.LoadGenerator;
 import io.balsa.benchmarks.load.LoadResult;
 import io.balsa.benchmarks.load.Values;
 import io.balsa.benchmarks.load.Window;
+import io.balsa.benchmarks.load.Workload;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -21,16 +22,23 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /**
  * Puts at the leader by a load generator written in C, as a check on the one written in Java: wrk for HTTP/1.1 (random
- * keys, by a script), h2load for gRPC (it repeats one request, so one key). Both are closed loops without correction. Pipelined,
+ * keys, by a script), h2load for gRPC (it repeats one put or get, so one key). Both are closed loops without correction. Pipelined,
  * wrk sends as many requests at once as h2load has streams, and the next ones when all of them are answered.
  */
 final class ForeignTool implements LoadGenerator {
     /** wrk measures whole pipelines, and corrects them as if they were requests; h2load's summary has none. */
     private static final Latencies NO_LATENCIES =
             new Latencies(Double.NaN, Double.NaN, Double.NaN, Double.NaN, Double.NaN, Double.NaN, Double.NaN);
+
+    private static final Pattern DATA_BYTES = Pattern.compile("\\((\\d+)\\) data");
+
+    /** The gRPC prefix and a response header with its two 64-bit IDs. */
+    private static final int RESPONSE_BYTES_MIN = 25;
 
     private final Tool tool;
     private final String servers;
@@ -47,6 +55,14 @@ final class ForeignTool implements LoadGenerator {
         this.load = load;
         this.valueBytes = valueBytes;
         this.directory = directory;
+    }
+
+    static boolean supports(Tool tool, Workload workload) {
+        return workload.name().equals("put") || (workload.name().equals("get") && tool.command.equals("h2load"));
+    }
+
+    private boolean isGet() {
+        return load.workload().name().equals("get");
     }
 
     @Override
@@ -162,8 +178,8 @@ final class ForeignTool implements LoadGenerator {
     }
 
     private List<String> h2load(long seconds) throws IOException {
-        Path request = directory.resolve("put.grpc");
-        Files.write(request, grpcPut());
+        Path request = directory.resolve("request.grpc");
+        Files.write(request, grpcRequest());
         int connections = tool == Tool.H2LOAD_APART ? load.clients() : Math.min(load.clients(), CONNECTIONS_MAX);
         return List.of(
                 "h2load",
@@ -174,17 +190,20 @@ final class ForeignTool implements LoadGenerator {
                 "-d" + request,
                 "-Hcontent-type: application/grpc",
                 "-Hte: trailers",
-                (servers.equals("etcd") ? leader.clientUrl() : BalsaServers.etcdUrl(leader)) + "/etcdserverpb.KV/Put");
+                (servers.equals("etcd") ? leader.clientUrl() : BalsaServers.etcdUrl(leader))
+                        + (isGet() ? "/etcdserverpb.KV/Range" : "/etcdserverpb.KV/Put"));
     }
 
     /** gRPC is meant to be spoken over few connections with many streams, and pipelines are few and long. */
     private static final int CONNECTIONS_MAX = 16;
 
-    /** The gRPC frame of a PutRequest: no compression, length, then field 1 (key) and field 2 (value). */
-    private byte[] grpcPut() {
+    /** The gRPC frame of a put or get: no compression, length, then field 1 (key) and, for a put, field 2 (value). */
+    private byte[] grpcRequest() {
         ByteArrayOutputStream message = new ByteArrayOutputStream();
         field(message, 1, Keys.text(0).getBytes(StandardCharsets.US_ASCII));
-        field(message, 2, new Values(valueBytes).next());
+        if (!isGet()) {
+            field(message, 2, new Values(valueBytes).next());
+        }
         return ByteBuffer.allocate(5 + message.size())
                 .put((byte) 0)
                 .putInt(message.size())
@@ -203,7 +222,7 @@ final class ForeignTool implements LoadGenerator {
         message.writeBytes(bytes);
     }
 
-    private static LoadResult h2loadResult(String output, double wallSeconds) throws IOException {
+    private LoadResult h2loadResult(String output, double wallSeconds) throws IOException {
         List<Long> counts = new ArrayList<>();
         String line = output.lines()
                 .filter(each -> each.startsWith("requests:"))
@@ -216,6 +235,11 @@ final class ForeignTool implements LoadGenerator {
         }
         long done = counts.get(3);
         long failed = counts.get(4);
+        // A gRPC error also has HTTP status 200, but no message.
+        Matcher data = DATA_BYTES.matcher(output);
+        if (!data.find() || Long.parseLong(data.group(1)) < done * (RESPONSE_BYTES_MIN + (isGet() ? valueBytes : 0))) {
+            throw new IOException("h2load received fewer bytes than successful calls return: " + output);
+        }
         return new LoadResult(wallSeconds, done, 0, failed == 0 ? Map.of() : Map.of("failed", failed), NO_LATENCIES);
     }
 }

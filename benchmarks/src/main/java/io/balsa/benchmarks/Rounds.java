@@ -192,7 +192,7 @@ final class Rounds {
         Probe probe = new Probe(cluster);
         LoadResult result;
         if (system.tool() != null) {
-            if (!workload.name().equals("put") || rate > 0) {
+            if (!ForeignTool.supports(system.tool(), workload) || rate > 0) {
                 return false;
             }
             ForeignTool tool = new ForeignTool(
