@@ -25,7 +25,7 @@ download_etcd() (
   cp "$work"/root/usr/bin/{etcdctl,etcd} "$1"
 )
 
-# need_etcd: sets ETCD and ETCDCTL to the two programs, and downloads them if needed. The benchmarks use Debian 12's older etcd,
+# need_etcd: sets ETCD and ETCDCTL to the two programs, and downloads them if needed. Other steps use other versions of etcd,
 # so PATH is left alone. ETCD_HOME overrides the directory. The variables are not exported: etcd reads ETCD_* as settings.
 # shellcheck disable=SC2034 # The steps use these variables.
 need_etcd() {
