@@ -310,6 +310,19 @@
               </oldVersion>
             </configuration>
           </execution>
+          <execution>
+            <id>api-of-f99d68f</id>
+            <goals>
+              <goal>cmp</goal>
+            </goals>
+            <configuration>
+              <oldVersion>
+                <file>
+                  <path>${project.basedir}/src/released/f99d68f.jar</path>
+                </file>
+              </oldVersion>
+            </configuration>
+          </execution>
         </executions>
       </plugin>
     </plugins>

@@ -1,27 +1,52 @@
 package io.balsa.compatibility;
 
+import io.balsa.process.Ports;
 import io.balsa.process.ServerProcess;
 import java.io.IOException;
+import java.net.URI;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** Writes transactions, leases, locks, users, roles and tokens, and collects the requests that verify them later. */
+/** Writes transactions, leases, locks, users, roles, tokens and history, and collects the requests that verify them later. */
 final class CoordinationData {
     /** Lease time passes only while a server leads, so a recording does not age. */
     private static final String TTL = "60m";
 
     private final boolean isSupported;
     private final boolean hasVersion5;
+    private final boolean hasVersion6;
+    private final int etcdPort;
     private final List<Exchange> reads = new ArrayList<>();
     private final List<Exchange> writes = new ArrayList<>();
     private final List<Exchange> retries = new ArrayList<>();
     private String operatorToken = "";
 
     /** For a release that has only keys, this object writes nothing. */
-    CoordinationData(Build released) {
+    CoordinationData(Build released) throws IOException {
         this.isSupported = !Releases.hasOnlyKeys(released.name());
         this.hasVersion5 = Releases.hasVersion5(released.name());
+        this.hasVersion6 = Releases.hasVersion6(released.name());
+        this.etcdPort = Ports.free();
+    }
+
+    /** Returns the options, extended by what {@link #writeEtcdLease} needs. */
+    String[] withEtcdPort(String... options) {
+        return hasVersion6
+                ? Stream.concat(Stream.of(options), Stream.of("--etcd-port=" + etcdPort))
+                        .toArray(String[]::new)
+                : options;
+    }
+
+    /** Writes the key {@code etcd} with a lease of the etcd port, which also turns history on. */
+    void writeEtcdLease() throws IOException, InterruptedException {
+        if (hasVersion6) {
+            URI port = URI.create("http://127.0.0.1:" + etcdPort);
+            Exchange.of("POST /v3/lease/grant", "{\"TTL\":3600,\"ID\":4711}").succeedAt(port);
+            Exchange.of("POST /v3/kv/put", "{\"key\":\"ZXRjZA==\",\"value\":\"eA==\",\"lease\":4711}")
+                    .succeedAt(port);
+            reads.add(Exchange.of("GET /v1/kv/etcd", ""));
+        }
     }
 
     /** Writes one object of each kind, named after {@code name}. */
@@ -35,6 +60,22 @@ final class CoordinationData {
         if (hasVersion5) {
             backupUser(server, name + "-backup");
         }
+        if (hasVersion6) {
+            history(server, name);
+        }
+    }
+
+    private void history(ServerProcess server, String name) throws IOException, InterruptedException {
+        String key = name + "/past/key";
+        Exchange.of("PUT /v1/history", "{\"enabled\":true,\"maxAge\":\"7d\"}").succeedAt(server);
+        String revision =
+                Exchange.of("PUT /v1/kv/" + key, "first").succeedAt(server).field("modRevision");
+        Exchange.of("PUT /v1/kv/" + key, "second").succeedAt(server);
+        String deleteRange = """
+                {"if":[{"prefix":"%1$s/past/","version":1,"compare":">"}],"then":[{"delete":{"prefix":"%1$s/past/"}}]}""".formatted(name);
+        Exchange.of("POST /v1/txn", deleteRange).succeedAt(server);
+        reads.add(Exchange.of("GET /v1/kv/" + key + "?revision=" + revision, ""));
+        reads.add(Exchange.of("GET /v1/versions/" + key, ""));
     }
 
     private void transaction(ServerProcess server, String name) throws IOException, InterruptedException {

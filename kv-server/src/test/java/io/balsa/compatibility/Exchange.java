@@ -151,7 +151,13 @@ record Exchange(
 
     /** Sends this request and requires a 2xx response. */
     Exchange succeedAt(ServerProcess server) throws IOException, InterruptedException {
-        Exchange response = sendTo(server);
+        return succeedAt(server.http());
+    }
+
+    Exchange succeedAt(URI server) throws IOException, InterruptedException {
+        HttpClient client =
+                HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
+        Exchange response = send(client, server, Map.of());
         if (response.status / 100 != 2) {
             throw new AssertionError("request failed: " + response);
         }

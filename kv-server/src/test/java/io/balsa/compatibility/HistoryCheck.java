@@ -42,7 +42,7 @@ final class HistoryCheck {
         ServerProcess first = servers.get(0);
         succeed(first, "PUT " + KEY + "?forward", "before", headers);
         String revision =
-                succeed(first, ENABLE.requestLine(), ENABLE.body(), headers).field("oldest");
+                succeed(first, ENABLE.requestLine(), ENABLE.body(), headers).field("revision");
         succeed(first, "DELETE " + KEY + "?forward", "", headers);
         List<String> violations = new ArrayList<>();
         for (ServerProcess server : servers) {

@@ -40,6 +40,8 @@ final class Json {
             "durationMillis",
             "leaderlessMillis",
             "remainingMillis",
+            "oldestAgeMillis",
+            "bytes",
             "roomBytes",
             "responseBytes",
             "reads",

@@ -57,9 +57,11 @@ final class Recorder {
     /** A server that wrote, took another one in, let it go, and was stopped. */
     void stopped(Path folder) throws IOException, InterruptedException {
         Path data = work.resolve("stopped");
-        ServerProcess server = released.server("n1", data, work.resolve("stopped.log"), SHORT_LOG);
-        Build.start(server);
         CoordinationData coordination = new CoordinationData(released);
+        ServerProcess server =
+                released.server("n1", data, work.resolve("stopped.log"), coordination.withEtcdPort(SHORT_LOG));
+        Build.start(server);
+        coordination.writeEtcdLease();
         coordination.write(server, "early");
         write(server, 0, KEYS / 2);
         ServerProcess guest = takeIn(server, "guest");
@@ -76,9 +78,11 @@ final class Recorder {
 
     /** A server that began with another one's snapshot, was left alone with it, and was killed. */
     void killed(Path folder) throws IOException, InterruptedException {
-        ServerProcess first = released.server("n1", work.resolve("first"), work.resolve("first.log"), SHORT_LOG);
-        Build.start(first);
         CoordinationData coordination = new CoordinationData(released);
+        ServerProcess first = released.server(
+                "n1", work.resolve("first"), work.resolve("first.log"), coordination.withEtcdPort(SHORT_LOG));
+        Build.start(first);
+        coordination.writeEtcdLease();
         coordination.write(first, "early"); // Reaches n2 in a snapshot.
         write(first, 0, KEYS / 2);
         first.terminate(); // The log is cut only up to what the state has on disk.

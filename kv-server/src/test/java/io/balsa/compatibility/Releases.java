@@ -35,6 +35,11 @@ final class Releases {
         return !hasOnlyKeys(commit) && !commit.equals("3fc103a");
     }
 
+    /** Returns whether the release has command version 6: history, ranges in transactions and the etcd port. */
+    static boolean hasVersion6(String commit) {
+        return hasVersion5(commit) && !commit.equals("b45940f");
+    }
+
     /** Returns whether the release predates transactions, leases, locks, users and backups. */
     static boolean hasOnlyKeys(String commit) {
         return commit.equals(FIRST);

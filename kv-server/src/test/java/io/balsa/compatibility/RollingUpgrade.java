@@ -95,7 +95,7 @@ final class RollingUpgrade implements AutoCloseable {
                     new Step("n2", today, false),
                     new Step("n3", today, false));
             for (Step step : steps) {
-                if (step.id().equals("n3")) {
+                if (step.id().equals("n3") && !Releases.hasVersion6(released.name())) {
                     violations.addAll(HistoryCheck.isRefused(server(today, "n1")));
                 }
                 long gap = replace(step.id(), step.build(), step.isWiped(), load);
@@ -125,7 +125,7 @@ final class RollingUpgrade implements AutoCloseable {
                     load.acknowledged() + " writes were acknowledged; a restart without a change kept them waiting for "
                             + usual + " ms at most");
         }
-        if (held != null) {
+        if (held != null && !Releases.hasVersion6(released.name())) {
             violations.addAll(HistoryCheck.backupIsRefused(server(today, "n1"), released, today, work));
         }
         return violations;
