@@ -321,7 +321,8 @@ public final class Problems {
     public static Problem leaseNotFound(long lease) {
         return Problem.of(
                 LEASE_NOT_FOUND,
-                "lease " + lease + " does not exist; if it expired or was revoked, its keys were deleted");
+                "lease " + lease + " does not exist; if it expired or was revoked, its keys were deleted."
+                        + " A lease of the etcd port can be renewed or revoked only through that port");
     }
 
     /** Reports a held lock. {@code holder} is null if the first queue entry is about to be removed. */

@@ -103,7 +103,7 @@ public final class MaintenanceService implements Service {
             case DEACTIVATE -> node.require(call, Role.OfCluster.OPERATE, () -> call.reply(alarms(false)));
             case ACTIVATE, UNRECOGNIZED ->
                 call.fail(StatusCode.UNIMPLEMENTED.error(
-                        "Balsa raises and clears alarms automatically: use 'balsa health'"));
+                        "Balsa raises and clears alarms automatically: use 'balsa status'"));
         }
     }
 
