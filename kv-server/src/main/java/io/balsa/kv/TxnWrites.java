@@ -1,13 +1,15 @@
 package io.balsa.kv;
 
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
-import java.util.NavigableSet;
-import java.util.TreeSet;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.TreeMap;
 
 /** Checks that no path through a transaction gives a key two versions. Deletes may overlap each other. */
 final class TxnWrites {
-    private final NavigableSet<Key> updated = new TreeSet<>();
+    private final NavigableMap<byte[], Key> updated = new TreeMap<>(Arrays::compareUnsigned);
     private final List<KeyRange> deleted = new ArrayList<>();
 
     private TxnWrites() {}
@@ -20,7 +22,6 @@ final class TxnWrites {
                 TxnWrites next = new TxnWrites();
                 next.add(operation);
                 earlier.checkAgainst(next);
-                next.checkAgainst(earlier);
                 earlier.add(operation);
             }
         }
@@ -36,19 +37,31 @@ final class TxnWrites {
         } else if (operation instanceof TxnOperation.Delete delete) {
             deleted.add(KeyRange.of(delete.key()));
         } else if (operation instanceof TxnOperation.OfKey write && write.writes()) {
-            updated.add(write.key());
+            updated.put(write.key().shared(), write.key());
         }
     }
 
-    private void checkAgainst(TxnWrites other) {
-        for (Key key : updated) {
-            if (other.updated.contains(key) || other.deletes(key)) {
+    /** Iterates over {@code next} only, because every server repeats this check on its Raft thread. */
+    private void checkAgainst(TxnWrites next) {
+        for (Key key : next.updated.values()) {
+            if (updated.containsKey(key.shared()) || deletes(key)) {
                 throw new DuplicateKeyException(key);
+            }
+        }
+        for (KeyRange range : next.deleted) {
+            Map.Entry<byte[], Key> first = updated.ceilingEntry(range.start());
+            if (first != null && range.contains(first.getValue())) {
+                throw new DuplicateKeyException(first.getValue());
             }
         }
     }
 
     private boolean deletes(Key key) {
-        return deleted.stream().anyMatch(range -> range.contains(key));
+        for (KeyRange range : deleted) {
+            if (range.contains(key)) {
+                return true;
+            }
+        }
+        return false;
     }
 }
