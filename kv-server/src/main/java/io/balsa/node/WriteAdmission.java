@@ -60,7 +60,7 @@ final class WriteAdmission implements IdempotentWrites.Decided {
     void proposeWaiting(KvStateMachine stateMachine) {
         heldWrites.propose(this::decided);
         idempotentWrites.decide(raft, stateMachine, tick, this);
-        pacer.proposed();
+        pacer.proposed(tick);
     }
 
     void tick() {

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * {@link WriteWeight#isHeavy heavy} writes are overtaken by the rest. Owned by the Raft thread.
  */
 final class WritePacer {
-    /** How many turns' work each lane may have in the log. */
+    /** How many turns' work each lane may have in the log at most. */
     private static final int WINDOW_TURNS = 8;
 
     /** @param since see {@link Node#writeOnce}; {@link #PLAIN} for {@link Node#write} */
@@ -40,13 +40,14 @@ final class WritePacer {
     private long sequence;
     private long term;
     private long indexBeforeTurn;
+    private long tick;
 
     WritePacer(Raft raft, long turnWork, Consumer<Write> propose) {
         this.raft = raft;
         this.turnBytesMax = turnWork;
         this.propose = propose;
-        this.light = new Lane(new ArrayDeque<>(), new WriteWindow(WINDOW_TURNS * turnWork));
-        this.heavy = new Lane(new ArrayDeque<>(), new WriteWindow(WINDOW_TURNS * turnWork));
+        this.light = new Lane(new ArrayDeque<>(), new WriteWindow(turnWork, WINDOW_TURNS * turnWork));
+        this.heavy = new Lane(new ArrayDeque<>(), new WriteWindow(turnWork, WINDOW_TURNS * turnWork));
     }
 
     /** Proposes the write now or in a later turn. It waits for at most half of its timeout, which leaves time to commit it. */
@@ -96,16 +97,17 @@ final class WritePacer {
     }
 
     /** This turn proposes nothing more. */
-    void proposed() {
+    void proposed(long now) {
+        tick = now;
         long lastIndex = raft.lastLog().index();
-        light.window().proposed(indexBeforeTurn, lastIndex);
-        heavy.window().proposed(indexBeforeTurn, lastIndex);
+        light.window().proposed(indexBeforeTurn, lastIndex, tick);
+        heavy.window().proposed(indexBeforeTurn, lastIndex, tick);
     }
 
     /** Applying the entry at {@code index} has cost {@code work}. */
     void applied(long index, long work) {
-        light.window().applied(index, work);
-        heavy.window().applied(index, work);
+        light.window().applied(index, work, tick);
+        heavy.window().applied(index, work, tick);
     }
 
     /** Whether the next turn would propose a waiting write. */

@@ -19,6 +19,9 @@ public final class WriteWeight {
     /** A value in a response must also be encoded. */
     private static final int RETURNED_VALUE = 16;
 
+    /** A comparison of values copies the stored one. */
+    private static final int COMPARED_VALUE = 4;
+
     private static final int ACCESS_COMMAND = 32;
     private static final int RANGE_DELETE = 256;
 
@@ -52,7 +55,7 @@ public final class WriteWeight {
         if (command instanceof Command.Txn txn) {
             int weight = 1 + Math.max(of(txn.then()), of(txn.otherwise()));
             for (TxnCondition condition : txn.conditions()) {
-                weight += condition instanceof TxnCondition.OfKey ? 1 : of(condition.range());
+                weight += of(condition);
             }
             return weight;
         }
@@ -63,6 +66,13 @@ public final class WriteWeight {
             return ACCESS_COMMAND;
         }
         return command instanceof LeaseCommand.KeepAlive ? NONE : 1;
+    }
+
+    private static int of(TxnCondition condition) {
+        if (condition instanceof TxnCondition.OfKey) {
+            return 1;
+        }
+        return Math.max(of(condition.range()), condition instanceof TxnCondition.CompareValue ? COMPARED_VALUE : 1);
     }
 
     private static int of(List<TxnOperation> branch) {

@@ -2,7 +2,10 @@ package io.balsa.node;
 
 import java.util.ArrayDeque;
 
-/** Estimates the work of the writes that a leader has proposed and not yet applied. Owned by the Raft thread. */
+/**
+ * Estimates and limits the work of the writes that a leader has proposed and not yet applied. The limit shrinks while the server
+ * applies slowly, for example on a busy host. Owned by the Raft thread.
+ */
 final class WriteWindow {
     /** A command's bytes are flushed, sent to the followers, applied and checkpointed. */
     private static final int WORK_PER_BYTE = 4;
@@ -13,11 +16,22 @@ final class WriteWindow {
      */
     private static final int UNMEASURED_WEIGHT_MAX = 520;
 
-    /** The writes of one turn, which are in the log from after {@code previousIndex} up to {@code lastIndex}. */
-    private record Group(long previousIndex, long lastIndex, long weight, long bytes, long estimate) {}
+    /** How long the writes of a full window should take. */
+    private static final long TARGET_TICKS = 200 / Timeouts.TICK_MILLIS;
 
+    /**
+     * The writes of one turn, which are in the log from after {@code previousIndex} up to {@code lastIndex}.
+     *
+     * @param tick when they were proposed
+     * @param workBefore {@link #appliedWork} at that time
+     */
+    private record Group(
+            long previousIndex, long lastIndex, long weight, long bytes, long estimate, long tick, long workBefore) {}
+
+    private final long workMin;
     private final long workMax;
     private final ArrayDeque<Group> groups = new ArrayDeque<>();
+    private long limit;
     private long estimate;
     private long turnWeight;
     private long turnBytes;
@@ -29,12 +43,17 @@ final class WriteWindow {
     /** What recent writes have cost beyond what their size predicted. */
     private long workPerWeight;
 
-    WriteWindow(long workMax) {
+    /** The cost of all entries that have been applied, including those of other windows. */
+    private long appliedWork;
+
+    WriteWindow(long workMin, long workMax) {
+        this.workMin = workMin;
         this.workMax = workMax;
+        this.limit = workMax;
     }
 
     boolean hasRoom() {
-        return estimate < workMax;
+        return estimate < limit;
     }
 
     /**
@@ -44,7 +63,7 @@ final class WriteWindow {
      *     cost far more than those before them
      */
     void add(int bytes, int weight, boolean waited) {
-        long each = waited ? workPerWeight : Math.max(workPerWeight, workMax / UNMEASURED_WEIGHT_MAX);
+        long each = waited ? workPerWeight : Math.max(workPerWeight, limit / UNMEASURED_WEIGHT_MAX);
         long work = Math.max((long) WORK_PER_BYTE * bytes, weight * each);
         estimate += work;
         turnEstimate += work;
@@ -53,18 +72,19 @@ final class WriteWindow {
     }
 
     /** This turn has extended the log from {@code previousIndex} to {@code lastIndex}. */
-    void proposed(long previousIndex, long lastIndex) {
+    void proposed(long previousIndex, long lastIndex, long tick) {
         if (lastIndex <= previousIndex) {
             estimate -= turnEstimate;
         } else if (turnWeight > 0) {
-            groups.add(new Group(previousIndex, lastIndex, turnWeight, turnBytes, turnEstimate));
+            groups.add(new Group(previousIndex, lastIndex, turnWeight, turnBytes, turnEstimate, tick, appliedWork));
         }
         turnWeight = 0;
         turnBytes = 0;
         turnEstimate = 0;
     }
 
-    void applied(long index, long work) {
+    void applied(long index, long work, long tick) {
+        appliedWork += work;
         Group first = groups.peek();
         if (first == null || index <= first.previousIndex()) {
             return;
@@ -77,7 +97,16 @@ final class WriteWindow {
             // Falls by steps, since a few cheap writes say little about the next ones.
             workPerWeight = Math.max(beyondSize / first.weight(), workPerWeight / 2);
             measuredWork = 0;
+            appliedWork += Math.max(0, -beyondSize);
+            resize(appliedWork - first.workBefore(), tick - first.tick());
         }
+    }
+
+    /** Adapts the limit to the speed at which {@code work} has just been applied. */
+    private void resize(long work, long ticks) {
+        // A short wait is mostly the round trip, which says little about the speed.
+        long wanted = ticks <= TARGET_TICKS / 2 ? 2 * limit : work * TARGET_TICKS / ticks;
+        limit = Math.max(workMin, Math.min(workMax, wanted));
     }
 
     /** Forgets the writes of earlier turns: another leader may replace their entries. */
