@@ -62,7 +62,7 @@ final class Dispatcher {
         this.atRaft = atRaft;
         this.routes = server.routes(context);
         this.replies = new ReplyQueue(context);
-        this.uploads = new UploadPacer(task -> vertx.setTimer(1, timer -> task.run()), System::nanoTime);
+        this.uploads = new UploadPacer(vertx);
         this.bodies = new SharedBodies(server.memory());
         this.otherTimer = server.metrics.httpTimer("other", "other");
     }

@@ -1,5 +1,6 @@
 package io.balsa.http;
 
+import io.vertx.core.Vertx;
 import java.util.ArrayDeque;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
@@ -9,10 +10,10 @@ import java.util.function.LongSupplier;
  * Limits the time that one pass of an event loop spends on large request bodies, including rejected ones. A small
  * request, such as a lease renewal, then waits for one round instead of a thousand uploads. Owned by that loop.
  */
-final class UploadPacer {
+public final class UploadPacer {
 
     /** Requests with a body up to this size are never paused. */
-    static final int SMALL_BODY_BYTES = 16 << 10;
+    public static final int SMALL_BODY_BYTES = 16 << 10;
 
     static final long ROUND_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
 
@@ -25,14 +26,28 @@ final class UploadPacer {
     private boolean inRound;
     private long roundStartNanos;
 
+    /**
+     * Creates the pacer of one event loop.
+     *
+     * @param vertx on whose current event loop the pacer is used
+     */
+    public UploadPacer(Vertx vertx) {
+        this(task -> vertx.setTimer(1, timer -> task.run()), System::nanoTime);
+    }
+
     /** @param nextPass runs a task after the event loop has polled its sockets */
     UploadPacer(Executor nextPass, LongSupplier nanoClock) {
         this.nextPass = nextPass;
         this.nanoClock = nanoClock;
     }
 
-    /** Returns whether an upload must pause. If so, {@code resume} runs in a later round. */
-    boolean pauses(Runnable resume) {
+    /**
+     * Decides whether work on a large body must wait.
+     *
+     * @param resume runs in a later round, if the result is true
+     * @return false if the caller may proceed now
+     */
+    public boolean pauses(Runnable resume) {
         if (!inRound) {
             beginRound();
         }

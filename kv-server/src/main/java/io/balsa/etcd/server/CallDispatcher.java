@@ -7,6 +7,7 @@ import io.balsa.etcd.rpc.RpcException;
 import io.balsa.etcd.rpc.Service;
 import io.balsa.etcd.rpc.StatusCode;
 import io.balsa.http.ClientBudget;
+import io.balsa.http.UploadPacer;
 import io.balsa.tls.TlsPort;
 import io.netty.channel.Channel;
 import io.vertx.core.Context;
@@ -40,6 +41,9 @@ final class CallDispatcher {
     final ServerEnvironment environment;
     final CallLimit calls;
     final ScheduledExecutorService loop;
+    final UploadPacer parsing;
+    /** Separate, because the node stops applying while results wait. */
+    final UploadPacer encoding;
 
     private final VertxHttp http;
     private final Router router;
@@ -54,6 +58,8 @@ final class CallDispatcher {
         this.calls = calls;
         http = new VertxHttp(context);
         loop = http.eventLoop();
+        parsing = new UploadPacer(context.owner());
+        encoding = new UploadPacer(context.owner());
         Handlers handlers = new Handlers(loop);
         service.register(handlers);
         router = new Router(handlers, environment.metrics());

@@ -9,6 +9,7 @@ import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.MaxMessagesRecvByteBufAllocator;
 import io.netty.handler.flush.FlushConsolidationHandler;
 import io.vertx.core.http.HttpVersion;
 import java.util.HashSet;
@@ -45,6 +46,10 @@ final class ClientConnection {
         this.budget = budget;
         FlushConsolidationHandler flushes = new FlushConsolidationHandler(FLUSHES_MAX, true);
         belowHttp = channel.pipeline().addFirst(flushes).context(flushes);
+        // One read per pass of the event loop, so that a lease renewal does not wait for a thousand whole uploads.
+        channel.config()
+                .<MaxMessagesRecvByteBufAllocator>getRecvByteBufAllocator()
+                .maxMessagesPerRead(1);
     }
 
     void speaks(HttpVersion version) {

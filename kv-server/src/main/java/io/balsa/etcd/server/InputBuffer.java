@@ -14,14 +14,19 @@ final class InputBuffer {
 
     void append(Buffer chunk) {
         int length = chunk.length();
+        reserve(length);
+        chunk.getBytes(bytes, end);
+        end += length;
+    }
+
+    /** Makes room for {@code length} more bytes. */
+    void reserve(int length) {
         if (bytes.length - end < length) {
             int size = size();
             bytes = Arrays.copyOfRange(bytes, start, start + size + Math.max(size / 2, length));
             start = 0;
             end = size;
         }
-        chunk.getBytes(bytes, end);
-        end += length;
     }
 
     int size() {

@@ -20,6 +20,7 @@ import java.io.IOException;
 import java.io.OutputStreamWriter;
 import java.io.UncheckedIOException;
 import java.io.Writer;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 
@@ -59,7 +60,10 @@ final class JsonWire implements Wire {
                 return null;
             }
             Message.Builder builder = prototype.newBuilderForType();
-            PARSER.merge(StandardCharsets.UTF_8.decode(input.take(length)).toString(), builder);
+            ByteBuffer text = input.take(length);
+            PARSER.merge(
+                    new String(text.array(), text.arrayOffset() + text.position(), length, StandardCharsets.UTF_8),
+                    builder);
             return (Q) builder.build();
         } catch (InvalidProtocolBufferException | IllegalArgumentException invalid) {
             throw new RpcException(malformed(String.valueOf(invalid.getMessage())));

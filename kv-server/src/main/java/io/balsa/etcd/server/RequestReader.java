@@ -7,6 +7,7 @@ import io.balsa.etcd.rpc.RpcException;
 import io.balsa.http.AdmittedRequest;
 import io.balsa.http.Refused;
 import io.vertx.core.buffer.Buffer;
+import io.vertx.core.http.HttpHeaders;
 import io.vertx.core.http.HttpServerRequest;
 import org.jspecify.annotations.Nullable;
 
@@ -31,6 +32,9 @@ final class RequestReader<Q extends Message> {
     private @Nullable Q single;
 
     private long incompleteSinceMillis = CallDispatcher.nowMillis();
+    /** Bytes that have been admitted but not received yet. */
+    private int admittedAheadBytes;
+
     private boolean isAdmitted;
     private boolean ended;
     private boolean delivering;
@@ -70,10 +74,29 @@ final class RequestReader<Q extends Message> {
             return;
         }
         if (!isStream()) {
-            admit(chunk.length());
+            admitBody(chunk.length());
         }
         input.append(chunk);
         deliver();
+    }
+
+    /** Admits an announced length in full. Otherwise concurrent uploads would each take some memory, and then be rejected. */
+    private void admitBody(int chunkBytes) {
+        if (!isAdmitted) {
+            admittedAheadBytes = Math.max(chunkBytes, announcedBytes());
+            admit(admittedAheadBytes);
+            input.reserve(admittedAheadBytes);
+        }
+        int covered = Math.min(chunkBytes, admittedAheadBytes);
+        admittedAheadBytes -= covered;
+        if (chunkBytes > covered) {
+            admit(chunkBytes - covered);
+        }
+    }
+
+    private int announcedBytes() {
+        String length = request.getHeader(HttpHeaders.CONTENT_LENGTH); // Netty has validated it.
+        return length == null ? 0 : (int) Math.min(UNPARSED_BYTES_MAX, Long.parseLong(length));
     }
 
     private void admit(int bytes) {
@@ -106,7 +129,7 @@ final class RequestReader<Q extends Message> {
 
     void ended() {
         ended = true;
-        deliver();
+        call.paced(connection.dispatcher.parsing, input.size(), () -> call.guarded(this::deliver));
     }
 
     boolean hasEnded() {
@@ -204,7 +227,7 @@ final class RequestReader<Q extends Message> {
 
     /** Whether the client has taken too long to send the request that it has begun. */
     boolean isOverdue(long nowMillis) {
-        boolean waiting = handler != null && (!isStream() || (input.size() > 0 && call.acceptsRequests() && !ended));
+        boolean waiting = handler != null && !ended && (!isStream() || (input.size() > 0 && call.acceptsRequests()));
         return waiting
                 && nowMillis - incompleteSinceMillis
                         > connection.dispatcher.environment.http().config().bodyMillisMax();

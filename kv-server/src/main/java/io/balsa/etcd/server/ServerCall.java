@@ -10,6 +10,7 @@ import io.balsa.etcd.rpc.RpcException;
 import io.balsa.etcd.rpc.StatusCode;
 import io.balsa.http.Refused;
 import io.balsa.http.ResponseMemory;
+import io.balsa.http.UploadPacer;
 import io.balsa.kv.Credential;
 import io.balsa.node.Timeouts;
 import io.vertx.core.http.HttpHeaders;
@@ -135,7 +136,7 @@ final class ServerCall<Q extends Message, R extends Message> implements Call<R> 
     }
 
     /** Runs code of the reader or a service, and fails the call if it throws. */
-    private void guarded(Runnable task) {
+    void guarded(Runnable task) {
         try {
             task.run();
         } catch (RpcException failure) {
@@ -154,17 +155,29 @@ final class ServerCall<Q extends Message, R extends Message> implements Call<R> 
         var unused = connection.dispatcher.loop.schedule(() -> guarded(task), millis, TimeUnit.MILLISECONDS);
     }
 
+    /** Runs {@code task} now, unless it handles many bytes and such tasks have used up this pass of the event loop. */
+    void paced(UploadPacer pacer, long bytes, Runnable task) {
+        // The tasks of a stream must keep their order.
+        if (bytes <= UploadPacer.SMALL_BODY_BYTES || method.kind().streamsResponses() || !pacer.pauses(task)) {
+            task.run();
+        }
+    }
+
     @Override
     public <T> Consumer<T> then(ToLongFunction<T> heapBytes, Consumer<T> next) {
         pendingCallbacks++;
         ResponseMemory memory = connection.dispatcher.environment.http().memory();
-        return result -> connection.dispatcher.loop.execute(memory.queued(
-                () -> {
-                    pendingCallbacks--;
-                    guarded(() -> next.accept(result));
-                    releaseIfDone();
-                },
-                heapBytes.applyAsLong(result)));
+        return result -> {
+            long bytes = heapBytes.applyAsLong(result);
+            Runnable task = memory.queued(
+                    () -> {
+                        pendingCallbacks--;
+                        guarded(() -> next.accept(result));
+                        releaseIfDone();
+                    },
+                    bytes);
+            connection.dispatcher.loop.execute(() -> paced(connection.dispatcher.encoding, bytes, task));
+        };
     }
 
     @Override

@@ -326,6 +326,22 @@ final class EtcdServerTest {
     }
 
     @Test
+    void anAnnouncedLengthIsAdmittedBeforeItArrives() throws IOException {
+        int length = 100_000;
+        try (Socket upload = socket(echo.port)) {
+            String head = "POST /v3/kv/put HTTP/1.1\r\nHost: a\r\nConnection: close\r\nContent-Length: " + length;
+            upload.getOutputStream().write((head + "\r\n\r\n{").getBytes(StandardCharsets.UTF_8));
+            eventually(
+                    () -> assertThat(echo.metric("balsa_http_in_flight_bytes")).isEqualTo((double) length));
+            String rest = "\"key\":\"aw==\"}";
+            upload.getOutputStream()
+                    .write((" ".repeat(length - 1 - rest.length()) + rest).getBytes(StandardCharsets.UTF_8));
+            assertThat(new String(upload.getInputStream().readAllBytes(), StandardCharsets.UTF_8))
+                    .startsWith("HTTP/1.1 200 ");
+        }
+    }
+
+    @Test
     @Tag("slow")
     void callsThatRequireALeaderFailWithoutOne() throws InterruptedException {
         EtcdClient strict = client.with("hasleader", "true");
