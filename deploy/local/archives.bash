@@ -39,7 +39,7 @@ record_class_archives() {
   FLAGS+=(-XX:TieredStopAtLevel=1) # These servers exit before the optimizing compiler would pay off.
   local ports=() port url i cluster=archive-$$-$RANDOM
   while ((${#ports[@]} < 3)); do
-    port=$((20000 + RANDOM % 12000))
+    port=$((61000 + RANDOM % 4500)) # Above the ephemeral ports of Linux, and above those that tests reserve.
     port_is_used $port || [[ $port == "${ports[0]:-}" || $port == "${ports[1]:-}" ]] || ports+=("$port")
   done
   for i in 1 2; do
