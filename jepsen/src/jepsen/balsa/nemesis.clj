@@ -52,6 +52,15 @@
   (let [stat (Files/readString (Path/of "/proc" (into-array String [(str pid) "stat"])))]
     (str/starts-with? (subs stat (+ 2 (str/last-index-of stat ")"))) "T")))
 
+(defn stops?
+  "Whether the process stops within 10 s. SIGSTOP takes effect only when the kernel next schedules it."
+  [pid]
+  (let [deadline (+ (System/nanoTime) 10000000000)]
+    (loop []
+      (cond (stopped? pid) true
+            (> (System/nanoTime) deadline) false
+            :else (do (Thread/sleep 10) (recur))))))
+
 (defn- more
   "How much has been counted since this was last asked of the same kind."
   [test kind counted]
@@ -87,7 +96,7 @@
 (defmethod invoke! :pause [test op]
   (let [nodes (targets test)]
     (run! #(.pause (db/process test %)) nodes)
-    (assoc op :value nodes :proof (proofs :stopped #(stopped? (.pid (db/process test %))) nodes))))
+    (assoc op :value nodes :proof (proofs :stopped #(stops? (.pid (db/process test %))) nodes))))
 
 (defmethod invoke! :resume [test op]
   (run! #(.resume (db/process test %)) (filter #(db/alive? test %) (:nodes test)))

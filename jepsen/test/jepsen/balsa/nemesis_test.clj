@@ -9,22 +9,13 @@
   [^Process process signal]
   (shell/sh "sh" "-c" (str "kill " signal " " (.pid process))))
 
-(defn- eventually?
-  "Whether the condition holds within 30 s. A process stops only when the kernel next schedules it."
-  [condition?]
-  (let [deadline (+ (System/nanoTime) 30000000000)]
-    (loop []
-      (cond (condition?) true
-            (> (System/nanoTime) deadline) false
-            :else (do (Thread/sleep 10) (recur))))))
-
 (deftest a-process-is-stopped-until-it-goes-on
   (let [process (.exec (Runtime/getRuntime) "sleep 600")
         stopped? #(nemesis/stopped? (.pid process))]
     (try
       (is (not (stopped?)))
       (signal! process "-STOP")
-      (is (eventually? stopped?))
+      (is (nemesis/stops? (.pid process)))
       (signal! process "-CONT")
       (is (not (stopped?)))
       (finally (.destroyForcibly process)))))
