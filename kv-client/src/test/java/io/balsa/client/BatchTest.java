@@ -124,37 +124,25 @@ final class BatchTest extends BatchFixture {
 
     @Test
     void onlyAFullBatchGoesWhileAnotherRequestIsUnderWay() throws Exception {
+        assertBatchIsFullAt(BatchLane.OPERATIONS_MAX, new byte[1]);
+    }
+
+    @Test
+    void aBatchIsAlsoFullByItsSize() throws Exception {
+        assertBatchIsFullAt(2, new byte[BatchLane.BYTES_MAX / 3]); // Two fit into a batch as base64.
+    }
+
+    /** Checks that this many puts are sent while the first request is in flight, and that one more waits. */
+    private void assertBatchIsFullAt(int puts, byte[] value) throws Exception {
         FakeServer server = holdingTheFirst(BatchFixture::allWritten);
         BalsaClient client = client(server.url());
         long start = System.nanoTime();
         keepBusy(client.putAsync("k", "v"));
         List<CompletableFuture<?>> full = new ArrayList<>();
-        for (int i = 0; i < BatchLane.OPERATIONS_MAX; i++) {
-            full.add(client.putAsync("k" + i, "v"));
+        for (int i = 0; i < puts; i++) {
+            full.add(client.putAsync(Key.of("k" + i), value));
         }
-        CompletableFuture<?> left = client.putAsync("left", "v");
-        for (CompletableFuture<?> call : full) {
-            call.get();
-        }
-        assertThat(Duration.ofNanos(System.nanoTime() - start))
-                .as("later the first request holds up nothing")
-                .isLessThan(BatchLane.REQUEST_MAX);
-        assertThat(left).isNotDone();
-        firstMayEnd.countDown();
-        left.get();
-        assertThat(server.seen()).extracting(Seen::method).containsExactly("PUT", "POST", "PUT");
-    }
-
-    @Test
-    void aBatchIsAlsoFullByItsSize() throws Exception {
-        FakeServer server = holdingTheFirst(BatchFixture::allWritten);
-        BalsaClient client = client(server.url());
-        long start = System.nanoTime();
-        keepBusy(client.putAsync("k", "v"));
-        byte[] third = new byte[BatchLane.BYTES_MAX / 3]; // Two fit into a batch as base64.
-        List<CompletableFuture<?>> full =
-                List.of(client.putAsync(Key.of("k1"), third), client.putAsync(Key.of("k2"), third));
-        CompletableFuture<?> left = client.putAsync(Key.of("left"), third);
+        CompletableFuture<?> left = client.putAsync(Key.of("left"), value);
         for (CompletableFuture<?> call : full) {
             call.get();
         }
