@@ -76,6 +76,11 @@ final class GrpcWire implements Wire {
     }
 
     @Override
+    public long parsingBytes(int bodyBytes) {
+        return 0;
+    }
+
+    @Override
     public <Q extends Message> Q missing(Q prototype) {
         throw new RpcException(malformed("the call has no request message"));
     }

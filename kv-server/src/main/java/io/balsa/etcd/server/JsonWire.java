@@ -70,6 +70,12 @@ final class JsonWire implements Wire {
         }
     }
 
+    /** The parser copies the text into a string, and again into a tree. */
+    @Override
+    public long parsingBytes(int bodyBytes) {
+        return 2L * bodyBytes;
+    }
+
     @Override
     public <Q extends Message> Q missing(Q prototype) {
         return prototype;

@@ -6,6 +6,7 @@ import io.balsa.etcd.rpc.RequestStream;
 import io.balsa.etcd.rpc.RpcException;
 import io.balsa.http.AdmittedRequest;
 import io.balsa.http.Refused;
+import io.balsa.http.UploadPacer;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpHeaders;
 import io.vertx.core.http.HttpServerRequest;
@@ -85,12 +86,18 @@ final class RequestReader<Q extends Message> {
         if (!isAdmitted) {
             admittedAheadBytes = Math.max(chunkBytes, announcedBytes());
             admit(admittedAheadBytes);
+            if (admittedAheadBytes > UploadPacer.SMALL_BODY_BYTES) {
+                reserve(wire.parsingBytes(admittedAheadBytes));
+            }
             input.reserve(admittedAheadBytes);
         }
         int covered = Math.min(chunkBytes, admittedAheadBytes);
         admittedAheadBytes -= covered;
         if (chunkBytes > covered) {
             admit(chunkBytes - covered);
+            if (input.size() > UploadPacer.SMALL_BODY_BYTES) {
+                reserve(wire.parsingBytes(chunkBytes - covered));
+            }
         }
     }
 

@@ -30,4 +30,7 @@ interface Wire {
 
     /** Ends the response with an error. */
     Future<Void> fail(RpcError error);
+
+    /** Returns the heap that parsing {@code bodyBytes} takes in addition to the body and the message. */
+    long parsingBytes(int bodyBytes);
 }

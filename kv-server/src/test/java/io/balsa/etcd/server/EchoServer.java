@@ -42,7 +42,7 @@ import java.util.function.Consumer;
 
 /** An {@link EtcdServer} without a store, whose handlers do what their request asks for. */
 final class EchoServer implements Service, AutoCloseable {
-    static final long REQUEST_BYTES = 4 << 20;
+    static final long REQUEST_BYTES = 10 << 20;
     static final long RESPONSE_BYTES = 16 << 20;
     /** A watch for this key receives large responses for as long as it is writable. */
     static final ByteString FLOOD = ByteString.copyFromUtf8("flood");

@@ -309,7 +309,7 @@ final class EtcdServerTest {
     @Test
     void incompleteUploadsShareTheRequestBudget() {
         List<HttpClientRequest> uploads = new ArrayList<>();
-        for (int i = 1; i <= 2; i++) {
+        for (int i = 0; i < EchoServer.REQUEST_BYTES / (2 << 20); i++) {
             HttpClientRequest upload = rawRequest(echo.port, Methods.PUT);
             upload.write(Buffer.buffer().appendByte((byte) 0).appendInt(2 << 20).appendBytes(new byte[(2 << 20) - 5]));
             uploads.add(upload);
@@ -326,13 +326,13 @@ final class EtcdServerTest {
     }
 
     @Test
-    void anAnnouncedLengthIsAdmittedBeforeItArrives() throws IOException {
+    void anAnnouncedLengthIsAdmittedWithItsParsingBeforeItArrives() throws IOException {
         int length = 100_000;
         try (Socket upload = socket(echo.port)) {
             String head = "POST /v3/kv/put HTTP/1.1\r\nHost: a\r\nConnection: close\r\nContent-Length: " + length;
             upload.getOutputStream().write((head + "\r\n\r\n{").getBytes(StandardCharsets.UTF_8));
             eventually(
-                    () -> assertThat(echo.metric("balsa_http_in_flight_bytes")).isEqualTo((double) length));
+                    () -> assertThat(echo.metric("balsa_http_in_flight_bytes")).isEqualTo(3.0 * length));
             String rest = "\"key\":\"aw==\"}";
             upload.getOutputStream()
                     .write((" ".repeat(length - 1 - rest.length()) + rest).getBytes(StandardCharsets.UTF_8));
