@@ -52,7 +52,7 @@ public final class Access {
 
     /**
      * Reports whether authentication is enabled, and which user this client is authenticated as. No permission is
-     * required.
+     * required. The result is the local state of one server, so it needs no leader but can be stale.
      *
      * @param options overrides of the client's defaults for this call
      * @return the authentication status

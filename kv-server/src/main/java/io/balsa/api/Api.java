@@ -19,6 +19,7 @@ import io.balsa.api.cluster.ProbeService;
 import io.balsa.api.cluster.RemoteServers;
 import io.balsa.api.cluster.ServerJson;
 import io.balsa.api.cluster.ServersService;
+import io.balsa.api.cluster.StartupReplay;
 import io.balsa.api.cluster.StatusService;
 import io.balsa.api.history.HistoryService;
 import io.balsa.api.history.VersionService;
@@ -60,6 +61,7 @@ public record Api(
         LeaderTransfer leaderTransfer,
         MemberProbe memberProbe,
         LongSupplier lastTurnAgeMillis,
+        StartupReplay replay,
         ElectionJournals journals,
         RemoteServers others,
         Metrics metrics,
@@ -109,7 +111,7 @@ public record Api(
                 new ElectionService(responses, journals),
                 new ServersService(responses, others, own),
                 new StatusService(responses, own, cluster, version),
-                new ProbeService(responses.node, local.directoryId(), lastTurnAgeMillis),
+                new ProbeService(responses.node, local.directoryId(), lastTurnAgeMillis, replay),
                 new WatchService(responses, watches, authorizer),
                 new LimitService(store),
                 new AccessService(gateway, authorizer),

@@ -2,6 +2,7 @@ package io.balsa.server;
 
 import io.balsa.api.Api;
 import io.balsa.api.cluster.ProbeService;
+import io.balsa.api.cluster.StartupReplay;
 import io.balsa.api.support.ClusterView;
 import io.balsa.api.support.LocalSettings;
 import io.balsa.api.support.StoreView;
@@ -237,6 +238,7 @@ public final class Server implements AutoCloseable {
                 new RaftLeaderTransfer(vertx, forwarding, false),
                 new TransportMemberProbe(peers.transport()),
                 raftThread::lastTurnAgeMillis,
+                new StartupReplay(raftThread.status()),
                 new TransportJournals(leadership.journal(), peers.transport()),
                 new TransportRemoteServers(
                         transport, guarded(forwarding), new RaftLeaderTransfer(vertx, forwarding, true)),
@@ -350,7 +352,8 @@ public final class Server implements AutoCloseable {
 
     /** Returns whether {@code /readyz} would succeed, and authentication has been enabled if it is configured. */
     public boolean isReady() {
-        return new ProbeService(raftThread, store.directory().id(), raftThread::lastTurnAgeMillis).isReady()
+        return new ProbeService(raftThread, store.directory().id(), raftThread::lastTurnAgeMillis, api.replay())
+                        .isReady()
                 && !(config.access().limited() && AuthenticationGuard.isPending(raftThread.access()));
     }
 

@@ -73,6 +73,8 @@ public final class InProcessNode implements Node, AutoCloseable {
     private volatile boolean holdsLease;
     private volatile long revision;
     private volatile long leases;
+    private volatile long lastIndex = 12;
+    private volatile long appliedIndex = 12;
     private volatile Membership membership = new Membership(
             57,
             "contract",
@@ -100,6 +102,12 @@ public final class InProcessNode implements Node, AutoCloseable {
         broken = false;
         holdsLease = false;
         changeResult = (change, expected) -> new ChangeResult.Changed(membership, leader, 7);
+    }
+
+    /** Sets the log position in the status. The commit index equals the applied one. */
+    public void progress(long lastIndex, long appliedIndex) {
+        this.lastIndex = lastIndex;
+        this.appliedIndex = appliedIndex;
     }
 
     public void refuse(Refusal reason, @Nullable NodeId newLeader) {
@@ -328,8 +336,8 @@ public final class InProcessNode implements Node, AutoCloseable {
         return new NodeStatus(
                 OWN,
                 new NodeStatus.Leadership(own ? "leader" : "follower", 7, leads, 1),
-                new NodeStatus.Log(1, 12, 12, 0),
-                new NodeStatus.State(12, 12, revision, leases, 0, 0),
+                new NodeStatus.Log(1, lastIndex, appliedIndex, 0),
+                new NodeStatus.State(appliedIndex, appliedIndex, revision, leases, 0, 0),
                 NodeStatus.Pending.NONE,
                 new NodeStatus.ReadLease(holdsLease, own && holdsLease),
                 NodeStatus.Comparisons.NONE,

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.balsa.api.cluster.LeaderTransfer;
 import io.balsa.api.cluster.MemberProbe;
+import io.balsa.api.cluster.StartupReplay;
 import io.balsa.api.support.ClusterView;
 import io.balsa.api.support.LocalSettings;
 import io.balsa.api.support.StoreView;
@@ -139,6 +140,7 @@ public final class TestServer implements AutoCloseable, AfterEachCallback, After
                 },
                 (id, address, timeoutMillis, reply) -> reply.accept(found),
                 turnAgeMillis::get,
+                new StartupReplay(node.status()),
                 journals,
                 others,
                 metrics,

@@ -5,6 +5,7 @@ import io.balsa.api.cluster.ElectionJournals;
 import io.balsa.api.cluster.LeaderTransfer;
 import io.balsa.api.cluster.MemberProbe;
 import io.balsa.api.cluster.RemoteServers;
+import io.balsa.api.cluster.StartupReplay;
 import io.balsa.api.support.ClusterView;
 import io.balsa.api.support.LocalSettings;
 import io.balsa.api.support.StoreView;
@@ -109,6 +110,7 @@ public class HttpBenchmark {
                         (target, timeoutMillis, reply) -> reply.accept(new LeaderTransfer.Answer.NoTarget("alone")),
                         (id, address, timeoutMillis, reply) -> reply.accept(new MemberProbe.Answer.Unusable("alone")),
                         () -> 0,
+                        new StartupReplay(node.status()),
                         NO_JOURNALS,
                         NO_OTHERS,
                         meters,

@@ -23,11 +23,13 @@ public final class ProbeService implements Service {
     private final Node node;
     private final String directoryId;
     private final LongSupplier lastTurnAgeMillis;
+    private final StartupReplay replay;
 
-    public ProbeService(Node node, String directoryId, LongSupplier lastTurnAgeMillis) {
+    public ProbeService(Node node, String directoryId, LongSupplier lastTurnAgeMillis, StartupReplay replay) {
         this.directoryId = directoryId;
         this.node = node;
         this.lastTurnAgeMillis = lastTurnAgeMillis;
+        this.replay = replay;
     }
 
     @Override
@@ -51,6 +53,7 @@ public final class ProbeService implements Service {
         return ageMillis <= TURN_AGE_MILLIS_MAX
                 && status.leader() != null
                 && unapplied(status) <= UNAPPLIED_ENTRIES_MAX
+                && replay.remaining(status) == 0
                 && hasJoined(status);
     }
 
@@ -73,6 +76,8 @@ public final class ProbeService implements Service {
             check(text, serves, "the Raft loop last ran " + ageMillis + " ms ago");
             check(text, hasLeader, hasLeader ? status.leader() + " leads in term " + status.term() : "no leader");
             check(text, caughtUp, unapplied + " committed entries are not applied yet");
+            long unreplayed = replay.remaining(status);
+            check(text, unreplayed == 0, unreplayed + " entries from before the restart are not applied yet");
             check(
                     text,
                     hasJoined,

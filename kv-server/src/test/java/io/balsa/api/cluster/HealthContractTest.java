@@ -59,6 +59,18 @@ class HealthContractTest {
         }
     }
 
+    @Test
+    void aRestartedServerIsNotReadyUntilItHasReplayedItsLog() throws Exception {
+        try (TestServer restarted = new TestServer()) {
+            restarted.node.progress(12, 5);
+            assertThat(restarted.get("/readyz").status()).isEqualTo(503);
+            assertThat(restarted.get("/readyz?verbose").text())
+                    .contains("[+] n1 leads", "[-] 7 entries from before the restart are not applied yet");
+            restarted.node.progress(13, 12);
+            assertThat(restarted.get("/readyz").status()).isEqualTo(200);
+        }
+    }
+
     private static int readyAs(Membership base, Member.Standing standing, String directoryId) {
         List<Member> members = new ArrayList<>(base.members());
         members.set(0, new Member(InProcessNode.OWN, standing, directoryId, "127.0.0.1:9081"));

@@ -1,0 +1,34 @@
+package io.balsa.api.cluster;
+
+import io.balsa.node.NodeStatus;
+
+/**
+ * Tracks whether a server has applied the log that it started with. After a crash, the state is that of the last
+ * checkpoint, and the commit index is unknown until a leader commits an entry. Until then, stale reads and permission
+ * checks would see older data than before the crash. Thread-safe.
+ */
+public final class StartupReplay {
+    private final long lastIndex;
+
+    private volatile boolean done;
+
+    /** @param atStart the server's status before it receives any entry */
+    public StartupReplay(NodeStatus atStart) {
+        this.lastIndex = atStart.log().lastIndex();
+    }
+
+    /** Returns how many of those entries are not applied yet. Once it has returned 0, it always does. */
+    long remaining(NodeStatus status) {
+        if (done) {
+            return 0;
+        }
+        // A new leader may have replaced uncommitted entries with fewer.
+        long remaining =
+                Math.min(lastIndex, status.log().lastIndex()) - status.state().appliedIndex();
+        if (remaining > 0) {
+            return remaining;
+        }
+        done = true;
+        return 0;
+    }
+}
