@@ -24,7 +24,9 @@
 (def patches
   "Of the bugs that are not in io.balsa.bugs.BugZoo: by name, each as [file snippet replacement]."
   {"a failed renewal extends the lease"
-   [["client/RenewingLease.java" "failed(failure);" "renewed(sentAtNanos);"]]
+   ;; The first patch is harmless alone. Without it, a renewal fails only when the lease is already lost.
+   [["client/RenewingLease.java" "Math.min(left, CALL_NANOS_MAX)" "Math.min(left, quarterNanos / 2)"]
+    ["client/RenewingLease.java" "failed(failure);" "renewed(sentAtNanos);"]]
 
    "a deposed leader's work is not interrupted"
    [["client/LeaderElection.java" "var unused = won.lost().thenRun(() -> interrupt(won));" ""]]
