@@ -26,7 +26,8 @@
    ["reads ask nobody" "register" [:pause]]
    ["half of the servers are a majority" "register" [:partition]]
    ["the leader counts what it has sent" "register" [:partition]]
-   ["a vote ignores the voter's log" "set" [:kill :partition]]
+   ;; If a checkpoint has the missed writes, the bug halts the other servers instead. Short runs allow several attempts.
+   ["a vote ignores the voter's log" "set" [:lag] {:time-limit 10}]
    ["an unknown write is called not applied" "set" [:partition]]
    ["a write is answered for another entry at its index + a leader without a majority stays" "register" [:partition]]
    ["a read does not wait until its index is applied" "register" [:pause :slow]]

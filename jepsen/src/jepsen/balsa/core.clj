@@ -10,6 +10,7 @@
             [jepsen.balsa.history :as history]
             [jepsen.balsa.kv :as kv]
             [jepsen.balsa.nemesis :as nemesis]
+            [jepsen.balsa.nemesis.lag]
             [jepsen.balsa.nemesis.members]
             [jepsen.balsa.nemesis.snapshot]
             [jepsen.balsa.net.namespaces :as namespaces]

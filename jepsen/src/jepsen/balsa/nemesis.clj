@@ -25,6 +25,7 @@
    :transfer [:transfer-leadership]
    :clock [:turn-clocks :correct-clocks]
    :power [:cut-power :start]
+   :lag [:restart-lagging-first]
    :snapshot [:leave-behind :catch-up]
    :member [:remove-member :add-member]
    :wipe [:wipe-disk :refill-disk]})

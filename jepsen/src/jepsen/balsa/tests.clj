@@ -60,6 +60,7 @@
   [["register" [:partition]]
    ["register" [:kill :pause]]
    ["set" [:kill-all]]
+   ["set" [:lag]]
    ["append" [:partition :slow]]
    ["idempotency" [:partition]]
    ["batch" [:pause]]

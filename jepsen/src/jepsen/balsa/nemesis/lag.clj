@@ -1,0 +1,26 @@
+(ns jepsen.balsa.nemesis.lag
+  "A fault that tempts the cluster to elect an outdated server: a follower misses some writes, and is then the first to start
+  after all servers were killed. The others forget which entries were committed since their last checkpoint, so only the
+  election restriction protects those."
+  (:require [jepsen.balsa.db :as db]
+            [jepsen.balsa.nemesis :as nemesis]
+            [jepsen.balsa.random :as random]))
+
+(def ^:private lag-ms
+  "Short, so that a checkpoint rarely includes the missed writes."
+  150)
+
+(defmethod nemesis/invoke! :restart-lagging-first [{:keys [nodes] :as test} op]
+  (if-let [leader (and (every? #(db/alive? test %) nodes) (db/leader test))]
+    (let [node (random/one-of (remove #{leader} nodes))
+          others (remove #{node} nodes)]
+      (db/kill! test node)
+      (Thread/sleep (long lag-ms))
+      (let [committed (:commitIndex (db/status test leader))]
+        (run! #(db/kill! test %) others)
+        (db/start! test node)
+        (let [last-index (:lastLogIndex (db/status-soon test node))]
+          (run! #(db/start! test %) others)
+          (assoc op :value node :proof (when (and committed last-index (< last-index committed))
+                                         {node (str "lacks " (- committed last-index) " committed entries")})))))
+    (assoc op :value :refused)))
