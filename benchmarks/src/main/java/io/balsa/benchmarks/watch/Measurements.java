@@ -62,11 +62,7 @@ final class Measurements {
             }
             await("watches to begin", () -> clients.begun() == watches);
             TimeUnit.SECONDS.sleep(IDLE_SECONDS);
-            print(
-                    "%d idle watches take %.1f KB of heap each, and %.1f KB of resident memory",
-                    watches,
-                    (server.heapBytes() - heap) / 1e3 / watches,
-                    (server.residentBytes() - resident) / 1e3 / watches);
+            long residentGrowth = server.residentBytes() - resident;
             Map<Double, Double> turns = server.turns();
             double[] millis = new double[ROUNDS];
             for (int round = 0; round < ROUNDS; round++) {
@@ -88,6 +84,10 @@ final class Measurements {
                     millis[ROUNDS - 1],
                     server.longestTurnMillis(turns),
                     clients.gaps());
+            // Measured last: with this many watches, the forced full collection can outlast the election timeout.
+            print(
+                    "%d idle watches take %.1f KB of heap each, and %.1f KB of resident memory",
+                    watches, (server.heapBytes() - heap) / 1e3 / watches, residentGrowth / 1e3 / watches);
         }
     }
 
