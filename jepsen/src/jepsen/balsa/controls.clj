@@ -16,7 +16,11 @@
            (javax.tools ToolProvider)))
 
 (def ^:private sources ["../kv-server/src/main/java/io/balsa" "../kv-client/src/main/java/io/balsa"])
-(def ^:private time-max-s 100)
+(def ^:private test-max-s 100)
+
+(def ^:private search-max-s
+  "Faults are random, and the rarest bugs take about a minute to appear. The search ends as soon as the bug is found."
+  300)
 
 (def ^:private server-controls
   "Which bug of io.balsa.bugs.BugZoo or io.balsa.faults.Plant each workload must find, against which faults. Where
@@ -111,12 +115,12 @@
         passed-s #(quot (- (System/currentTimeMillis) start) 1000)]
     (loop []
       (let [test (tests/prepare (merge opts
-                                       {:workload workload, :nemesis nemesis, :time-limit time-max-s, :more-time 0}
+                                       {:workload workload, :nemesis nemesis, :time-limit test-max-s, :more-time 0}
                                        more))
             classes (compile! bug test)
             results (core/run-test! (assoc test :classes classes :over? #(wrong-already? test %)))
             found? (caught? (:anomalies more) results)]
-        (if (or found? (<= time-max-s (passed-s)))
+        (if (or found? (<= search-max-s (passed-s)))
           (do
             (println (format "%-9s %4d s  %s (%s, --seed %d)" (if found? "found" "GOT AWAY") (passed-s) bug
                              (str/join " " (concat [workload] (map name nemesis) (keep :via [more]))) (:seed test)))
