@@ -60,7 +60,7 @@ find_java() {
 # The server's JVM flags are defined only here:
 # - The heap starts small and grows on demand. By default, the JVM would start with the maximum size.
 # - The young generation is large enough that few requests and log entries are promoted. A full collection pauses a server for
-#   about 50 ms.
+#   about 50 ms, and longer with thousands of connections.
 # - Survivor spaces may fill to 85%; the default leaves half of each unused.
 # - The optimizing compiler's thresholds for loops are four times the default. Otherwise, servers that share a few cores spend
 #   their first seconds compiling startup code. Methods called for every request are compiled as early as usual.
