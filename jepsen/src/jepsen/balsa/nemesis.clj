@@ -11,7 +11,8 @@
             [jepsen.balsa.history :as history]
             [jepsen.balsa.net :as net]
             [jepsen.balsa.random :as random])
-  (:import (java.nio.file Files Path)
+  (:import (java.io IOException)
+           (java.nio.file Files Path)
            (java.util.concurrent Semaphore)))
 
 (def faults
@@ -50,8 +51,10 @@
 (defn stopped?
   "Whether the kernel has stopped the process (SIGSTOP). Not by slurp, which cannot read /proc everywhere."
   [pid]
-  (let [stat (Files/readString (Path/of "/proc" (into-array String [(str pid) "stat"])))]
-    (str/starts-with? (subs stat (+ 2 (str/last-index-of stat ")"))) "T")))
+  (try
+    (let [stat (Files/readString (Path/of "/proc" (into-array String [(str pid) "stat"])))]
+      (str/starts-with? (subs stat (+ 2 (str/last-index-of stat ")"))) "T"))
+    (catch IOException _exited false)))
 
 (defn stops?
   "Whether the process stops within 10 s. SIGSTOP takes effect only when the kernel next schedules it."
@@ -95,12 +98,11 @@
   op)
 
 (defmethod invoke! :pause [test op]
-  (let [nodes (targets test)]
-    (run! #(.pause (db/process test %)) nodes)
+  (let [nodes (filterv #(db/pause! test %) (targets test))]
     (assoc op :value nodes :proof (proofs :stopped #(stops? (.pid (db/process test %))) nodes))))
 
 (defmethod invoke! :resume [test op]
-  (run! #(.resume (db/process test %)) (filter #(db/alive? test %) (:nodes test)))
+  (run! #(db/resume! test %) (filter #(db/alive? test %) (:nodes test)))
   op)
 
 (defmethod invoke! :rolling-restart [test {:keys [nodes] :as op}]

@@ -2,7 +2,10 @@
   "What proves a fault."
   (:require [clojure.java.shell :as shell]
             [clojure.test :refer [deftest is]]
-            [jepsen.balsa.nemesis :as nemesis]))
+            [jepsen.balsa.db :as db]
+            [jepsen.balsa.nemesis :as nemesis])
+  (:import (io.balsa.process ServerProcess)
+           (java.io File)))
 
 (defn- signal!
   "Sends a signal to the process."
@@ -19,3 +22,12 @@
       (signal! process "-CONT")
       (is (not (stopped?)))
       (finally (.destroyForcibly process)))))
+
+(deftest a-server-that-halts-just-before-a-signal-does-not-end-the-run
+  (let [server (doto (ServerProcess. "n1" 0 ["true"] [] (.toPath (File. "/dev/null"))) .start .awaitExit)
+        test {:nodes ["n1"], :db {:processes (atom {"n1" server})}}]
+    (with-redefs [db/alive? (constantly true)
+                  db/leader (constantly "n1")]
+      (is (= {:f :resume} (nemesis/invoke! test {:f :resume})))
+      (is (= {:f :pause, :value [], :proof {}} (nemesis/invoke! test {:f :pause}))))
+    (is (not (nemesis/stopped? (.pid server))))))
