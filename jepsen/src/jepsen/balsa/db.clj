@@ -7,7 +7,8 @@
             [jepsen.balsa.disk :as disk]
             [jepsen.balsa.jvm :as jvm]
             [jepsen.balsa.kv :as kv]
-            [jepsen.balsa.net :as net])
+            [jepsen.balsa.net :as net]
+            [jepsen.balsa.signals :as signals])
   (:import (clojure.lang ExceptionInfo)
            (io.balsa.process Ports ServerProcess)
            (java.io File IOException)
@@ -228,33 +229,11 @@
     (swap! (get-in test [:db :processes]) assoc node joining)
     (start! test node)))
 
-(defn- signal!
-  "Calls send! with the node's process, and returns whether the process received the signal. A server can halt at any
-  moment, for example on a planted bug. The checkers report that, so it must not end the run here."
-  [test node send!]
-  (let [target (process test node)]
-    (try
-      (send! target)
-      true
-      (catch AssertionError failure
-        (Thread/sleep 1000) ; The JVM learns of the exit a little later than the kernel.
-        (if (.isAlive target) (throw failure) false)))))
-
-(defn pause!
-  "Sends SIGSTOP. Returns false if the process has exited."
-  [test node]
-  (signal! test node #(.pause ^ServerProcess %)))
-
-(defn resume!
-  "Sends SIGCONT. Returns false if the process has exited."
-  [test node]
-  (signal! test node #(.resume ^ServerProcess %)))
-
 (defn terminate!
   "SIGTERM, which a stopped process would not get; returns the exit code when it is gone."
   [test node]
   (swap! (get-in test [:db :down]) conj node)
-  (resume! test node)
+  (signals/resume! (process test node))
   (.terminate (process test node)))
 
 (defn teardown!

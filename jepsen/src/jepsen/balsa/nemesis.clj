@@ -10,7 +10,8 @@
             [jepsen.balsa.disk :as disk]
             [jepsen.balsa.history :as history]
             [jepsen.balsa.net :as net]
-            [jepsen.balsa.random :as random])
+            [jepsen.balsa.random :as random]
+            [jepsen.balsa.signals :as signals])
   (:import (java.io IOException)
            (java.nio.file Files Path)
            (java.util.concurrent Semaphore)))
@@ -98,11 +99,11 @@
   op)
 
 (defmethod invoke! :pause [test op]
-  (let [nodes (filterv #(db/pause! test %) (targets test))]
+  (let [nodes (filterv #(signals/pause! (db/process test %)) (targets test))]
     (assoc op :value nodes :proof (proofs :stopped #(stops? (.pid (db/process test %))) nodes))))
 
 (defmethod invoke! :resume [test op]
-  (run! #(db/resume! test %) (filter #(db/alive? test %) (:nodes test)))
+  (run! #(signals/resume! (db/process test %)) (filter #(db/alive? test %) (:nodes test)))
   op)
 
 (defmethod invoke! :rolling-restart [test {:keys [nodes] :as op}]
