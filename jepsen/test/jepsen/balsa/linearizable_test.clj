@@ -109,7 +109,10 @@
    "an unknown write takes place twice" [[0 1 [:put "a"] :info] [2 3 [:get] [1 "a" 1 1 1]] [4 5 [:put "b"] [2 2 1]]
                                          [6 7 [:get] [3 "a" 3 1 3]]]
    "an unknown compare-and-set that could not win" [[0 1 [:put "a"] [3 1 3]] [2 3 [:put "b" at-2] :info]
-                                                    [4 5 [:get] [4 "b" 2 3 4]]]})
+                                                    [4 5 [:get] [4 "b" 2 3 4]]]
+   "an unknown compare-and-set before the revision that it matched"
+   [[0 31 [:put "1"] :info] [11 39 [:put "0"] :info] [8 46 [:put "1" at-2] [3 3 1]] [21 56 [:put "0" {:if-match 3}] [4 4 1]]
+    [30 52 [:put "0" {:if-match 4}] :info] [57 77 [:get] [5 "1" 5 1 5]]]})
 
 (deftest known-verdicts
   (is (<= 60 (+ (count valid) (count invalid))))

@@ -12,11 +12,22 @@ import org.jspecify.annotations.Nullable;
  *
  * @param value null: the key does not exist, and version, createRevision and modRevision are 0
  * @param createRevision negative: a write with an unknown outcome created it, at this revision or later
+ * @param createRevisionMax the upper bound of an unknown create revision
  * @param modRevision negative: a write with an unknown outcome changed it last, at this revision or later
  * @param revision the store's revision is this or more
  */
-record Register(@Nullable ByteBuffer value, long version, long createRevision, long modRevision, long revision) {
+record Register(
+        @Nullable ByteBuffer value,
+        long version,
+        long createRevision,
+        long createRevisionMax,
+        long modRevision,
+        long revision) {
     static final Register ABSENT = new Register(null, 0, 0, 0, 0);
+
+    private Register(@Nullable ByteBuffer value, long version, long createRevision, long modRevision, long revision) {
+        this(value, version, createRevision, Long.MAX_VALUE, modRevision, revision);
+    }
 
     /** The register behind an operation, or why it cannot be here. */
     record Step(@Nullable Register next, String refusal) {
@@ -58,28 +69,31 @@ record Register(@Nullable ByteBuffer value, long version, long createRevision, l
         if (!mayHold(operation.precondition())) {
             return Step.refused("its condition does not hold");
         }
-        long next = revision + 1;
+        Register before = satisfying(operation.precondition());
+        long next = before.revision + 1;
         if (operation.kind() == Operation.Kind.PUT) {
+            long created = exists() ? before.createRevision : -next;
             return Step.to(
-                    new Register(operation.value(), version + 1, exists() ? createRevision : -next, -next, next));
+                    new Register(operation.value(), version + 1, created, before.createRevisionMax, -next, next));
         }
         return exists() ? Step.to(new Register(null, 0, 0, 0, next)) : Step.refused("there is nothing to delete");
     }
 
     private Step written(Operation operation, Outcome.Written written) {
-        String refusal = mutation(operation, written.revision(), written.previous());
-        if (!refusal.isEmpty()) {
-            return Step.refused(refusal);
+        Step step = beforeMutation(operation, written.revision(), written.previous());
+        Register before = step.next();
+        if (before == null) {
+            return step;
         }
         if (written.version() != version + 1) {
             return Step.refused("its version would be " + (version + 1));
         }
         boolean created = exists()
-                ? matches(createRevision, written.createRevision())
+                ? before.mayBeCreatedAt(written.createRevision())
                         && hasRoomFor(written.version(), written.createRevision(), written.revision())
                 : written.createRevision() == written.revision();
         if (!created) {
-            return Step.refused("the key was created at " + revisionText(createRevision));
+            return Step.refused("the key was created at " + before.createRevisionText());
         }
         return Step.to(new Register(
                 operation.value(),
@@ -101,19 +115,26 @@ record Register(@Nullable ByteBuffer value, long version, long createRevision, l
         if (!exists()) {
             return Step.refused("there is no key to delete");
         }
-        String refusal = mutation(operation, deleted.revision(), deleted.previous());
-        return refusal.isEmpty() ? Step.to(new Register(null, 0, 0, 0, deleted.revision())) : Step.refused(refusal);
+        Step before = beforeMutation(operation, deleted.revision(), deleted.previous());
+        return before.next() == null ? before : Step.to(new Register(null, 0, 0, 0, deleted.revision()));
     }
 
-    /** What every change of the key must meet; empty when it does. */
-    private String mutation(Operation operation, long atRevision, @Nullable KeyValue previous) {
-        if (atRevision <= revision) {
-            return "the store's revision was " + revision + " already";
-        }
+    /** This register, narrowed by what a successful change reveals: its precondition held, and its previous value. */
+    private Step beforeMutation(Operation operation, long atRevision, @Nullable KeyValue previous) {
         if (!mayHold(operation.precondition())) {
-            return "its condition does not hold";
+            return Step.refused("its condition does not hold");
         }
-        return previous == null ? "" : difference(previous);
+        Register before = satisfying(operation.precondition());
+        if (previous != null) {
+            String refusal = before.difference(previous);
+            if (!refusal.isEmpty()) {
+                return Step.refused(refusal);
+            }
+            before = before.seenAs(previous);
+        }
+        return atRevision > before.revision
+                ? Step.to(before)
+                : Step.refused("the store's revision was " + before.revision + " already");
     }
 
     private Step preconditionFailed(Precondition precondition, Outcome.PreconditionFailed failed) {
@@ -139,8 +160,7 @@ record Register(@Nullable ByteBuffer value, long version, long createRevision, l
         if (seen.modRevision() > read.revision()) {
             return Step.refused("it was changed after the revision that it was read at");
         }
-        return Step.to(new Register(
-                value, version, seen.createRevision(), seen.modRevision(), Math.max(revision, read.revision())));
+        return Step.to(seenAs(seen).at(read.revision()));
     }
 
     private String difference(KeyValue seen) {
@@ -156,19 +176,36 @@ record Register(@Nullable ByteBuffer value, long version, long createRevision, l
         if (!matches(modRevision, seen.modRevision())) {
             return "the key was changed at " + revisionText(modRevision);
         }
-        if (!matches(createRevision, seen.createRevision())
+        if (!mayBeCreatedAt(seen.createRevision())
                 || !hasRoomFor(seen.version(), seen.createRevision(), seen.modRevision())) {
-            return "the key was created at " + revisionText(createRevision);
+            return "the key was created at " + createRevisionText();
         }
         return "";
     }
 
     private Register at(long newRevision) {
-        return new Register(value, version, createRevision, modRevision, Math.max(revision, newRevision));
+        return new Register(
+                value, version, createRevision, createRevisionMax, modRevision, Math.max(revision, newRevision));
     }
 
+    private Register seenAs(KeyValue seen) {
+        return new Register(value, version, seen.createRevision(), seen.modRevision(), revision).at(seen.modRevision());
+    }
+
+    /** Fixes the revision of the last change. Each earlier version needs a revision too, which bounds the creation. */
     private Register changedAt(long seen) {
-        return new Register(value, version, version == 1 ? seen : createRevision, seen, revision);
+        long created = version == 1 ? seen : createRevision;
+        long createdMax = created < 0 ? Math.min(createRevisionMax, seen - (version - 1)) : Long.MAX_VALUE;
+        return new Register(value, version, created, createdMax, seen, Math.max(revision, seen));
+    }
+
+    /** A successful compare-and-set reveals the revision of the last change. Requires {@link #mayHold}. */
+    private Register satisfying(Precondition precondition) {
+        return precondition instanceof Precondition.ModRevision mod ? changedAt(mod.expected()) : this;
+    }
+
+    private boolean mayBeCreatedAt(long seen) {
+        return matches(createRevision, seen) && seen <= createRevisionMax;
     }
 
     private boolean mayHold(Precondition precondition) {
@@ -199,6 +236,12 @@ record Register(@Nullable ByteBuffer value, long version, long createRevision, l
         return Step.refused("this is not a valid response to a " + operation.kind());
     }
 
+    private String createRevisionText() {
+        return createRevisionMax == Long.MAX_VALUE
+                ? revisionText(createRevision)
+                : "an unknown revision from " + -createRevision + " to " + createRevisionMax;
+    }
+
     private static String revisionText(long revision) {
         return revision >= 0 ? "revision " + revision : "an unknown revision, " + -revision + " or later";
     }
@@ -207,7 +250,7 @@ record Register(@Nullable ByteBuffer value, long version, long createRevision, l
     public String toString() {
         String key = value == null
                 ? "absent"
-                : Operation.text(value) + " (version " + version + ", created at " + revisionText(createRevision)
+                : Operation.text(value) + " (version " + version + ", created at " + createRevisionText()
                         + ", changed at " + revisionText(modRevision) + ")";
         return key + ", store at revision " + revision + " or later";
     }

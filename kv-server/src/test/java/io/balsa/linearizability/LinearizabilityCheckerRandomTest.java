@@ -111,43 +111,23 @@ class LinearizabilityCheckerRandomTest {
             world.distinctValues = random.nextBoolean() ? 2 : Integer.MAX_VALUE;
             world.run(4 + random.nextInt(6));
             List<Operation> operations = new ArrayList<>(world.history.operations());
-            operations.remove(random.nextInt(operations.size()));
-            RegisterSearch.Result found =
-                    new RegisterSearch(operations, LinearizabilityChecker.CONFIGURATIONS_MAX).run();
-            boolean some = anyOrder(operations, Register.ABSENT);
-            assertThat(found)
+            int damaged = random.nextInt(operations.size());
+            if (random.nextBoolean()) {
+                operations.remove(damaged);
+            } else {
+                operations.set(damaged, WrongRevisions.in(operations.get(damaged), random));
+            }
+            boolean some = EveryOrder.isLinearizable(operations);
+            assertThat(LinearizabilityChecker.check(operations, LinearizabilityChecker.CONFIGURATIONS_MAX))
                     .as("round %d: %s", round, operations)
-                    .isEqualTo(some ? RegisterSearch.Result.EXPLAINED : RegisterSearch.Result.UNEXPLAINED);
+                    .isInstanceOf(
+                            some
+                                    ? LinearizabilityChecker.Verdict.Linearizable.class
+                                    : LinearizabilityChecker.Verdict.Violation.class);
             explained += some ? 1 : 0;
         }
         System.out.println(explained + " of " + rounds + " were explained");
         assertThat(explained).isBetween(rounds / 10, rounds * 9 / 10);
-    }
-
-    /** Whether an order of those that were answered, and of any of the others, gets through. */
-    private static boolean anyOrder(List<Operation> left, Register register) {
-        long firstCompletion = left.stream()
-                .filter(operation -> operation.completion() == Operation.Completion.OK)
-                .mapToLong(Operation::completedAt)
-                .min()
-                .orElse(Long.MAX_VALUE);
-        if (firstCompletion == Long.MAX_VALUE) {
-            return true;
-        }
-        for (Operation operation : left) {
-            boolean unknown = operation.completion() == Operation.Completion.INFO;
-            if (operation.invokedAt() < firstCompletion
-                    && operation.completion() != Operation.Completion.FAIL
-                    && !(unknown && operation.kind() == Operation.Kind.GET)) {
-                Register next = (unknown ? register.unknown(operation) : register.answered(operation)).next();
-                List<Operation> rest = new ArrayList<>(left);
-                rest.remove(operation);
-                if (next != null && anyOrder(rest, next)) {
-                    return true;
-                }
-            }
-        }
-        return false;
     }
 
     /** Clients with at most one call each in flight, around a store that does one thing at a time. */

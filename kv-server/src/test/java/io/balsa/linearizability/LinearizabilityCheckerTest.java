@@ -243,6 +243,55 @@ class LinearizabilityCheckerTest {
     }
 
     @Test
+    void aCompareAndSetMayFollowAWriteWithAnUnknownOutcome() {
+        history.info(put(1, "a", "x", NONE));
+        history.info(put(2, "a", "y", new Precondition.ModRevision(4)));
+        history.ok(get(3, "a"), found(5, "a", "y", 2, 4, 5));
+        accepted();
+    }
+
+    @Test
+    void aCompareAndSetComesAfterTheRevisionThatItMatched() {
+        history.info(put(1, "a", "x", NONE));
+        history.info(put(2, "a", "y", NONE));
+        history.ok(put(3, "a", "z", new Precondition.ModRevision(4)), written(4, 3, 1));
+        rejected("No order");
+    }
+
+    @Test
+    void aCompareAndSetWithAnUnknownOutcomeComesAfterTheRevisionThatItMatched() {
+        history.info(put(1, "a", "x", NONE));
+        history.info(put(2, "a", "y", new Precondition.ModRevision(4)));
+        history.ok(put(3, "a", "z", NONE), written(3, 3, 1));
+        rejected("No order");
+    }
+
+    @Test
+    void aWriteComesAfterThePreviousValueThatItReturns() {
+        history.info(put(1, "a", "x", NONE));
+        history.ok(delete(2, "a"), new Outcome.Deleted(4, 1, keyValue("a", "x", 1, 4, 4)));
+        rejected("No order");
+    }
+
+    @Test
+    void thePreviousValueMustSatisfyThePrecondition() {
+        history.info(put(1, "a", "x", NONE));
+        history.ok(
+                put(2, "a", "y", new Precondition.ModRevision(3)),
+                new Outcome.Written(9, 2, 2, keyValue("a", "x", 1, 2, 2)));
+        rejected("No order");
+    }
+
+    @Test
+    void aFailedPreconditionBoundsTheCreateRevision() {
+        history.info(put(1, "a", "x", NONE));
+        history.info(put(2, "a", "y", NONE));
+        history.ok(put(3, "a", "z", Precondition.ABSENT), new Outcome.PreconditionFailed(2, 2));
+        history.ok(put(3, "a", "z", NONE), written(9, 3, 5));
+        rejected("No order");
+    }
+
+    @Test
     void aSearchThatGivesUpIsNoPass() {
         for (int i = 0; i < 30; i++) {
             history.info(put(i, "a", "v", NONE)); // All the same, so the answer fits to each of them.
