@@ -323,6 +323,19 @@
               </oldVersion>
             </configuration>
           </execution>
+          <execution>
+            <id>api-of-008a0bd</id>
+            <goals>
+              <goal>cmp</goal>
+            </goals>
+            <configuration>
+              <oldVersion>
+                <file>
+                  <path>${project.basedir}/src/released/008a0bd.jar</path>
+                </file>
+              </oldVersion>
+            </configuration>
+          </execution>
         </executions>
       </plugin>
     </plugins>
