@@ -188,6 +188,7 @@ class TidyTest {
                 .dependOnClassesThat(resideInAnyPackage("io.balsa..")
                         .and(not(resideInAnyPackage(
                                 "io.balsa.http..",
+                                "io.balsa.admission",
                                 "io.balsa.metrics..",
                                 "io.balsa.audit..",
                                 "io.balsa.json..",
@@ -245,6 +246,8 @@ class TidyTest {
                 .resideInAnyPackage(
                         "io.vertx..impl..",
                         "io.vertx..internal..",
+                        "io.balsa.api..",
+                        "io.balsa.http..",
                         "io.balsa.storage..",
                         "io.balsa.transport..",
                         "io.balsa.cli..")
@@ -269,6 +272,7 @@ class TidyTest {
                         "io.balsa.server..",
                         "io.balsa.client..",
                         "io.balsa.http..",
+                        "io.balsa.admission",
                         "io.balsa.etcd..",
                         "io.balsa.transport..",
                         "io.balsa.tls..")

@@ -1,5 +1,7 @@
 package io.balsa.api;
 
+import io.balsa.admission.node.LeaderTransfer;
+import io.balsa.admission.node.StoreView;
 import io.balsa.api.admin.BackupService;
 import io.balsa.api.admin.Backups;
 import io.balsa.api.admin.LimitService;
@@ -12,7 +14,6 @@ import io.balsa.api.cluster.ElectionJournals;
 import io.balsa.api.cluster.ElectionService;
 import io.balsa.api.cluster.HealthProbe;
 import io.balsa.api.cluster.LeaderService;
-import io.balsa.api.cluster.LeaderTransfer;
 import io.balsa.api.cluster.MemberProbe;
 import io.balsa.api.cluster.MemberService;
 import io.balsa.api.cluster.ProbeService;
@@ -34,7 +35,6 @@ import io.balsa.api.support.ClusterView;
 import io.balsa.api.support.LocalSettings;
 import io.balsa.api.support.NodeGateway;
 import io.balsa.api.support.Responses;
-import io.balsa.api.support.StoreView;
 import io.balsa.api.txn.TxnService;
 import io.balsa.api.watch.WatchService;
 import io.balsa.http.Headers;

@@ -1,11 +1,11 @@
 package io.balsa.etcd;
 
-import io.balsa.api.Api;
+import io.balsa.admission.Budgets;
+import io.balsa.admission.ResponseMemory;
 import io.balsa.audit.AuditLog;
 import io.balsa.etcd.cluster.AuthService;
 import io.balsa.etcd.cluster.ClusterService;
 import io.balsa.etcd.cluster.MaintenanceService;
-import io.balsa.etcd.cluster.MemberUrls;
 import io.balsa.etcd.kv.KvService;
 import io.balsa.etcd.lease.LeaseService;
 import io.balsa.etcd.lock.LockService;
@@ -16,8 +16,7 @@ import io.balsa.etcd.server.ServerEnvironment;
 import io.balsa.etcd.support.EtcdNode;
 import io.balsa.etcd.support.StoreSetup;
 import io.balsa.etcd.watch.WatchService;
-import io.balsa.http.HttpServer;
-import io.balsa.http.ResponseMemory;
+import io.balsa.metrics.Metrics;
 import io.balsa.node.Node;
 import io.balsa.tls.TlsPort;
 import io.balsa.watch.WatchLoop;
@@ -32,11 +31,7 @@ import org.jspecify.annotations.Nullable;
 public final class EtcdPort {
     private static final long MEMBER_URLS_MILLIS = 2_000;
 
-    private final Api api;
-    /** Forwards writes to the leader. */
-    private final Node node;
-
-    private final MemberUrls urls;
+    private final Backend backend;
     private final StoreSetup setup;
     private final ResponseMemory memory;
     private final EtcdServer server;
@@ -46,41 +41,39 @@ public final class EtcdPort {
     /**
      * Creates the port without opening it.
      *
-     * @param api the components that the native API is served from
-     * @param http the native port, whose limits also apply here
+     * @param backend what the services use
+     * @param budgets the budgets of both client ports
      * @param tls the TLS setup for clients; null for plaintext
      * @param audit the audit log
-     * @param urls the URLs of the members' etcd ports
+     * @param metrics the metrics
      */
-    public EtcdPort(Api api, HttpServer http, @Nullable TlsPort tls, AuditLog audit, MemberUrls urls) {
-        this.api = api;
-        this.urls = urls;
-        Node forwarding = api.others().forwardingNode();
-        node = forwarding;
-        setup = new StoreSetup(forwarding);
-        memory = http.memory();
+    public EtcdPort(Backend backend, Budgets budgets, @Nullable TlsPort tls, AuditLog audit, Metrics metrics) {
+        this.backend = backend;
+        Node node = backend.node();
+        setup = new StoreSetup(node);
+        memory = budgets.memory();
         server = new EtcdServer(
                 new ServerEnvironment(
-                        http,
+                        budgets,
                         tls,
                         audit,
-                        api.metrics(),
-                        credential -> forwarding.access().userOf(credential),
-                        () -> forwarding.status().leader() != null),
+                        metrics,
+                        credential -> node.access().userOf(credential),
+                        () -> node.status().leader() != null),
                 this::register);
     }
 
     /** Creates the services of one event loop, on that loop. */
     private void register(Handlers handlers) {
-        EtcdNode gateway = new EtcdNode(node, api.cluster()::id, setup);
-        WatchLoop watches = api.watches().on(handlers.loop(), node);
+        EtcdNode gateway = new EtcdNode(backend.node(), backend.clusterId(), setup);
+        WatchLoop watches = backend.watches().on(handlers.loop(), backend.node());
         List<Service> services = List.of(
                 new KvService(gateway, memory),
                 new LeaseService(gateway, memory),
                 new WatchService(gateway, watches, memory),
                 new LockService(gateway, watches),
-                new ClusterService(gateway, urls),
-                new MaintenanceService(gateway, api.store(), api.others().forwardingTransfer()),
+                new ClusterService(gateway, backend.urls()),
+                new MaintenanceService(gateway, backend.store(), backend.transfer()),
                 new AuthService(gateway));
         services.forEach(service -> service.register(handlers));
     }
@@ -94,7 +87,8 @@ public final class EtcdPort {
      * @return completes when it listens, or fails with an {@link IOException}
      */
     public Future<?> start(Vertx vertx, HostAndPort address, int eventLoops) {
-        long urlsTimer = vertx.setPeriodic(MEMBER_URLS_MILLIS, timer -> urls.refresh());
+        long urlsTimer =
+                vertx.setPeriodic(MEMBER_URLS_MILLIS, timer -> backend.urls().refresh());
         long setupTimer = vertx.setPeriodic(StoreSetup.INTERVAL_MILLIS, timer -> setup.check());
         cancelTimers = () -> {
             vertx.cancelTimer(urlsTimer);

@@ -1,11 +1,9 @@
 package io.balsa.http;
 
-import io.balsa.audit.AuditEntry;
+import io.balsa.admission.AuditRules;
 import io.balsa.audit.AuditLog;
 import io.balsa.client.internal.support.Utf8;
-import io.balsa.tls.PeerCertificate;
 import java.nio.charset.StandardCharsets;
-import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
 /** Builds the audit log entry of a request. */
@@ -13,16 +11,10 @@ final class AuditContext {
     /** Whoever is asked next will tell what came of it. */
     private static final int REDIRECTED = 307;
 
-    private static final int TARGET_CHARS_MAX = 2_048;
-
     private AuditContext() {}
 
     static boolean isWanted(@Nullable Route route, int status) {
-        return isDenial(status) || (route != null && route.isAudited() && status != REDIRECTED);
-    }
-
-    static boolean isDenial(int status) {
-        return status == 401 || status == 403;
+        return AuditRules.isDenial(status) || (route != null && route.isAudited() && status != REDIRECTED);
     }
 
     /** Returns the key, name or id in the path, or else the query, which names ranges and watches; null: neither. */
@@ -51,15 +43,14 @@ final class AuditContext {
         if (log == null) {
             return;
         }
-        PeerCertificate certificate = exchange.clientCertificate();
         String name = user != null ? user : exchange.dispatcher.routes.userOf(exchange);
-        String who = name != null ? name : certificate == null ? null : certificate.toString();
-        String on = target == null ? null : shortened(target.toString());
-        log.record(new AuditEntry(
-                Instant.now(), who, exchange.connection.peerHost(), exchange.routeName(), on, status, failure));
-    }
-
-    private static String shortened(String target) {
-        return target.length() > TARGET_CHARS_MAX ? target.substring(0, TARGET_CHARS_MAX) + "..." : target;
+        log.record(AuditRules.entry(
+                name,
+                exchange.clientCertificate(),
+                exchange.connection.peerHost(),
+                exchange.routeName(),
+                target == null ? null : target.toString(),
+                status,
+                failure));
     }
 }

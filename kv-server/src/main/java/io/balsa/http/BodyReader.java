@@ -1,5 +1,6 @@
 package io.balsa.http;
 
+import io.balsa.admission.AdmittedRequest;
 import io.netty.buffer.ByteBuf;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
@@ -30,7 +31,7 @@ final class BodyReader {
         if (head.contentLength() > bytesMax) {
             throw new Refused(Problem.tooLarge(what, bytesMax, head.contentLength()));
         }
-        exchange.admitted.enter(Math.max(0, head.contentLength()));
+        exchange.charge(AdmittedRequest::enter, (int) Math.max(0, head.contentLength()));
         if (!head.hasBody()) {
             exchange.bodyComplete = true;
             sink.accept(ByteBuffer.wrap(NOTHING));
@@ -54,7 +55,7 @@ final class BodyReader {
         }
         if (exchange.head().isChunked()) {
             try {
-                exchange.admitted.addBytes(size);
+                exchange.charge(AdmittedRequest::addBytes, size);
             } catch (Refused tooMuch) {
                 refuse(tooMuch.problem());
                 return;

@@ -1,5 +1,9 @@
 package io.balsa.http;
 
+import io.balsa.admission.ClientBudget;
+import io.balsa.admission.ResponseMemory;
+import io.balsa.admission.StallTimeouts;
+import io.balsa.admission.UploadPacer;
 import io.balsa.tls.PeerCertificate;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
@@ -37,17 +41,12 @@ import org.jspecify.annotations.Nullable;
  * request reaches Raft, and the answer the socket, without another thread in between. It waits for the disk there, as its writes do.
  */
 final class Connection extends ChannelInboundHandlerAdapter {
-    /** How long a refused client may go on sending, so that it reads the refusal before the connection is reset. */
-    private static final long LINGER_MILLIS = 2_000;
-
-    /** How long a client may read nothing of a large response while memory for responses is scarce. */
-    private static final long SCARCE_STALL_MILLIS = 5_000;
 
     /** Parsing a larger body would take the Raft thread far longer than the handover that a move saves. */
     private static final int MOVING_BODY_BYTES_MAX = 256 << 10;
 
     final ConnectionTimeouts times;
-    final ClientLimiter client;
+    final ClientBudget budget;
     private final Channel channel;
     /** Vert.x' own, at the end of the pipeline. */
     private final ChannelHandlerContext socket;
@@ -81,13 +80,13 @@ final class Connection extends ChannelInboundHandlerAdapter {
     private boolean closed;
 
     /** @param socket of the handler that Vert.x has put at the pipeline's end */
-    Connection(Dispatcher dispatcher, ChannelHandlerContext socket, ConnectionTimeouts times, ClientLimiter client) {
+    Connection(Dispatcher dispatcher, ChannelHandlerContext socket, ConnectionTimeouts times, ClientBudget budget) {
         this.dispatcher = dispatcher;
         this.socket = socket;
         this.channel = socket.channel();
         this.out = channel;
         this.times = times;
-        this.client = client;
+        this.budget = budget;
     }
 
     @Override
@@ -200,7 +199,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
         return kind != Route.Kind.OTHER
                 && kind == kindUnderWay
                 && underWay.size() < Limits.PIPELINED_REQUESTS_MAX
-                && dispatcher.server.admission.hasRoom();
+                && dispatcher.server.budgets().admitsRequests();
     }
 
     private static Route.Kind kindOf(HttpRequest request, @Nullable Resource resource) {
@@ -310,7 +309,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
         if (exchange.hasArrived()) {
             closeWhenSent();
         } else {
-            var unused = channel.eventLoop().schedule(this::close, LINGER_MILLIS, TimeUnit.MILLISECONDS);
+            var unused = channel.eventLoop().schedule(this::close, StallTimeouts.LINGER_MILLIS, TimeUnit.MILLISECONDS);
         }
     }
 
@@ -335,7 +334,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
     boolean pinsMemory() {
         return paced != null
                 && (paced.holdsSharedBody(channel) || paced.hasBacklog())
-                && paced.stalledMillis() > SCARCE_STALL_MILLIS;
+                && paced.stalledMillis() > StallTimeouts.SCARCE_MILLIS;
     }
 
     /** Sends a part of an answer, together with what else is written now. */

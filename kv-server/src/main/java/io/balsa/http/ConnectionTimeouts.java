@@ -1,10 +1,10 @@
 package io.balsa.http;
 
+import io.balsa.admission.StallTimeouts;
 import io.netty.channel.Channel;
 
 /** Tracks the timeouts of one connection. Owned by its event loop. */
 final class ConnectionTimeouts {
-    private static final long STALL_MILLIS_MAX = 30_000;
 
     private final Channel channel;
     private final HttpConfig config;
@@ -20,7 +20,7 @@ final class ConnectionTimeouts {
     /** Since when the client does not take its answers; negative: it does. */
     private long stalledSince = -1;
     /** An answer that makes no progress towards a client for this long is given up. */
-    private long stallMillisMax = STALL_MILLIS_MAX;
+    private long stallMillisMax = StallTimeouts.RESPONSE_MILLIS;
 
     ConnectionTimeouts(Channel channel, HttpConfig config, long nowMillis) {
         this.channel = channel;
@@ -57,9 +57,9 @@ final class ConnectionTimeouts {
         }
     }
 
-    /** From here on the client may leave its answers alone for as long as this. */
-    void mayStall(long millisMax) {
-        stallMillisMax = millisMax;
+    /** Switches to the stall timeout of streams. */
+    void mayStall() {
+        stallMillisMax = StallTimeouts.STREAM_MILLIS;
     }
 
     /** The client has read most of what was sent to it. */

@@ -1,5 +1,8 @@
 package io.balsa.http;
 
+import io.balsa.admission.ClientBudget;
+import io.balsa.admission.SharedBodies;
+import io.balsa.admission.UploadPacer;
 import io.balsa.metrics.HttpTimer;
 import io.balsa.tls.TlsPort;
 import io.netty.channel.ChannelHandlerContext;
@@ -28,7 +31,6 @@ import org.slf4j.LoggerFactory;
 final class Dispatcher {
     static final String ENCODER = "responseEncoder";
 
-    private static final long LATE_MILLIS = 1_000;
     private static final Logger log = LoggerFactory.getLogger(Dispatcher.class);
 
     final HttpServer server;
@@ -71,9 +73,15 @@ final class Dispatcher {
     void connected(NetSocket socket) {
         ChannelHandlerContext last = VertxInternals.lastHandler(socket);
         server.acceptsOn(last.channel().parent());
+        ClientBudget budget =
+                stopping ? null : server.budgets().admit(last.channel().remoteAddress());
+        if (budget == null) {
+            var unused = last.channel().close();
+            return;
+        }
         ConnectionTimeouts times = new ConnectionTimeouts(last.channel(), server.config, nowMillis());
-        ClientLimiter client = server.clients.joins(last.channel().remoteAddress());
-        Connection connection = new Connection(this, last, times, client);
+
+        Connection connection = new Connection(this, last, times, budget);
         Http1ServerConfig decoding = new Http1ServerConfig()
                 .setMaxInitialLineLength(Limits.REQUEST_LINE_BYTES_MAX)
                 .setMaxHeaderSize(Limits.HEADER_BYTES_MAX)
@@ -88,12 +96,9 @@ final class Dispatcher {
                     last.channel(), () -> last.pipeline().addBefore("connection", "scheme", new WrongScheme.Marker()));
         }
         connections.add(connection);
-        int count = server.connections.incrementAndGet();
+
         last.channel().closeFuture().addListener(closed -> connection.ended());
         socket.shutdownHandler(timeout -> connection.shutDown());
-        if (stopping || client == ClientLimiter.REFUSED || count > server.config.connectionsMax()) {
-            connection.close();
-        }
     }
 
     /** Where there is a place for one more connection beside Raft's turns, which is taken now; null: nowhere. */
@@ -121,8 +126,7 @@ final class Dispatcher {
     /** A connection of this loop was closed. */
     void disconnected(Connection connection) {
         connections.remove(connection);
-        server.connections.decrementAndGet();
-        server.clients.leaves(connection.client);
+        connection.budget.close();
         completeIfEmpty();
     }
 
@@ -198,9 +202,9 @@ final class Dispatcher {
      * before: to refuse it as fast as it asks would cost the others as much as to serve it.
      */
     void refuse(Exchange exchange, Refused refused) {
-        if (refused.isLate()) {
+        if (refused.delayMillis() > 0) {
             exchange.holdBackOthers();
-            routes.after(LATE_MILLIS, () -> exchange.response().send(refused.problem()));
+            routes.after(refused.delayMillis(), () -> exchange.response().send(refused.problem()));
         } else {
             exchange.response().send(refused.problem());
         }

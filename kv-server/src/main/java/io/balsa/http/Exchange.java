@@ -1,12 +1,19 @@
 package io.balsa.http;
 
+import io.balsa.admission.AdmittedRequest;
+import io.balsa.admission.AuditRules;
+import io.balsa.admission.CrossSiteGuard;
+import io.balsa.admission.OverloadException;
+import io.balsa.admission.ResponseMemory;
 import io.balsa.tls.PeerCertificate;
 import io.netty.buffer.ByteBuf;
+import io.netty.handler.codec.http.HttpMethod;
 import io.netty.handler.codec.http.HttpRequest;
 import java.nio.ByteBuffer;
 import java.util.Objects;
 import java.util.concurrent.Callable;
 import java.util.function.Consumer;
+import java.util.function.ObjIntConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -18,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 public final class Exchange {
     final Connection connection;
     final Dispatcher dispatcher;
-    final AdmittedRequest admitted;
+    private final AdmittedRequest admitted;
     private final HttpRequest request;
     private final Response response = new Response(this);
     private final long startNanos;
@@ -62,7 +69,7 @@ public final class Exchange {
             long startNanos) {
         this.dispatcher = dispatcher;
         this.connection = connection;
-        this.admitted = new AdmittedRequest(dispatcher.server.admission, connection.client);
+        this.admitted = connection.budget.newRequest();
         this.request = request;
         this.resource = resource;
         this.startNanos = startNanos;
@@ -95,7 +102,12 @@ public final class Exchange {
         }
         route = found;
         found.check(given, read);
-        CrossSiteGuard.check(request.method(), read);
+        String origin = read.origin();
+        if (origin != null
+                && request.method().equals(HttpMethod.POST)
+                && CrossSiteGuard.rejectsPost(origin, read.contentType(), read.fetchSite(), read.host())) {
+            throw new Refused(Problem.crossSite(origin));
+        }
         return found;
     }
 
@@ -184,17 +196,26 @@ public final class Exchange {
 
     /** Counts the request as in flight until it is answered. Throws {@link Refused} when there are too many. */
     public void admit() {
-        admitted.enter(0);
+        charge(AdmittedRequest::enter, 0);
+    }
+
+    /** Adds {@code amount} to this request's share of a budget. Throws {@link Refused} if the budget is used up. */
+    void charge(ObjIntConsumer<AdmittedRequest> account, int amount) {
+        try {
+            account.accept(admitted, amount);
+        } catch (OverloadException overload) {
+            throw new Refused(overload);
+        }
     }
 
     /** Counts {@code more} requests that were found in this one. Throws {@link Refused}. */
     public void admitMoreRequests(int more) {
-        admitted.addRequests(more);
+        charge(AdmittedRequest::addRequests, more);
     }
 
     /** The same for lease renewals. */
     public void admitMoreRenewals(int more) {
-        admitted.addRenewals(more);
+        charge(AdmittedRequest::addRenewals, more);
     }
 
     /** For who reads later what was done: the user whose token came with it. */
@@ -311,7 +332,7 @@ public final class Exchange {
     /** Writes an audit entry, also for a part of the request. Without a {@code target}, a denial names that of the URL. */
     public void audit(@Nullable Object target, int status, @Nullable String problem) {
         // The URL of a malformed request may hold a token in place of its id.
-        boolean fromUrl = target == null && AuditContext.isDenial(status);
+        boolean fromUrl = target == null && AuditRules.isDenial(status);
         AuditContext.leave(this, user, fromUrl ? AuditContext.targetOf(this, resource) : target, status, problem);
     }
 

@@ -1,5 +1,9 @@
 package io.balsa.http;
 
+import io.balsa.admission.ClientLimits;
+import io.balsa.admission.PortLimits;
+import io.balsa.admission.ResponseMemory;
+
 /**
  * How an {@link HttpServer} is set up.
  *
@@ -43,6 +47,19 @@ public record HttpConfig(
                 30_000,
                 60_000,
                 ClientLimits.DEFAULT);
+    }
+
+    /** Returns the limits that apply to both client ports together. */
+    public PortLimits limits() {
+        return new PortLimits(
+                connectionsMax,
+                inFlightRequestsMax,
+                inFlightBytesMax,
+                responseBytesMax,
+                headMillisMax,
+                bodyMillisMax,
+                idleMillisMax,
+                perClient);
     }
 
     public HttpConfig withPerClient(ClientLimits limits) {

@@ -1,5 +1,7 @@
 package io.balsa.http;
 
+import io.balsa.admission.Budgets;
+import io.balsa.admission.ResponseMemory;
 import io.balsa.audit.AuditLog;
 import io.balsa.logging.QuietLog;
 import io.balsa.metrics.Metrics;
@@ -21,7 +23,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 
@@ -35,16 +36,11 @@ public final class HttpServer {
 
     final HttpConfig config;
     final Metrics metrics;
-    final Admission admission;
-    /** Open ones, of all event loops. */
-    final AtomicInteger connections = new AtomicInteger();
 
     /** Of clients that call it in a wrong way again and again. */
     final QuietLog log = new QuietLog(LoggerFactory.getLogger(HttpServer.class));
 
-    final ClientLimiters clients;
-
-    private final ResponseMemory memory;
+    private final Budgets budgets;
     private final Service service;
     private final List<Listener> listeners = new CopyOnWriteArrayList<>();
 
@@ -60,35 +56,16 @@ public final class HttpServer {
         this.metrics = metrics;
         this.service = service;
         this.port = config.port();
-        this.clients = new ClientLimiters(config.perClient());
-        this.admission = new Admission(config.inFlightRequestsMax(), config.inFlightBytesMax());
-        this.memory = new ResponseMemory(config.responseBytesMax());
-        metrics.http(connections::get, admission::requests, admission::bytes);
-        metrics.unsentResponses(memory::unsentBytes);
+        this.budgets = new Budgets(config.limits(), metrics);
     }
 
     public ResponseMemory memory() {
-        return memory;
+        return budgets.memory();
     }
 
-    public HttpConfig config() {
-        return config;
-    }
-
-    /**
-     * Counts a connection to another port against this server's limits.
-     *
-     * @param remote the client's address
-     * @return its budget, or null if the server or this client already has too many connections
-     */
-    public @Nullable ClientBudget admit(java.net.SocketAddress remote) {
-        ClientLimiter client = clients.joins(remote);
-        ClientBudget budget = new ClientBudget(this, client);
-        if (connections.incrementAndGet() > config.connectionsMax() || client == ClientLimiter.REFUSED) {
-            budget.close();
-            return null;
-        }
-        return budget;
+    /** Returns the budgets, which the etcd port shares. */
+    public Budgets budgets() {
+        return budgets;
     }
 
     /** For one more event loop. */

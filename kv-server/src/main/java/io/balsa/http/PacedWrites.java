@@ -1,5 +1,7 @@
 package io.balsa.http;
 
+import io.balsa.admission.ResponseMemory;
+import io.balsa.admission.SharedBodies;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelDuplexHandler;

@@ -1,5 +1,7 @@
 package io.balsa.http;
 
+import io.balsa.admission.OverloadException;
+import io.balsa.admission.ResponseMemory;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -91,6 +93,36 @@ public record Problem(Code code, String detail, boolean retryable, List<Member> 
 
     public static Problem busy(String detail, long limit, long actual) {
         return of(BUSY, detail).thatMayPass().with("limit", limit).with("actual", actual);
+    }
+
+    static Problem overloaded(OverloadException overload) {
+        Problem busy =
+                of(BUSY, String.valueOf(overload.getMessage())).thatMayPass().with("limit", overload.limit());
+        return overload.actual() < 0 ? busy : busy.with("actual", overload.actual());
+    }
+
+    /** Returns the error for a read whose response does not fit into {@code memory}. */
+    public static Problem responseMemoryExhausted(ResponseMemory memory) {
+        return of(BUSY, "response memory is exhausted (limit responseBytes); retry shortly")
+                .thatMayPass()
+                .with("limit", memory.unsentBytesMax());
+    }
+
+    /** Returns the error for a write whose response does not fit into {@code memory}. */
+    static Problem responseDropped(ResponseMemory memory) {
+        return of(
+                        RESPONSE_DROPPED,
+                        "the request was executed, but response memory is exhausted (limit responseBytes);"
+                                + " a retry with the same Idempotency-Key returns its result")
+                .with("limit", memory.unsentBytesMax());
+    }
+
+    static Problem crossSite(String origin) {
+        String shown = origin.length() > 200 ? origin.substring(0, 200) + "…" : origin;
+        return of(
+                CROSS_SITE,
+                "cross-site write from " + shown + " rejected; if this is your page, send"
+                        + " Content-Type: application/json and serve the page and this API from the same origin");
     }
 
     public static Problem stopping() {

@@ -1,25 +1,31 @@
 package io.balsa.http;
 
+import io.balsa.admission.OverloadException;
+
 /** Ends the handling of a request that is not valid, with the answer to it. Cheap: it has no stack trace. */
 public final class Refused extends RuntimeException {
     private static final long serialVersionUID = 1;
 
     private final transient Problem problem;
-    private final boolean late;
+    private final long delayMillis;
 
     public Refused(Problem problem) {
-        this(problem, false);
+        this(problem, 0);
     }
 
-    /** @param late who has asked is to wait for the answer: he would ask again at once */
-    Refused(Problem problem, boolean late) {
+    Refused(OverloadException overload) {
+        this(Problem.overloaded(overload), overload.delayMillis());
+    }
+
+    private Refused(Problem problem, long delayMillis) {
         super(problem.detail(), null, false, false);
         this.problem = problem;
-        this.late = late;
+        this.delayMillis = delayMillis;
     }
 
-    public boolean isLate() {
-        return late;
+    /** Returns how long to wait before sending the problem. */
+    long delayMillis() {
+        return delayMillis;
     }
 
     public Problem problem() {

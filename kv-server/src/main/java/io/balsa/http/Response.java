@@ -79,7 +79,10 @@ public final class Response {
         // Documents of a fixed size, such as the metrics, are sent even past the budget.
         if (held == null && exchange.delegated) {
             headers.clear();
-            send(mayRetry ? exchange.memory().busy() : exchange.memory().dropped());
+            send(
+                    mayRetry
+                            ? Problem.responseMemoryExhausted(exchange.memory())
+                            : Problem.responseDropped(exchange.memory()));
         } else if (begin(status)) {
             header(HttpHeaders.CONTENT_TYPE, contentType);
             header(HttpHeaders.CONTENT_LENGTH, exchange.dispatcher.texts.length(content.readableBytes()));
@@ -112,9 +115,9 @@ public final class Response {
         }
     }
 
-    /** For a {@link #stream} that keeps nothing for a client that does not read: such a one is given up only after this time. */
-    public void mayStall(long millisMax) {
-        exchange.connection.times.mayStall(millisMax);
+    /** For a {@link #stream} that keeps nothing for a client that does not read: it gets the longer stall timeout. */
+    public void mayStall() {
+        exchange.connection.times.mayStall();
     }
 
     /**
@@ -156,7 +159,7 @@ public final class Response {
     }
 
     private void build(int status, ByteBuf content) {
-        exchange.connection.client.transfers(content.readableBytes());
+        exchange.connection.budget.countBytes(content.readableBytes());
         CharSequence cacheControl = streams
                 ? CacheControl.NO_STORE
                 : CacheControl.of(exchange.request().method(), status);

@@ -1,5 +1,6 @@
 package io.balsa.http;
 
+import io.balsa.admission.ResponseMemory;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.handler.codec.http.DefaultHttpContent;

@@ -1,6 +1,6 @@
 package io.balsa.launch;
 
-import io.balsa.http.ClientLimits;
+import io.balsa.admission.ClientLimits;
 import picocli.CommandLine.Option;
 
 /** The {@code balsa server} options that set per-client connection and rate limits. */

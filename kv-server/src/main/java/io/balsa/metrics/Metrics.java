@@ -75,13 +75,19 @@ public final class Metrics implements AutoCloseable {
                 Integer::doubleValue);
     }
 
-    /** Registers the size of the large responses that clients have not read yet. Once. */
-    public void unsentResponses(LongSupplier bytes) {
+    /** Registers the accounts of response memory. Call it once. */
+    public void responseMemory(LongSupplier results, LongSupplier unsent) {
+        meters.gauge(
+                "balsa.http.results",
+                "Heap used by results that have not been encoded as responses yet",
+                "bytes",
+                results::getAsLong,
+                Long::doubleValue);
         meters.gauge(
                 "balsa.http.unsent",
                 "Memory used by large responses and watch events that clients have not read yet",
                 "bytes",
-                bytes::getAsLong,
+                unsent::getAsLong,
                 Long::doubleValue);
     }
 

@@ -2,6 +2,7 @@ package io.balsa.server;
 
 import io.balsa.api.Api;
 import io.balsa.audit.AuditLog;
+import io.balsa.etcd.Backend;
 import io.balsa.etcd.EtcdPort;
 import io.balsa.etcd.cluster.MemberUrls;
 import io.balsa.http.HttpServer;
@@ -49,7 +50,15 @@ final class EtcdListener {
         }
         MemberUrls urls =
                 new MemberUrls(api.cluster().node(), url, member -> TransportRemoteServers.etcdUrl(transport, member));
-        EtcdPort opened = new EtcdPort(api, http, tls, audit, urls);
+        Backend backend = new Backend(
+                api.others().forwardingNode(),
+                api.cluster()::id,
+                () -> api.cluster().removedBy().get() != null,
+                api.watches(),
+                api.store(),
+                api.others().forwardingTransfer(),
+                urls);
+        EtcdPort opened = new EtcdPort(backend, http.budgets(), tls, audit, api.metrics());
         port = opened;
         return opened.start(vertx, address, eventLoops)
                 .onSuccess(listening ->

@@ -1,11 +1,11 @@
 package io.balsa.server;
 
+import io.balsa.admission.node.StoreView;
 import io.balsa.api.Api;
 import io.balsa.api.cluster.ProbeService;
 import io.balsa.api.cluster.StartupReplay;
 import io.balsa.api.support.ClusterView;
 import io.balsa.api.support.LocalSettings;
-import io.balsa.api.support.StoreView;
 import io.balsa.audit.AuditEntry;
 import io.balsa.audit.AuditLog;
 import io.balsa.forward.ForwardedRequests;

@@ -2,7 +2,7 @@ package io.balsa.api;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.balsa.http.ClientLimits;
+import io.balsa.admission.ClientLimits;
 import io.balsa.http.HttpConfig;
 import java.io.IOException;
 import java.util.ArrayList;

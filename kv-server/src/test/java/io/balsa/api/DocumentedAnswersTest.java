@@ -4,8 +4,8 @@ import static io.balsa.api.TestServer.utf8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.balsa.admission.node.LeaderTransfer;
 import io.balsa.api.cluster.ElectionContractTest;
-import io.balsa.api.cluster.LeaderTransfer;
 import io.balsa.api.cluster.MemberProbe;
 import io.balsa.kv.AccessCommand;
 import io.balsa.node.ChangeResult;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import io.balsa.http.ClientLimits;
+import io.balsa.admission.ClientLimits;
 import io.balsa.http.HttpConfig;
 import io.vertx.core.Future;
 import java.io.IOException;

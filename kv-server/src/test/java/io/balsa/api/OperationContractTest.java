@@ -4,8 +4,8 @@ import static io.balsa.api.TestServer.utf8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.balsa.admission.node.LeaderTransfer;
 import io.balsa.api.TestServer.Answer;
-import io.balsa.api.cluster.LeaderTransfer;
 import io.balsa.api.cluster.MemberProbe;
 import io.balsa.node.ChangeResult;
 import io.balsa.node.Refusal;

@@ -3,7 +3,7 @@ package io.balsa.api;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.balsa.http.ClientLimits;
+import io.balsa.admission.ClientLimits;
 import io.balsa.http.HttpConfig;
 import java.io.IOException;
 import java.net.InetAddress;

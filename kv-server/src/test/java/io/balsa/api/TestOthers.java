@@ -2,7 +2,7 @@ package io.balsa.api;
 
 import static io.balsa.api.TestServer.utf8;
 
-import io.balsa.api.cluster.LeaderTransfer;
+import io.balsa.admission.node.LeaderTransfer;
 import io.balsa.api.cluster.RemoteServers;
 import io.balsa.forward.ForwardingNode;
 import io.balsa.forward.TestLink;

@@ -2,12 +2,12 @@ package io.balsa.api;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.balsa.api.cluster.LeaderTransfer;
+import io.balsa.admission.node.LeaderTransfer;
+import io.balsa.admission.node.StoreView;
 import io.balsa.api.cluster.MemberProbe;
 import io.balsa.api.cluster.StartupReplay;
 import io.balsa.api.support.ClusterView;
 import io.balsa.api.support.LocalSettings;
-import io.balsa.api.support.StoreView;
 import io.balsa.audit.AuditLog;
 import io.balsa.http.HttpConfig;
 import io.balsa.http.HttpServer;

@@ -72,7 +72,7 @@ final class ShutdownTest {
         for (Thread client : clients) {
             client.join();
         }
-        await().until(() -> server.connections.get() == 0);
+        await().until(() -> server.budgets().connections() == 0);
     }
 
     private static void reconnect(int port, String target, AtomicBoolean stopped) {

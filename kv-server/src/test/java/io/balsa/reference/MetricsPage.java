@@ -106,7 +106,7 @@ final class MetricsPage {
             metrics.tls("http", () -> 0, () -> 0, () -> 0, () -> 0);
             metrics.http(() -> 0, () -> 0, () -> 0);
             metrics.httpTimer("GET", "/metrics").record(200, 0);
-            metrics.unsentResponses(() -> 0);
+            metrics.responseMemory(() -> 0, () -> 0);
             metrics.etcdCalls(() -> 0);
             metrics.watches(() -> 0, () -> 0, () -> 0);
             metrics.openPorts(() -> 0);

@@ -2,7 +2,7 @@ package io.balsa.watch;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.balsa.api.support.Tokens;
+import io.balsa.admission.node.Tokens;
 import io.balsa.kv.AccessCommand;
 import io.balsa.kv.Change;
 import io.balsa.kv.Command;

@@ -1,14 +1,14 @@
 package io.balsa.benchmarks.jmh;
 
+import io.balsa.admission.node.LeaderTransfer;
+import io.balsa.admission.node.StoreView;
 import io.balsa.api.Api;
 import io.balsa.api.cluster.ElectionJournals;
-import io.balsa.api.cluster.LeaderTransfer;
 import io.balsa.api.cluster.MemberProbe;
 import io.balsa.api.cluster.RemoteServers;
 import io.balsa.api.cluster.StartupReplay;
 import io.balsa.api.support.ClusterView;
 import io.balsa.api.support.LocalSettings;
-import io.balsa.api.support.StoreView;
 import io.balsa.benchmarks.load.Keys;
 import io.balsa.http.HttpConfig;
 import io.balsa.http.HttpServer;

@@ -1,11 +1,11 @@
 package io.balsa.api.admin;
 
+import io.balsa.admission.node.StoreView;
 import io.balsa.api.batch.BatchService;
 import io.balsa.api.keys.KeyService;
 import io.balsa.api.keys.RangeService;
 import io.balsa.api.support.CommonParameters;
 import io.balsa.api.support.RoutePermission;
-import io.balsa.api.support.StoreView;
 import io.balsa.api.txn.TxnService;
 import io.balsa.api.watch.WatchService;
 import io.balsa.http.Exchange;

@@ -3,6 +3,7 @@ package io.balsa.api.auth;
 import static io.balsa.api.support.CommonParameters.CONSISTENCY;
 import static io.balsa.api.support.CommonParameters.TIMEOUT;
 
+import io.balsa.admission.node.Tokens;
 import io.balsa.api.support.ClusterAuthorizer;
 import io.balsa.api.support.CommonParameters;
 import io.balsa.api.support.Conditions;
@@ -10,7 +11,6 @@ import io.balsa.api.support.NodeGateway;
 import io.balsa.api.support.Problems;
 import io.balsa.api.support.Responses;
 import io.balsa.api.support.RoutePermission;
-import io.balsa.api.support.Tokens;
 import io.balsa.api.support.WriteResponder;
 import io.balsa.http.Exchange;
 import io.balsa.http.JsonBody;

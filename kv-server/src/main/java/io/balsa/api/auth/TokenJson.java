@@ -1,7 +1,7 @@
 package io.balsa.api.auth;
 
+import io.balsa.admission.node.Tokens;
 import io.balsa.api.support.LeaseParameters;
-import io.balsa.api.support.Tokens;
 import io.balsa.http.JsonBody;
 import io.balsa.http.JsonBuffer;
 import io.balsa.http.Problem;

@@ -112,7 +112,7 @@ final class Batch implements Runnable {
         } else if (exchange.memory().tryCollect(bytes)) {
             answerBytes += bytes;
         } else {
-            full = exchange.memory().busy();
+            full = Problem.responseMemoryExhausted(exchange.memory());
         }
     }
 

@@ -2,6 +2,7 @@ package io.balsa.api.cluster;
 
 import static io.balsa.api.support.CommonParameters.TIMEOUT;
 
+import io.balsa.admission.node.LeaderTransfer;
 import io.balsa.api.support.ClusterAuthorizer;
 import io.balsa.api.support.CommonParameters;
 import io.balsa.api.support.NodeGateway;

@@ -1,5 +1,6 @@
 package io.balsa.api.cluster;
 
+import io.balsa.admission.node.LeaderTransfer;
 import io.balsa.node.Node;
 import io.balsa.raft.NodeId;
 import java.util.function.Consumer;

@@ -1,8 +1,8 @@
 package io.balsa.api.cluster;
 
+import io.balsa.admission.node.StoreView;
 import io.balsa.api.support.ClusterView;
 import io.balsa.api.support.LocalSettings;
-import io.balsa.api.support.StoreView;
 import io.balsa.http.JsonBuffer;
 import io.balsa.kv.Access;
 import io.balsa.metrics.Metrics;

@@ -1,5 +1,6 @@
 package io.balsa.api.support;
 
+import io.balsa.admission.node.ResultSizes;
 import io.balsa.http.Exchange;
 import io.balsa.http.Headers;
 import io.balsa.http.Problem;

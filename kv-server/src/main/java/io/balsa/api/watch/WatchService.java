@@ -28,7 +28,6 @@ import io.balsa.watch.WatchLoop;
 import io.balsa.watch.Watcher;
 import io.balsa.watch.Watches;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -38,9 +37,6 @@ public final class WatchService implements Service {
     public static final int SELECTORS_MAX = 16;
 
     public static final long WAIT_MILLIS_MAX = 60_000;
-
-    /** As long as this a client may stop reading. */
-    private static final long STALL_MILLIS_MAX = TimeUnit.MINUTES.toMillis(10);
 
     private static final Parameter PREFIX = new Parameter("prefix");
     private static final Parameter KEY = new Parameter("key");
@@ -134,7 +130,7 @@ public final class WatchService implements Service {
                 () -> responses.deniedInPart(exchange, null, responses.user(exchange) != null),
                 open);
         refuseIf(stream.isRefused());
-        exchange.response().mayStall(STALL_MILLIS_MAX);
+        exchange.response().mayStall();
         exchange.response().dependsOnAccept();
         exchange.response().header(BUFFERING, NO); // Else nginx keeps events until it has some kilobytes of them.
         exchange.response().stream(200, asEvents ? EVENTS_TYPE : LINES_TYPE, stream);

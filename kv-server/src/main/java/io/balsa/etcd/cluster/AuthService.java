@@ -1,6 +1,6 @@
 package io.balsa.etcd.cluster;
 
-import io.balsa.api.support.Tokens;
+import io.balsa.admission.node.Tokens;
 import io.balsa.etcd.proto.AuthStatusResponse;
 import io.balsa.etcd.proto.AuthenticateRequest;
 import io.balsa.etcd.proto.AuthenticateResponse;

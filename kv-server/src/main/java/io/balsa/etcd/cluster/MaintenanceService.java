@@ -1,7 +1,7 @@
 package io.balsa.etcd.cluster;
 
-import io.balsa.api.cluster.LeaderTransfer;
-import io.balsa.api.support.StoreView;
+import io.balsa.admission.node.LeaderTransfer;
+import io.balsa.admission.node.StoreView;
 import io.balsa.etcd.proto.AlarmRequest;
 import io.balsa.etcd.proto.AlarmResponse;
 import io.balsa.etcd.proto.AlarmType;

@@ -1,6 +1,7 @@
 package io.balsa.etcd.kv;
 
 import com.google.protobuf.Message;
+import io.balsa.admission.ResponseMemory;
 import io.balsa.etcd.proto.CompactionRequest;
 import io.balsa.etcd.proto.CompactionResponse;
 import io.balsa.etcd.proto.DeleteRangeRequest;
@@ -21,7 +22,6 @@ import io.balsa.etcd.rpc.Service;
 import io.balsa.etcd.support.EtcdNode;
 import io.balsa.etcd.support.Failures;
 import io.balsa.etcd.support.Keys;
-import io.balsa.http.ResponseMemory;
 import io.balsa.kv.Command;
 import io.balsa.kv.HistoryCommand;
 import io.balsa.kv.Outcome;

@@ -1,5 +1,6 @@
 package io.balsa.etcd.kv;
 
+import io.balsa.admission.ResponseMemory;
 import io.balsa.etcd.proto.RangeResponse;
 import io.balsa.etcd.rpc.Call;
 import io.balsa.etcd.rpc.Errors;
@@ -7,7 +8,6 @@ import io.balsa.etcd.rpc.RpcException;
 import io.balsa.etcd.rpc.StatusCode;
 import io.balsa.etcd.support.EtcdNode;
 import io.balsa.etcd.support.Failures;
-import io.balsa.http.ResponseMemory;
 import io.balsa.kv.Key;
 import io.balsa.kv.KeyRange;
 import io.balsa.kv.KeyValue;

@@ -1,5 +1,6 @@
 package io.balsa.etcd.lease;
 
+import io.balsa.admission.ResponseMemory;
 import io.balsa.etcd.proto.LeaseGrantRequest;
 import io.balsa.etcd.proto.LeaseGrantResponse;
 import io.balsa.etcd.proto.LeaseLeasesResponse;
@@ -17,7 +18,6 @@ import io.balsa.etcd.rpc.Service;
 import io.balsa.etcd.support.EtcdNode;
 import io.balsa.etcd.support.Failures;
 import io.balsa.etcd.support.Keys;
-import io.balsa.http.ResponseMemory;
 import io.balsa.kv.LeaseCommand;
 import io.balsa.kv.Outcome;
 import io.balsa.kv.Query;

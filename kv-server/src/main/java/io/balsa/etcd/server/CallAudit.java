@@ -1,18 +1,15 @@
 package io.balsa.etcd.server;
 
-import io.balsa.audit.AuditEntry;
+import io.balsa.admission.AuditRules;
 import io.balsa.etcd.rpc.Errors;
 import io.balsa.etcd.rpc.Method;
 import io.balsa.etcd.rpc.RpcError;
 import io.balsa.etcd.rpc.StatusCode;
 import io.balsa.kv.Credential;
-import io.balsa.tls.PeerCertificate;
-import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
 /** Writes the audit log entries of calls, with the HTTP statuses that the native port uses. */
 final class CallAudit {
-    private static final int TARGET_CHARS_MAX = 2_048;
 
     private CallAudit() {}
 
@@ -26,9 +23,7 @@ final class CallAudit {
     }
 
     static boolean isWanted(Method<?, ?> method, int status) {
-        return method.effect() == Method.Effect.ADMINISTER
-                || status == StatusCode.UNAUTHENTICATED.httpStatus
-                || status == StatusCode.PERMISSION_DENIED.httpStatus;
+        return method.effect() == Method.Effect.ADMINISTER || AuditRules.isDenial(status);
     }
 
     static void record(
@@ -38,18 +33,14 @@ final class CallAudit {
             @Nullable String target,
             @Nullable RpcError error) {
         ServerEnvironment environment = connection.dispatcher.environment;
-        String user = environment.userOf().apply(caller);
-        PeerCertificate certificate = connection.certificate();
         environment
                 .audit()
-                .record(new AuditEntry(
-                        Instant.now(),
-                        user != null || certificate == null ? user : certificate.toString(),
+                .record(AuditRules.entry(
+                        environment.userOf().apply(caller),
+                        connection.certificate(),
                         connection.budget.address(),
                         route,
-                        target == null || target.length() <= TARGET_CHARS_MAX
-                                ? target
-                                : target.substring(0, TARGET_CHARS_MAX) + "...",
+                        target,
                         status(error),
                         error == null ? null : error.message()));
     }

@@ -1,13 +1,14 @@
 package io.balsa.etcd.server;
 
+import io.balsa.admission.ClientBudget;
+import io.balsa.admission.CrossSiteGuard;
+import io.balsa.admission.UploadPacer;
 import io.balsa.etcd.rpc.Errors;
 import io.balsa.etcd.rpc.Handlers;
 import io.balsa.etcd.rpc.RpcError;
 import io.balsa.etcd.rpc.RpcException;
 import io.balsa.etcd.rpc.Service;
 import io.balsa.etcd.rpc.StatusCode;
-import io.balsa.http.ClientBudget;
-import io.balsa.http.UploadPacer;
 import io.balsa.tls.TlsPort;
 import io.netty.channel.Channel;
 import io.vertx.core.Context;
@@ -20,7 +21,6 @@ import io.vertx.core.http.HttpVersion;
 import io.vertx.core.net.NetSocket;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Locale;
 import java.util.Set;
 import java.util.concurrent.ScheduledExecutorService;
 import org.jspecify.annotations.Nullable;
@@ -72,7 +72,7 @@ final class CallDispatcher {
     void connected(NetSocket socket) {
         Channel channel = VertxHttp.channel(socket);
         acceptor = channel.parent();
-        ClientBudget budget = stopping ? null : environment.http().admit(channel.remoteAddress());
+        ClientBudget budget = stopping ? null : environment.budgets().admit(channel.remoteAddress());
         if (budget == null) {
             var unused = channel.close();
             return;
@@ -114,11 +114,12 @@ final class CallDispatcher {
         new ServerCall<>(connection, request, wire, route).start(refusal);
     }
 
-    /** A browser posts JSON to another site only after a CORS preflight, which this port never grants. */
     private static boolean isCrossSite(HttpServerRequest request, @Nullable String type) {
-        return request.method().equals(HttpMethod.POST)
-                && request.getHeader(HttpHeaders.ORIGIN) != null
-                && (type == null || !type.toLowerCase(Locale.ROOT).startsWith("application/json"));
+        String origin = request.getHeader(HttpHeaders.ORIGIN);
+        return origin != null
+                && request.method().equals(HttpMethod.POST)
+                && CrossSiteGuard.rejectsPost(
+                        origin, type, request.getHeader("sec-fetch-site"), request.getHeader(HttpHeaders.HOST));
     }
 
     /** Enforces the timeouts of connections and calls. */

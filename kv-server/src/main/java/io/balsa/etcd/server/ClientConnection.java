@@ -1,8 +1,8 @@
 package io.balsa.etcd.server;
 
-import io.balsa.api.support.Tokens;
-import io.balsa.http.ClientBudget;
-import io.balsa.http.HttpConfig;
+import io.balsa.admission.ClientBudget;
+import io.balsa.admission.PortLimits;
+import io.balsa.admission.node.Tokens;
 import io.balsa.kv.Credential;
 import io.balsa.tls.PeerCertificate;
 import io.netty.buffer.ByteBufAllocator;
@@ -109,7 +109,7 @@ final class ClientConnection {
 
     void sweep(long nowMillis, boolean leaderless) {
         List.copyOf(calls).forEach(call -> call.sweep(nowMillis, leaderless));
-        HttpConfig config = dispatcher.environment.http().config();
+        PortLimits config = dispatcher.environment.budgets().limits();
         long idleMillis = calls.isEmpty() ? nowMillis - idleSinceMillis : 0;
         // gRPC clients keep idle HTTP/2 connections on purpose; TCP keep-alive finds the dead ones.
         boolean expired = protocol == null

@@ -1,12 +1,12 @@
 package io.balsa.etcd.server;
 
 import com.google.protobuf.Message;
+import io.balsa.admission.AdmittedRequest;
+import io.balsa.admission.OverloadException;
+import io.balsa.admission.UploadPacer;
 import io.balsa.etcd.rpc.Method;
 import io.balsa.etcd.rpc.RequestStream;
 import io.balsa.etcd.rpc.RpcException;
-import io.balsa.http.AdmittedRequest;
-import io.balsa.http.Refused;
-import io.balsa.http.UploadPacer;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpHeaders;
 import io.vertx.core.http.HttpServerRequest;
@@ -123,7 +123,7 @@ final class RequestReader<Q extends Message> {
         try {
             admit(chunk.length());
             return true;
-        } catch (Refused overLimit) {
+        } catch (OverloadException overLimit) {
             throttled = true;
             updateFlow();
             call.after(THROTTLE_MILLIS, () -> {
@@ -237,7 +237,7 @@ final class RequestReader<Q extends Message> {
         boolean waiting = handler != null && !ended && (!isStream() || (input.size() > 0 && call.acceptsRequests()));
         return waiting
                 && nowMillis - incompleteSinceMillis
-                        > connection.dispatcher.environment.http().config().bodyMillisMax();
+                        > connection.dispatcher.environment.budgets().limits().bodyMillisMax();
     }
 
     /** Discards all further input. */

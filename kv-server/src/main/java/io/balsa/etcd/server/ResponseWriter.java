@@ -1,8 +1,8 @@
 package io.balsa.etcd.server;
 
 import com.google.protobuf.Message;
+import io.balsa.admission.ResponseMemory;
 import io.balsa.etcd.rpc.RpcError;
-import io.balsa.http.ResponseMemory;
 import io.netty.buffer.ByteBuf;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
@@ -32,7 +32,7 @@ final class ResponseWriter {
         this.connection = connection;
         this.response = response;
         this.wire = wire;
-        this.memory = connection.dispatcher.environment.http().memory();
+        this.memory = connection.dispatcher.environment.budgets().memory();
         this.onProgress = onProgress;
     }
 

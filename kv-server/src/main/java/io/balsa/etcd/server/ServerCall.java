@@ -1,6 +1,10 @@
 package io.balsa.etcd.server;
 
 import com.google.protobuf.Message;
+import io.balsa.admission.OverloadException;
+import io.balsa.admission.ResponseMemory;
+import io.balsa.admission.StallTimeouts;
+import io.balsa.admission.UploadPacer;
 import io.balsa.etcd.rpc.Call;
 import io.balsa.etcd.rpc.Errors;
 import io.balsa.etcd.rpc.Method;
@@ -8,9 +12,6 @@ import io.balsa.etcd.rpc.RequestStream;
 import io.balsa.etcd.rpc.RpcError;
 import io.balsa.etcd.rpc.RpcException;
 import io.balsa.etcd.rpc.StatusCode;
-import io.balsa.http.Refused;
-import io.balsa.http.ResponseMemory;
-import io.balsa.http.UploadPacer;
 import io.balsa.kv.Credential;
 import io.balsa.node.Timeouts;
 import io.vertx.core.http.HttpHeaders;
@@ -37,14 +38,6 @@ final class ServerCall<Q extends Message, R extends Message> implements Call<R> 
     private static final long REQUEST_MILLIS_MAX = 7_000;
     /** The node measures timeouts in ticks, and must not give up before the client does. */
     private static final long DEADLINE_SLACK_MILLIS = 2L * Timeouts.TICK_MILLIS;
-
-    private static final long STALL_MILLIS_MAX = 30_000;
-    private static final long STREAM_STALL_MILLIS_MAX = 600_000;
-    private static final long STALL_MILLIS_WHEN_SCARCE = 5_000;
-    /** How long an HTTP/1.1 client may keep sending after its call has ended, so that it can read the status first. */
-    private static final long LINGER_MILLIS = 2_000;
-    /** Rejecting a client over its rate limit immediately would cost as much as serving it. */
-    private static final long RATE_LIMIT_DELAY_MILLIS = 1_000;
 
     private static final long NO_DEADLINE = Long.MAX_VALUE;
     private static final long HTTP2_NO_ERROR = 0;
@@ -141,9 +134,9 @@ final class ServerCall<Q extends Message, R extends Message> implements Call<R> 
             task.run();
         } catch (RpcException failure) {
             fail(failure.error());
-        } catch (Refused overLimit) {
+        } catch (OverloadException overLimit) {
             reader.close();
-            after(overLimit.isLate() ? RATE_LIMIT_DELAY_MILLIS : 0, () -> fail(Errors.TOO_MANY_REQUESTS));
+            after(overLimit.delayMillis(), () -> fail(Errors.TOO_MANY_REQUESTS));
         } catch (RuntimeException bug) {
             String id = UUID.randomUUID().toString();
             LOG.error("{}: {} failed", id, route.name(), bug);
@@ -166,7 +159,7 @@ final class ServerCall<Q extends Message, R extends Message> implements Call<R> 
     @Override
     public <T> Consumer<T> then(ToLongFunction<T> heapBytes, Consumer<T> next) {
         pendingCallbacks++;
-        ResponseMemory memory = connection.dispatcher.environment.http().memory();
+        ResponseMemory memory = connection.dispatcher.environment.budgets().memory();
         return result -> {
             long bytes = heapBytes.applyAsLong(result);
             Runnable task = memory.queued(
@@ -345,9 +338,10 @@ final class ServerCall<Q extends Message, R extends Message> implements Call<R> 
 
     /** Enforces timeouts. */
     void sweep(long nowMillis, boolean leaderless) {
-        boolean scarce = connection.dispatcher.environment.http().memory().isScarce();
-        long stallMillisMax = open && method.kind().streamsResponses() ? STREAM_STALL_MILLIS_MAX : STALL_MILLIS_MAX;
-        if (writer.stalledMillis(nowMillis) > (scarce ? STALL_MILLIS_WHEN_SCARCE : stallMillisMax)) {
+        boolean scarce = connection.dispatcher.environment.budgets().memory().isScarce();
+        long stallMillisMax =
+                open && method.kind().streamsResponses() ? StallTimeouts.STREAM_MILLIS : StallTimeouts.RESPONSE_MILLIS;
+        if (writer.stalledMillis(nowMillis) > (scarce ? StallTimeouts.SCARCE_MILLIS : stallMillisMax)) {
             dropStalledClient();
         } else if (!open) {
             endLingering(nowMillis);
@@ -361,7 +355,7 @@ final class ServerCall<Q extends Message, R extends Message> implements Call<R> 
     private void endLingering(long nowMillis) {
         if (lingerSinceMillis == Long.MIN_VALUE || !writer.isIdle()) {
             lingerSinceMillis = nowMillis;
-        } else if (nowMillis - lingerSinceMillis > LINGER_MILLIS) {
+        } else if (nowMillis - lingerSinceMillis > StallTimeouts.LINGER_MILLIS) {
             connection.abort();
         }
     }

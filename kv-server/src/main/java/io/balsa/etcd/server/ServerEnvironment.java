@@ -1,7 +1,7 @@
 package io.balsa.etcd.server;
 
+import io.balsa.admission.Budgets;
 import io.balsa.audit.AuditLog;
-import io.balsa.http.HttpServer;
 import io.balsa.kv.Credential;
 import io.balsa.metrics.Metrics;
 import io.balsa.tls.TlsPort;
@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * What the etcd port shares with the rest of the server.
  *
- * @param http the native port, whose connection, rate and memory limits and timeouts also apply here
+ * @param budgets the budgets of both client ports
  * @param tls the TLS setup for clients; null for plaintext
  * @param audit the audit log
  * @param metrics the metrics
@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * @param hasLeader whether this server knows a leader
  */
 public record ServerEnvironment(
-        HttpServer http,
+        Budgets budgets,
         @Nullable TlsPort tls,
         AuditLog audit,
         Metrics metrics,

@@ -1,7 +1,7 @@
 package io.balsa.etcd.support;
 
-import io.balsa.api.support.AuthenticatedNode;
-import io.balsa.api.support.ResultSizes;
+import io.balsa.admission.node.AuthenticatedNode;
+import io.balsa.admission.node.ResultSizes;
 import io.balsa.etcd.proto.ResponseHeader;
 import io.balsa.etcd.rpc.Call;
 import io.balsa.etcd.rpc.Errors;

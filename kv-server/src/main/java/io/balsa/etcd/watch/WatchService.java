@@ -1,10 +1,10 @@
 package io.balsa.etcd.watch;
 
+import io.balsa.admission.ResponseMemory;
 import io.balsa.etcd.rpc.Handlers;
 import io.balsa.etcd.rpc.Methods;
 import io.balsa.etcd.rpc.Service;
 import io.balsa.etcd.support.EtcdNode;
-import io.balsa.http.ResponseMemory;
 import io.balsa.watch.WatchLoop;
 import java.util.LinkedHashSet;
 import java.util.List;

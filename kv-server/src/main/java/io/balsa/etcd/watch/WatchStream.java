@@ -1,6 +1,7 @@
 package io.balsa.etcd.watch;
 
 import com.google.protobuf.ByteString;
+import io.balsa.admission.ResponseMemory;
 import io.balsa.etcd.proto.WatchCreateRequest;
 import io.balsa.etcd.proto.WatchRequest;
 import io.balsa.etcd.proto.WatchResponse;
@@ -9,7 +10,6 @@ import io.balsa.etcd.rpc.RequestStream;
 import io.balsa.etcd.rpc.RpcError;
 import io.balsa.etcd.support.EtcdNode;
 import io.balsa.etcd.support.Keys;
-import io.balsa.http.ResponseMemory;
 import io.balsa.kv.KeyRange;
 import io.balsa.watch.Selection;
 import io.balsa.watch.WatchLoop;

@@ -2,8 +2,8 @@ package io.balsa.server.auth;
 
 import static io.balsa.logging.ServerLog.LOG;
 
+import io.balsa.admission.node.Tokens;
 import io.balsa.api.auth.AccessWrites;
-import io.balsa.api.support.Tokens;
 import io.balsa.audit.AuditEntry;
 import io.balsa.cli.support.TextFile;
 import io.balsa.kv.Access;

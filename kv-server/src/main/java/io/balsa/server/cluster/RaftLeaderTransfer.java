@@ -1,6 +1,6 @@
 package io.balsa.server.cluster;
 
-import io.balsa.api.cluster.LeaderTransfer;
+import io.balsa.admission.node.LeaderTransfer;
 import io.balsa.forward.ForwardingNode;
 import io.balsa.node.NodeStatus;
 import io.balsa.node.RaftThread;

@@ -1,7 +1,7 @@
 package io.balsa.server.cluster;
 
+import io.balsa.admission.node.LeaderTransfer;
 import io.balsa.api.Api;
-import io.balsa.api.cluster.LeaderTransfer;
 import io.balsa.api.cluster.RemoteServers;
 import io.balsa.forward.SingleWrites;
 import io.balsa.node.Node;

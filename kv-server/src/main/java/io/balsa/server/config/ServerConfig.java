@@ -1,6 +1,6 @@
 package io.balsa.server.config;
 
-import io.balsa.http.ClientLimits;
+import io.balsa.admission.ClientLimits;
 import io.balsa.node.Compaction;
 import io.balsa.node.Timeouts;
 import io.balsa.raft.NodeId;

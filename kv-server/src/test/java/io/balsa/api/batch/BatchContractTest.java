@@ -3,10 +3,10 @@ package io.balsa.api.batch;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.balsa.admission.ClientLimits;
 import io.balsa.api.InProcessNode;
 import io.balsa.api.TestServer;
 import io.balsa.api.TestServer.Answer;
-import io.balsa.http.ClientLimits;
 import io.balsa.http.HttpConfig;
 import io.balsa.node.Refusal;
 import io.balsa.node.Uncertainty;

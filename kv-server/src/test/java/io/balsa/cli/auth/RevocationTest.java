@@ -9,7 +9,7 @@ import ch.qos.logback.core.AppenderBase;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.balsa.InProcess;
-import io.balsa.api.support.Tokens;
+import io.balsa.admission.node.Tokens;
 import io.balsa.cli.Balsa;
 import io.balsa.process.Ports;
 import io.balsa.process.ServerProcess;

@@ -4,6 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.google.protobuf.ByteString;
+import io.balsa.admission.Budgets;
+import io.balsa.admission.ClientLimits;
+import io.balsa.admission.PortLimits;
 import io.balsa.audit.AuditLog;
 import io.balsa.etcd.EtcdClient;
 import io.balsa.etcd.proto.CompactionResponse;
@@ -22,9 +25,6 @@ import io.balsa.etcd.rpc.RequestStream;
 import io.balsa.etcd.rpc.RpcException;
 import io.balsa.etcd.rpc.Service;
 import io.balsa.etcd.rpc.StatusCode;
-import io.balsa.http.ClientLimits;
-import io.balsa.http.HttpConfig;
-import io.balsa.http.HttpServer;
 import io.balsa.metrics.Metrics;
 import io.balsa.process.Ports;
 import io.vertx.core.Vertx;
@@ -61,21 +61,14 @@ final class EchoServer implements Service, AutoCloseable {
     private final AuditLog audit;
 
     EchoServer(Vertx vertx, Path directory, ClientLimits perClient, long arrivalMillisMax) throws IOException {
-        HttpConfig config = new HttpConfig(
-                "127.0.0.1",
-                0,
-                1_000,
-                1_000,
-                REQUEST_BYTES,
-                RESPONSE_BYTES,
-                arrivalMillisMax,
-                arrivalMillisMax,
-                600_000,
-                perClient);
+        PortLimits limits = new PortLimits(
+                1_000, 1_000, REQUEST_BYTES, RESPONSE_BYTES, arrivalMillisMax, arrivalMillisMax, 600_000, perClient);
         audit = new AuditLog(directory.resolve("audit.log"), "n1");
-        HttpServer http = new HttpServer(config, metrics, routes -> {});
+
         server = new EtcdServer(
-                new ServerEnvironment(http, null, audit, metrics, credential -> null, hasLeader::get), this);
+                new ServerEnvironment(
+                        new Budgets(limits, metrics), null, audit, metrics, credential -> null, hasLeader::get),
+                this);
         server.start(vertx, HostAndPort.create("127.0.0.1", port), 2).await();
     }
 

@@ -4,6 +4,7 @@ import static io.balsa.etcd.server.EchoServer.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
+import io.balsa.admission.ClientLimits;
 import io.balsa.etcd.EtcdClient;
 import io.balsa.etcd.proto.CompactionRequest;
 import io.balsa.etcd.proto.LeaseKeepAliveRequest;
@@ -18,7 +19,6 @@ import io.balsa.etcd.rpc.Method;
 import io.balsa.etcd.rpc.Methods;
 import io.balsa.etcd.rpc.RpcError;
 import io.balsa.etcd.rpc.StatusCode;
-import io.balsa.http.ClientLimits;
 import io.vertx.core.Future;
 import io.vertx.core.MultiMap;
 import io.vertx.core.Vertx;

@@ -2,7 +2,7 @@ package io.balsa.server.check;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.balsa.http.ClientLimits;
+import io.balsa.admission.ClientLimits;
 import io.balsa.node.Compaction;
 import io.balsa.node.Timeouts;
 import io.balsa.raft.NodeId;

@@ -1,4 +1,4 @@
-package io.balsa.http;
+package io.balsa.admission;
 
 import java.util.concurrent.atomic.AtomicLong;
 
@@ -19,11 +19,13 @@ public final class ResponseMemory {
     private static final int UNCOUNTED_RESULT_BYTES = 512;
 
     private final long unsentBytesMax;
+    private final RefusalLog refusals;
     private final AtomicLong collected = new AtomicLong();
     private final AtomicLong queued = new AtomicLong();
     private final AtomicLong unsent = new AtomicLong();
 
-    ResponseMemory(long unsentBytesMax) {
+    ResponseMemory(long unsentBytesMax, RefusalLog refusals) {
+        this.refusals = refusals;
         this.unsentBytesMax = unsentBytesMax;
     }
 
@@ -82,6 +84,15 @@ public final class ResponseMemory {
         unsent.addAndGet(-bytes);
     }
 
+    public long unsentBytesMax() {
+        return unsentBytesMax;
+    }
+
+    /** Returns the heap that collected and queued results occupy. */
+    long resultBytes() {
+        return collected.get() + queued.get();
+    }
+
     long unsentBytes() {
         return unsent.get();
     }
@@ -91,27 +102,12 @@ public final class ResponseMemory {
         return unsent.get() > unsentBytesMax / 2;
     }
 
-    /** Returns the error for a read whose response does not fit. */
-    public Problem busy() {
-        return Problem.of(Problem.BUSY, "response memory is exhausted (limit responseBytes); retry shortly")
-                .thatMayPass()
-                .with("limit", unsentBytesMax);
-    }
-
-    /** Returns the error for a write whose response does not fit. */
-    Problem dropped() {
-        return Problem.of(
-                        Problem.RESPONSE_DROPPED,
-                        "the request was executed, but response memory is exhausted (limit responseBytes);"
-                                + " a retry with the same Idempotency-Key returns its result")
-                .with("limit", unsentBytesMax);
-    }
-
-    private static boolean tryAdd(AtomicLong used, int bytes, long max) {
+    private boolean tryAdd(AtomicLong used, int bytes, long max) {
         if (used.addAndGet(bytes) <= max) {
             return true;
         }
         used.addAndGet(-bytes);
+        refusals.warn("refused a response because the memory for responses is exhausted", RefusalLog.RAISE_HEAP);
         return false;
     }
 }

@@ -1,4 +1,4 @@
-package io.balsa.http;
+package io.balsa.admission;
 
 import io.vertx.core.Vertx;
 import java.util.ArrayDeque;

@@ -1,4 +1,4 @@
-package io.balsa.api.support;
+package io.balsa.admission.node;
 
 import io.balsa.kv.Holder;
 import io.balsa.kv.Key;

@@ -1,45 +1,49 @@
-package io.balsa.http;
+package io.balsa.admission;
 
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** Counts what is in flight, over all event loops, and says when it is enough. Thread-safe. */
+/** Counts the requests in flight and their memory, over all event loops of both ports. Thread-safe. */
 final class Admission {
     private static final int SMALL_BODY_BYTES = 4 << 10;
+    private static final String SPREAD_LOAD = "spread the clients over all servers, or set --client-requests-per-s";
+    private static final String LIMIT_UPLOADS = "send fewer large requests at once, or set --client-mb-per-s";
 
     private final int requestsMax;
     private final long bytesMax;
+    private final RefusalLog refusals;
     private final AtomicInteger requests = new AtomicInteger();
     private final AtomicInteger renewals = new AtomicInteger();
     private final AtomicLong bytes = new AtomicLong();
 
-    Admission(int requestsMax, long bytesMax) {
+    Admission(int requestsMax, long bytesMax, RefusalLog refusals) {
+        this.refusals = refusals;
         this.requestsMax = requestsMax;
         this.bytesMax = bytesMax;
     }
 
-    /** One more request with {@code size} bytes of body. Throws {@link Refused}, having counted nothing. */
+    /** One more request with {@code size} bytes of body. Throws {@link OverloadException}, having counted nothing. */
     void enter(long size) {
         int now = requests.incrementAndGet();
         if (now > requestsMax) {
             requests.decrementAndGet();
-            throw new Refused(Problem.busy("too many requests are in flight", requestsMax, now));
+            throw overload("too many requests are in flight", requestsMax, now, SPREAD_LOAD);
         }
         try {
             // Small requests have a reserve, so that large uploads cannot keep a lock from being taken or renewed.
             grow(size, size <= SMALL_BODY_BYTES ? bytesMax + bytesMax / 16 : bytesMax);
-        } catch (Refused tooMuch) {
+        } catch (OverloadException tooMuch) {
             requests.decrementAndGet();
             throw tooMuch;
         }
     }
 
-    /** {@code more} requests without a body of their own. Throws {@link Refused}, having counted nothing. */
+    /** {@code more} requests without a body of their own. Throws {@link OverloadException}, having counted nothing. */
     void enterMore(int more) {
         int now = requests.addAndGet(more);
         if (now > requestsMax) {
             requests.addAndGet(-more);
-            throw new Refused(Problem.busy("too many requests are in flight", requestsMax, now));
+            throw overload("too many requests are in flight", requestsMax, now, SPREAD_LOAD);
         }
     }
 
@@ -48,7 +52,7 @@ final class Admission {
         int now = renewals.addAndGet(count);
         if (now > requestsMax / 2) {
             leaveRenewals(count);
-            throw new Refused(Problem.busy("too many lease renewals are in flight", requestsMax / 2, now));
+            throw overload("too many lease renewals are in flight", requestsMax / 2, now, SPREAD_LOAD);
         }
     }
 
@@ -56,7 +60,7 @@ final class Admission {
         renewals.addAndGet(-count);
     }
 
-    /** More bytes of a body whose length was not announced. Throws {@link Refused}, having counted nothing. */
+    /** More bytes of a body whose length was not announced. Throws {@link OverloadException}, having counted nothing. */
     void grow(long size) {
         grow(size, bytesMax);
     }
@@ -65,8 +69,13 @@ final class Admission {
         long now = bytes.addAndGet(size);
         if (now > max && size > 0) {
             bytes.addAndGet(-size);
-            throw new Refused(Problem.busy("too many bytes are in flight", bytesMax, now));
+            throw overload("too many bytes are in flight", bytesMax, now, LIMIT_UPLOADS);
         }
+    }
+
+    private OverloadException overload(String reason, long limit, long actual, String remedy) {
+        refusals.warn("rejected a request because " + reason, remedy);
+        return new OverloadException(reason, limit, actual);
     }
 
     /** {@code count} requests with {@code size} bytes in all have been answered. */

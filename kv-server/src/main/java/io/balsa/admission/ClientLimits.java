@@ -1,4 +1,4 @@
-package io.balsa.http;
+package io.balsa.admission;
 
 /**
  * What all connections from one address may take together, so that one client in a loop leaves room for the others.

@@ -1,12 +1,12 @@
-package io.balsa.http;
+package io.balsa.admission;
 
-/** One connection's share of the limits of an {@link HttpServer}, for a connection to another port of the same server. */
+/** One connection's share of the {@link Budgets}. */
 public final class ClientBudget {
-    private final HttpServer server;
+    private final Budgets budgets;
     private final ClientLimiter client;
 
-    ClientBudget(HttpServer server, ClientLimiter client) {
-        this.server = server;
+    ClientBudget(Budgets budgets, ClientLimiter client) {
+        this.budgets = budgets;
         this.client = client;
     }
 
@@ -25,7 +25,7 @@ public final class ClientBudget {
      * @return a request that has not been admitted yet
      */
     public AdmittedRequest newRequest() {
-        return new AdmittedRequest(server.admission, client);
+        return new AdmittedRequest(budgets.admission, client);
     }
 
     /** Counts a request against the client's rate limit, without rejecting it. */
@@ -44,7 +44,6 @@ public final class ClientBudget {
 
     /** Releases the connection. Call it once. */
     public void close() {
-        server.connections.decrementAndGet();
-        server.clients.leaves(client);
+        budgets.release(client);
     }
 }

@@ -1,4 +1,4 @@
-package io.balsa.http;
+package io.balsa.admission;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.UnpooledByteBufAllocator;
@@ -12,12 +12,12 @@ import org.jspecify.annotations.Nullable;
  * The large response bodies and watch events that one event loop is sending. Equal ones are held once, off the heap, and count against
  * the {@link ResponseMemory} until the last socket has released them. Owned by that event loop.
  */
-final class SharedBodies {
+public final class SharedBodies {
     private final ResponseMemory memory;
     private final Map<Long, Body> byChecksum = new HashMap<>();
     private final CRC32C crc = new CRC32C();
 
-    SharedBodies(ResponseMemory memory) {
+    public SharedBodies(ResponseMemory memory) {
         this.memory = memory;
     }
 
@@ -26,8 +26,7 @@ final class SharedBodies {
      *
      * @param mayRetry see {@link ResponseMemory#tryAddUnsent}
      */
-    @Nullable
-    ByteBuf hold(ByteBuf content, boolean mayRetry) {
+    public @Nullable ByteBuf hold(ByteBuf content, boolean mayRetry) {
         crc.reset();
         crc.update(content.nioBuffer());
         long checksum = crc.getValue();
@@ -51,7 +50,7 @@ final class SharedBodies {
     }
 
     /** Whether {@link #hold} has returned this buffer. */
-    static boolean isShared(ByteBuf bytes) {
+    public static boolean isShared(ByteBuf bytes) {
         return bytes.unwrap() instanceof Body;
     }
 

@@ -1,4 +1,4 @@
-package io.balsa.http;
+package io.balsa.admission;
 
 /** Enforces the connection and rate limits of one client address. Thread-safe. */
 final class ClientLimiter {
@@ -22,7 +22,7 @@ final class ClientLimiter {
         this.bytes = new TokenBucket(limits.bytesPerSecondMax(), now);
     }
 
-    /** One more request. Throws {@link Refused}, having counted nothing. */
+    /** One more request. Throws {@link OverloadException}, having counted nothing. */
     void begins() {
         if (!limited) {
             return;
@@ -37,15 +37,9 @@ final class ClientLimiter {
         requests.spend(1, nowNanos);
     }
 
-    private Refused tooFast(String what, long limit) {
-        return new Refused(
-                Problem.of(
-                                Problem.BUSY,
-                                "client " + address + " exceeded the rate limit of " + limit + " " + what
-                                        + " per second")
-                        .thatMayPass()
-                        .with("limit", limit),
-                true);
+    private OverloadException tooFast(String what, long limit) {
+        return OverloadException.rateLimited(
+                "client " + address + " exceeded the rate limit of " + limit + " " + what + " per second", limit);
     }
 
     /** Requests that were found in one that has begun. */

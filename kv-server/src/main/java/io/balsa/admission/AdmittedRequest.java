@@ -1,6 +1,6 @@
-package io.balsa.http;
+package io.balsa.admission;
 
-/** One request's share of the server's {@link Admission} and of its client's limits. Methods that add to it throw {@link Refused}. */
+/** One request's share of the server's {@link Admission} and of its client's limits. Methods that add to it throw {@link OverloadException}. */
 public final class AdmittedRequest {
     private final Admission admission;
     private final ClientLimiter client;
@@ -33,13 +33,13 @@ public final class AdmittedRequest {
         bytes += more;
     }
 
-    void addRequests(int more) {
+    public void addRequests(int more) {
         admission.enterMore(more);
         client.hasMore(more);
         requests += more;
     }
 
-    void addRenewals(int more) {
+    public void addRenewals(int more) {
         admission.enterRenewals(more);
         renewals += more;
         client.hasMore(more);

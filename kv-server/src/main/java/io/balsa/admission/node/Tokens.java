@@ -1,4 +1,4 @@
-package io.balsa.api.support;
+package io.balsa.admission.node;
 
 import io.balsa.kv.Credential;
 import java.nio.charset.StandardCharsets;

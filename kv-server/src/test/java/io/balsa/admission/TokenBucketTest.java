@@ -1,4 +1,4 @@
-package io.balsa.http;
+package io.balsa.admission;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

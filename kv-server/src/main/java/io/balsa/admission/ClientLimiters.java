@@ -1,4 +1,4 @@
-package io.balsa.http;
+package io.balsa.admission;
 
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;

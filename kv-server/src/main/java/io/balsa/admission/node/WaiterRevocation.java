@@ -1,4 +1,4 @@
-package io.balsa.api.support;
+package io.balsa.admission.node;
 
 import io.balsa.kv.Access;
 import io.balsa.kv.Command;
@@ -73,17 +73,13 @@ final class WaiterRevocation implements Consumer<ReadResult> {
     private void remove(long lease, Holder holder, Runnable done) {
         Command end = new Command.By(
                 Credential.SERVER, new Command.Fenced(holder.name(), holder.fence(), new LeaseCommand.End(lease)));
-        node.read(
-                new Query.Leases(lease - 1, 1), Consistency.STALE, CommonParameters.TIMEOUT_MILLIS_DEFAULT, listed -> {
-                    if (isOwn(lease, listed)) {
-                        node.write(
-                                CommandCodec.encode(end),
-                                CommonParameters.TIMEOUT_MILLIS_DEFAULT,
-                                written -> done.run());
-                    } else {
-                        done.run();
-                    }
-                });
+        node.read(new Query.Leases(lease - 1, 1), Consistency.STALE, AuthenticatedNode.OWN_REQUEST_MILLIS, listed -> {
+            if (isOwn(lease, listed)) {
+                node.write(CommandCodec.encode(end), AuthenticatedNode.OWN_REQUEST_MILLIS, written -> done.run());
+            } else {
+                done.run();
+            }
+        });
     }
 
     /** An operator can wait on another user's entry, which must stay. */

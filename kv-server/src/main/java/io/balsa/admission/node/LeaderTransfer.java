@@ -1,4 +1,4 @@
-package io.balsa.api.cluster;
+package io.balsa.admission.node;
 
 import io.balsa.node.Refusal;
 import io.balsa.raft.NodeId;

@@ -1,4 +1,4 @@
-package io.balsa.api.support;
+package io.balsa.admission.node;
 
 import io.balsa.kv.Access;
 import io.balsa.kv.Credential;
@@ -20,9 +20,12 @@ import org.jspecify.annotations.Nullable;
  * A view of the node that attaches the caller's credential to commands and queries. The state machine authorizes them
  * in log order. Only commands of unknown callers are rejected here, after a majority has confirmed that they are unknown.
  *
- * <p>Changes of the membership and the leader are no commands: {@link ClusterAuthorizer#operates} asks before.
+ * <p>Changes of the membership and the leader are no commands: each port checks the permission for them first.
  */
 public final class AuthenticatedNode extends DelegatingNode {
+    /** The timeout of the reads and writes that the server makes around a wait for a lock. */
+    static final long OWN_REQUEST_MILLIS = 5_000;
+
     private final Credential caller;
 
     public AuthenticatedNode(Node node, Credential caller) {
@@ -115,7 +118,7 @@ public final class AuthenticatedNode extends DelegatingNode {
             node.awaitLock(lease, keepsPlace, timeoutMillis, reply);
             return;
         }
-        read(new Query.Place(lease), Consistency.LINEARIZABLE, CommonParameters.TIMEOUT_MILLIS_DEFAULT, result -> {
+        read(new Query.Place(lease), Consistency.LINEARIZABLE, OWN_REQUEST_MILLIS, result -> {
             if (result instanceof ReadResult.Served served && served.result() instanceof QueryResult.Place entry) {
                 // An entry that already holds the lock may be in use, so it is never removed early.
                 node.awaitLock(

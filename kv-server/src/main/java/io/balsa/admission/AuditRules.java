@@ -1,0 +1,45 @@
+package io.balsa.admission;
+
+import io.balsa.audit.AuditEntry;
+import io.balsa.tls.PeerCertificate;
+import java.time.Instant;
+import org.jspecify.annotations.Nullable;
+
+/** Decides which client requests the audit log records, and how it names their callers and targets. */
+public final class AuditRules {
+    private static final int TARGET_CHARS_MAX = 2_048;
+
+    private AuditRules() {}
+
+    /** Returns whether an HTTP status is a denial, which is audited for every request. */
+    public static boolean isDenial(int status) {
+        return status == 401 || status == 403;
+    }
+
+    /**
+     * Builds the entry of a request that has just ended.
+     *
+     * @param user the authenticated user; without one, the entry names the certificate
+     * @param certificate the client's certificate, if it has presented one
+     * @param address the client's address
+     * @param route the method and path template
+     * @param target the key, lease or member concerned; a long one is shortened
+     * @param status the HTTP status
+     * @param failure the error, or null after a success
+     * @return the entry
+     */
+    public static AuditEntry entry(
+            @Nullable String user,
+            @Nullable PeerCertificate certificate,
+            String address,
+            String route,
+            @Nullable String target,
+            int status,
+            @Nullable String failure) {
+        String caller = user != null || certificate == null ? user : certificate.toString();
+        String shortened = target == null || target.length() <= TARGET_CHARS_MAX
+                ? target
+                : target.substring(0, TARGET_CHARS_MAX) + "...";
+        return new AuditEntry(Instant.now(), caller, address, route, shortened, status, failure);
+    }
+}

@@ -1,0 +1,83 @@
+package io.balsa.admission;
+
+import io.balsa.metrics.Metrics;
+import java.net.SocketAddress;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.jspecify.annotations.Nullable;
+
+/** The budgets of one server, on which both client ports draw. Thread-safe. */
+public final class Budgets {
+    private final PortLimits limits;
+    private final RefusalLog refusals = new RefusalLog();
+    private final AtomicInteger connections = new AtomicInteger();
+    private final ClientLimiters clients;
+    private final ResponseMemory memory;
+
+    final Admission admission;
+
+    /** Creates the budgets and registers their gauges. */
+    public Budgets(PortLimits limits, Metrics metrics) {
+        this.limits = limits;
+        clients = new ClientLimiters(limits.perClient());
+        admission = new Admission(limits.inFlightRequestsMax(), limits.inFlightBytesMax(), refusals);
+        memory = new ResponseMemory(limits.responseBytesMax(), refusals);
+        metrics.http(this::connections, admission::requests, admission::bytes);
+        metrics.responseMemory(memory::resultBytes, memory::unsentBytes);
+    }
+
+    public PortLimits limits() {
+        return limits;
+    }
+
+    public ResponseMemory memory() {
+        return memory;
+    }
+
+    public RefusalLog refusals() {
+        return refusals;
+    }
+
+    /**
+     * Counts a new connection.
+     *
+     * @param remote the client's address
+     * @return its budget, or null if the server or this client already has too many connections
+     */
+    public @Nullable ClientBudget admit(SocketAddress remote) {
+        ClientLimiter client = clients.joins(remote);
+        if (client == ClientLimiter.REFUSED) {
+            refusals.warn(
+                    "closed a connection from an address that has "
+                            + limits.perClient().connectionsMax(),
+                    "share connections in that client, or raise --client-connections");
+            return null;
+        }
+        if (connections.incrementAndGet() > limits.connectionsMax()) {
+            release(client);
+            refusals.warn(
+                    "closed a connection because " + limits.connectionsMax() + " are open",
+                    "spread the clients over all servers, or lower --client-connections");
+            return null;
+        }
+        return new ClientBudget(this, client);
+    }
+
+    public int connections() {
+        return connections.get();
+    }
+
+    void release(ClientLimiter client) {
+        connections.decrementAndGet();
+        clients.leaves(client);
+    }
+
+    /** Returns whether one more request without a body would be admitted. */
+    public boolean admitsRequests() {
+        return admission.hasRoom();
+    }
+
+    /** Returns whether requests that have stopped arriving should be rejected early. */
+    public boolean isRequestMemoryScarce() {
+        return admission.bytes() > limits.inFlightBytesMax() / 2;
+    }
+}

@@ -1,0 +1,23 @@
+package io.balsa.admission;
+
+/**
+ * The limits of both client ports together.
+ *
+ * @param connectionsMax further connections are closed immediately
+ * @param inFlightRequestsMax admitted requests that have no response yet
+ * @param inFlightBytesMax the memory of those requests
+ * @param responseBytesMax the memory of responses that clients have not read yet; see {@link ResponseMemory}
+ * @param headMillisMax from the first byte of a request to the end of its headers
+ * @param bodyMillisMax from the end of the headers to the end of the body
+ * @param idleMillisMax how long an HTTP/1.1 connection may stay without a request
+ * @param perClient the limits of one client address
+ */
+public record PortLimits(
+        int connectionsMax,
+        int inFlightRequestsMax,
+        long inFlightBytesMax,
+        long responseBytesMax,
+        long headMillisMax,
+        long bodyMillisMax,
+        long idleMillisMax,
+        ClientLimits perClient) {}

@@ -1,0 +1,13 @@
+/**
+ * The rules that the native port and the etcd port share: who is admitted, how much memory clients may occupy, how long
+ * they may stall, which cross-site requests are rejected, and what is audited. Start with
+ * {@link io.balsa.admission.Budgets}.
+ *
+ * <p>Everything that a server holds for a client has an owner. It is either cut to a small bound where it enters, or
+ * charged to a budget until it is released. While a budget is scarce, clients that hold a part of it without making
+ * progress lose it. {@code docs/LIMITS.md} lists every stage with its test.
+ */
+@NullMarked
+package io.balsa.admission;
+
+import org.jspecify.annotations.NullMarked;

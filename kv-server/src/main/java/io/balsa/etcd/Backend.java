@@ -1,0 +1,29 @@
+package io.balsa.etcd;
+
+import io.balsa.admission.node.LeaderTransfer;
+import io.balsa.admission.node.StoreView;
+import io.balsa.etcd.cluster.MemberUrls;
+import io.balsa.node.Node;
+import io.balsa.watch.Watches;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+
+/**
+ * The parts of a server that the etcd services use. All are thread-safe and never block.
+ *
+ * @param node this server's node, wrapped so that it forwards writes to the leader
+ * @param clusterId returns the cluster's ID, which a joining server learns only after its start
+ * @param isRemoved returns whether this server is no longer a member
+ * @param watches the server's watches
+ * @param store the store's size and free space
+ * @param transfer transfers leadership, also from a follower
+ * @param urls the URLs of the members' etcd ports
+ */
+public record Backend(
+        Node node,
+        Supplier<String> clusterId,
+        BooleanSupplier isRemoved,
+        Watches watches,
+        StoreView store,
+        LeaderTransfer transfer,
+        MemberUrls urls) {}
