@@ -6,15 +6,16 @@ import org.jspecify.annotations.Nullable;
  * Adapts a follower's election timeout to the observed gaps between leader messages. A fixed timeout is too long for a
  * quiet network and too short for a busy disk.
  *
- * <p>Half as long again as the longest gap of the last ten to twenty seconds, and a heartbeat, between {@link
- * RaftConfig#electionTicksFloor} and {@link RaftConfig#electionTicksMin}. Of a new leader nothing is known: for a second
- * the latter holds.
+ * <p>The timeout is 1.5 times the longest gap of the last 10 to 20 seconds plus one heartbeat interval, clamped between
+ * {@link RaftConfig#electionTicksFloor} and {@link RaftConfig#electionTicksMin}. During the first second of a new
+ * leader there are too few observations, so the upper bound applies.
  *
- * <p>It learns from its mistakes. A leader that was replaced because it was silent, and that speaks soon afterwards, was alive:
- * then {@link RaftConfig#electionTicksMin} holds for a minute, and twice as long when that happens again, so that a load which
- * no gap announced costs few elections.
+ * <p>If a leader is replaced for being unresponsive and then sends a message soon afterwards, the election was a false
+ * alarm. The upper bound then applies for one minute, and this period doubles with each further false alarm. Load
+ * spikes that earlier gaps did not predict therefore cause few elections.
  *
- * <p>Safety does not depend on it, as it does not on any timeout (§5.6); where pledges do ({@link ReadLeases}), it stays out.
+ * <p>Safety does not depend on election timeouts (§5.6). Lease reads do depend on timing, so adaptation is disabled
+ * while {@link ReadLeases} are enabled.
  */
 final class AdaptiveElectionTimeout {
     private static final int SETTLING_TICKS = 100;
@@ -54,7 +55,7 @@ final class AdaptiveElectionTimeout {
         }
     }
 
-    /** From the leader of {@code ofTerm}. */
+    /** Records a message from the leader of {@code ofTerm}. */
     void heardFromLeader(long ofTerm) {
         if (ofTerm == term) {
             longestGap = Math.max(longestGap, ticksSinceHeard);
@@ -65,14 +66,18 @@ final class AdaptiveElectionTimeout {
         ticksSinceHeard = 0;
     }
 
-    /** This server helps to replace the leader that it heard from last, for no other reason than its silence. */
+    /** Records that this server is helping to replace its last leader only because that leader timed out. */
     void suspects(NodeId silentLeader) {
         suspect = silentLeader;
         suspectTerm = term;
         ticksSinceSuspected = 0;
     }
 
-    /** From anyone, about anything; {@code currentTerm}: this server's. */
+    /**
+     * Records a message from any server, and detects a false alarm if the sender is the leader that was just replaced.
+     *
+     * @param currentTerm this server's current term
+     */
     void heardFrom(NodeId server, long currentTerm) {
         if (!server.equals(suspect)) {
             return;
@@ -85,7 +90,7 @@ final class AdaptiveElectionTimeout {
         }
     }
 
-    /** How long a leader may be silent. */
+    /** Returns the current minimum election timeout, in ticks. */
     int electionTicksMin() {
         int most = config.electionTicksMin();
         if (config.readLeases().isOn() || ticksInTerm < SETTLING_TICKS || ticksSinceAlarm < calmTicks) {

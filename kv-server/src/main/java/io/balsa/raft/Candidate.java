@@ -2,7 +2,7 @@ package io.balsa.raft;
 
 import java.util.TreeSet;
 
-/** Gathers votes until it wins, another server wins, or time runs out (§5.2). */
+/** Gathers votes until it wins, another server wins, or the election times out (§5.2). */
 final class Candidate extends RaftRole {
     private final TreeSet<NodeId> votes = new TreeSet<>();
     private final TreeSet<NodeId> refusals = new TreeSet<>();
@@ -30,7 +30,7 @@ final class Candidate extends RaftRole {
         }
     }
 
-    /** Its vote for itself is durable now, and counts. */
+    /** Counts the candidate's own vote, now that it is durable. */
     @Override
     void written() {
         count(raft.self());
@@ -57,8 +57,9 @@ final class Candidate extends RaftRole {
                 .filter(voter -> votes.contains(voter) || !(refusals.contains(voter) || raft.isSilent(voter)))
                 .count();
         if (!refusals.isEmpty() && mayStillVote < raft.membership().majority()) {
-            // Lost: start over soon, at a random moment, and let the pre-vote decide. Not at the first refusal: votes
-            // that elect may be on their way, and on a slow network rivals would give up in turns for ever.
+            // The election is lost, so start a new pre-vote after a short random delay. One rejection is not enough for
+            // this: the deciding votes may still be in flight, and on a slow network competing candidates would keep
+            // giving up in turn.
             int soon = 1 + raft.timers().ticksBelow(2 * raft.config().heartbeatTicks());
             ticksUntilNextElection = Math.min(ticksUntilNextElection, soon);
         }

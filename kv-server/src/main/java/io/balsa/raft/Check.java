@@ -3,7 +3,7 @@ package io.balsa.raft;
 import com.google.errorprone.annotations.FormatMethod;
 import org.jspecify.annotations.Nullable;
 
-/** Invariants that stay on in production: a server that broke one must stop, not go on. */
+/** Assertions that stay enabled in production: a server that violates an invariant must stop. */
 public final class Check {
     private Check() {}
 

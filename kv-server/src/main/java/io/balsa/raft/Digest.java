@@ -3,15 +3,16 @@ package io.balsa.raft;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a server's state hashes to behind entry {@code index}. To Raft the hash is any number; equal states have equal ones.
+ * The hash of a server's state after applying entry {@code index}. Raft treats the hash as opaque; equal states have
+ * equal hashes.
  *
- * @param index of an entry that was applied, the last one at the time
+ * @param index the last applied entry when the hash was taken
  */
 public record Digest(long index, long hash) {
-    /** Of no entry: nothing is said. */
+    /** The absence of a digest. */
     public static final Digest NONE = new Digest(0, 0);
 
-    /** As the record's own says; that one takes fifteen times as long until the second compiler has seen it. */
+    /** Equivalent to the generated method, which is 15 times slower until the optimizing JIT compiles it. */
     @Override
     public boolean equals(@Nullable Object other) {
         return other instanceof Digest that && index == that.index && hash == that.hash;

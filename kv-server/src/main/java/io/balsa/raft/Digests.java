@@ -7,16 +7,18 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A server's part in comparing states. Entries are applied by the server's owner, who tells here what the state hashes to
- * behind each; the leader asks all servers for one index at a time ({@link StateComparisons}) and tells which hash a majority
- * of the voters agrees on. Each server then judges itself, by what it has itself answered: so a message that is lost, late,
- * doubled or from another time can hold back a judgement, and never bring a wrong one about.
+ * One server's part in divergence detection.
+ *
+ * <p>The Raft loop reports the state hash after each applied entry. The leader requests all servers' hashes for one
+ * index at a time ({@link StateComparisons}) and announces the hash that a majority of the voters reported. Each server
+ * compares that hash with its own response for the same index. A lost, delayed or duplicated message can therefore
+ * postpone a comparison, but never produce a wrong result.
  */
 public final class Digests {
     private long lastIndex;
     private long lastHash;
 
-    /** Of the last question. It only grows: a leader asks for what is committed in its own term. */
+    /** The most recently requested index. It only grows: a leader requests indexes committed in its own term. */
     private long askedIndex;
 
     private Digest answer = Digest.NONE;
@@ -27,7 +29,7 @@ public final class Digests {
     private @Nullable Divergence own;
     private List<Divergence> unreported = new ArrayList<>();
 
-    /** The state has applied an entry and hashes to this; also at a start, of the last one. */
+    /** Records the state hash after an entry was applied. Also called at startup, for the last applied entry. */
     public void applied(long index, long hash) {
         lastIndex = index;
         lastHash = hash;
@@ -36,13 +38,16 @@ public final class Digests {
         }
     }
 
-    /** The state is another one: that of a snapshot. What was said of the old one says nothing of it. */
+    /** Records that a snapshot replaced the state, and discards the response that described the old state. */
     public void replaced(long index, long hash) {
         answer = Digest.NONE;
         applied(index, hash);
     }
 
-    /** A question comes when the entry was just applied, or before; one that comes later is not answered. */
+    /**
+     * Records a request for the hash at {@code index}. Only the latest hash is kept, so the request gets no response if
+     * a later entry has already been applied.
+     */
     void asked(long index) {
         if (index > askedIndex) {
             askedIndex = index;
@@ -52,12 +57,12 @@ public final class Digests {
         }
     }
 
-    /** The newest answer, {@link Digest#NONE} at first. */
+    /** Returns the latest response to a hash request, initially {@link Digest#NONE}. */
     Digest answer() {
         return answer;
     }
 
-    /** A majority of the voters agrees on this. */
+    /** Compares this server's response with the digest that a majority of the voters reported for the same index. */
     void agreed(NodeId self, Digest majority) {
         if (majority.index() == 0 || majority.index() != answer.index() || majority.equals(judged)) {
             return;
@@ -78,12 +83,15 @@ public final class Digests {
         unreported.add(found);
     }
 
-    /** Not null: this server's own state is not what a majority of the voters has. It must not serve anyone any more. */
+    /**
+     * Returns how this server's state differs from the majority's, or null if no difference was found. A diverged
+     * server must stop serving.
+     */
     public @Nullable Divergence own() {
         return own;
     }
 
-    /** What this leader has found since the last call. */
+    /** Returns and clears the divergences that this server has found as leader. */
     public List<Divergence> takeFound() {
         if (unreported.isEmpty()) {
             return List.of();
@@ -93,17 +101,17 @@ public final class Digests {
         return found;
     }
 
-    /** The last index at which this server's state was what a majority of the voters had; 0: none yet. */
+    /** Returns the last index at which this server's state matched the majority's, or 0 if there is none yet. */
     public long equalIndex() {
         return equalIndex;
     }
 
-    /** How often this server's state was compared with what a majority had. */
+    /** Returns how often this server's state was compared with the majority's. */
     public long comparisons() {
         return comparisons;
     }
 
-    /** How often this server, as the leader, found another's state to differ. */
+    /** Returns how often this server, as leader, found that a server's state differed. */
     public long differences() {
         return differences;
     }

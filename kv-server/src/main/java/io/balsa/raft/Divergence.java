@@ -6,11 +6,11 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Servers have applied the same entries, and their states differ.
+ * A report that servers have different states although they applied the same entries.
  *
  * @param index the last of these entries
- * @param hashes what each server said that its state hashes to; as far as known here
- * @param agreed what a majority of the voters said; null: no majority agrees, so nobody knows who is wrong
+ * @param hashes the state hash of each server whose response is known here
+ * @param agreed the hash of a majority of the voters, or null if there is no majority and the faulty server is unknown
  */
 public record Divergence(
         long index, Map<NodeId, Long> hashes, @Nullable Long agreed) {
@@ -18,7 +18,7 @@ public record Divergence(
         hashes = new TreeMap<>(hashes);
     }
 
-    /** Those that a majority contradicts, in order. */
+    /** Returns the servers whose hash differs from the majority's, sorted by ID. */
     public List<NodeId> diverged() {
         return hashes.keySet().stream()
                 .filter(server -> agreed != null && !agreed.equals(hashes.get(server)))

@@ -10,12 +10,15 @@ public record EntryId(long index, long term) {
     /** The position before the first entry. */
     public static final EntryId NONE = new EntryId(0, 0);
 
-    /** The log that ends here may lead a voter whose log ends at {@code other} (§5.4.1). */
+    /**
+     * Returns whether a log that ends at this entry is at least as up to date as one that ends at {@code other},
+     * comparing terms first and then indexes (§5.4.1).
+     */
     public boolean isAtLeastAsUpToDateAs(EntryId other) {
         return term > other.term || (term == other.term && index >= other.index);
     }
 
-    /** As the record's own says; that one takes fifteen times as long until the second compiler has seen it. */
+    /** Equivalent to the generated method, which is 15 times slower until the optimizing JIT compiles it. */
     @Override
     public boolean equals(@Nullable Object other) {
         return other instanceof EntryId that && index == that.index && term == that.term;

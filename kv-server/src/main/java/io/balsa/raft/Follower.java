@@ -2,12 +2,12 @@ package io.balsa.raft;
 
 import org.jspecify.annotations.Nullable;
 
-/** Answers candidates and leaders, and calls an election when it hears from neither (§5.2). */
+/** Responds to candidates and leaders, and starts an election when it hears from neither (§5.2). */
 final class Follower extends RaftRole {
     /**
-     * So many elections a learner leaves to the voters. If none of them could win, it may hold entries that they lack, and be a
-     * voter by now as some of them see it (thesis §4.2.2). Its own vote does not count, and it hands over as soon as it has
-     * committed what it has.
+     * The number of election timeouts without a leader after which a learner starts an election itself. If no voter can
+     * win, the learner may hold entries that they lack, and some of them may already regard it as a voter (thesis
+     * §4.2.2). Its own vote does not count, and it transfers leadership as soon as it has committed its entries.
      */
     private static final int LEARNER_PATIENCE = 4;
 
@@ -19,7 +19,7 @@ final class Follower extends RaftRole {
     private boolean votedThisTurn;
     private boolean justFormed;
 
-    /** How often it should have called an election since it last heard from a leader, and might not. */
+    /** Election timeouts since the last leader contact at which this server was not allowed to campaign. */
     private int electionsLeftToOthers;
 
     Follower(Raft raft, @Nullable NodeId leader) {
@@ -52,7 +52,7 @@ final class Follower extends RaftRole {
                 && ticksSinceLeader < raft.timers().patience().electionTicksMin();
     }
 
-    /** If all that is known of it is that it is silent. */
+    /** Marks the leader as suspected if it timed out while its connection stayed open. */
     @Override
     void suspectLeader() {
         if (leader != null && !leaderLost && !hasLiveLeader()) {
@@ -65,7 +65,9 @@ final class Follower extends RaftRole {
         ticksSinceLeader++;
         boolean pledged = raft.readLeases().isPledged();
         if (!pledged || !leaderLost) {
-            ticksUntilElection--; // Of those that see it end, each has its turn after the pledge.
+            // After the leader disconnects, the countdown pauses until our lease grant expires, so that the followers
+            // keep their staggered order.
+            ticksUntilElection--;
         }
         if (ticksUntilElection <= 0 && !raft.mayCampaign()) {
             ticksUntilElection = raft.timers().electionTicks();
@@ -89,8 +91,9 @@ final class Follower extends RaftRole {
     }
 
     /**
-     * A hint that the leader's process is gone: do not wait for the timeout. Every follower gets it at about the same
-     * moment, so they take turns. If the leader lives, the others refuse the pre-vote, and its next heartbeat ends it.
+     * Shortens the election timeout when the leader's connection closes, because its process has probably exited. All
+     * followers notice this at about the same time, so they stagger their elections by ID. If the leader is still
+     * alive, the other servers reject the pre-vote, and its next heartbeat ends the attempt.
      */
     @Override
     void connectionClosed(NodeId peer) {
@@ -104,8 +107,9 @@ final class Follower extends RaftRole {
     }
 
     /**
-     * A new cluster has no leader to wait for. Its servers learn within some ticks of each other that they are complete, so the
-     * first of them leaves the others as much time and goes first, and each of the others has a turn if nothing comes of it.
+     * Shortens the first election timeout of a new cluster, which has no leader to wait for. Its servers learn the
+     * initial membership within a few ticks of each other, so the voter with the lowest ID waits that long and then
+     * starts an election. The others follow at intervals in case it fails.
      */
     @Override
     void formed() {
@@ -118,7 +122,7 @@ final class Follower extends RaftRole {
         }
     }
 
-    /** The timer starts when the vote is durable: a slow disk must not turn a vote into a rival candidacy. */
+    /** Restarts the election timer once a vote is durable, so that a slow disk does not turn a voter into a rival. */
     @Override
     void written() {
         if (votedThisTurn) {
@@ -127,7 +131,10 @@ final class Follower extends RaftRole {
         }
     }
 
-    /** Who noticed first that the leader is gone goes first, once: two that win their pre-votes split the votes. */
+    /**
+     * Postpones this server's election, once, if another server noticed the leader's disconnect first. Two servers that
+     * both win a pre-vote would split the vote.
+     */
     @Override
     public void onPreVote(NodeId from, Message.PreVote request) {
         if (leaderLost && !deferred && wouldVoteFor(request)) {
@@ -137,7 +144,7 @@ final class Follower extends RaftRole {
         super.onPreVote(from, request);
     }
 
-    /** Grants at most one vote a term, first come first served, to a log no older than ours (§5.2, §5.4.1). */
+    /** Grants or rejects a vote by the rules of {@link Raft#mayVoteFor}. */
     @Override
     public void onRequestVote(NodeId from, Message.RequestVote request) {
         boolean granted = raft.mayVoteFor(from, request);
@@ -172,7 +179,7 @@ final class Follower extends RaftRole {
             return;
         }
         log.reconcile(request.entries(), raft.commitIndex());
-        // Not our last index: what lies beyond these entries may still conflict with the leader's.
+        // Not our last index: entries after the ones in this request may still conflict with the leader's log.
         long matchIndex = prevLog.index() + request.entries().size();
         raft.commitTo(Math.min(request.leaderCommit(), matchIndex));
         raft.promise(
@@ -181,7 +188,10 @@ final class Follower extends RaftRole {
                         raft.currentTerm(), true, matchIndex, 0, EntryId.NONE, request.round(), pledgeNanos, digest));
     }
 
-    /** First what the majority says of the last answer, since the next question may bring about another one. */
+    /**
+     * Handles the request's state comparison fields and returns the digest for the response. The majority's hash is
+     * checked first, because the new hash request may replace the digest that it refers to.
+     */
     private Digest compared(Message.AppendEntries request) {
         raft.digests().agreed(raft.self(), request.agreed());
         raft.digests().asked(request.askedIndex());
@@ -213,21 +223,24 @@ final class Follower extends RaftRole {
             reception = new SnapshotReception(request.transferId(), request.lastIncluded());
             raft.snapshotResults().receive(reception);
         } else if (order > 0) {
-            replyTo(request.transferId(), false, 0, 0); // Its beginning was lost, with this process perhaps.
+            replyTo(request.transferId(), false, 0, 0); // The first chunk was lost, perhaps in a restart.
             return;
         } else if (reception == null || order < 0) {
-            return; // Of a transfer that is over.
+            return; // The chunk belongs to an older transfer.
         }
         if (reception.take(request)) {
-            raft.start(new SnapshotTask.Store(request)); // The answer follows when it is stored.
+            raft.start(new SnapshotTask.Store(request)); // The response is sent once the chunk is stored.
         } else {
             replyTo(reception.id, true, reception.storedOffset(), 0);
         }
     }
 
     /**
-     * What a snapshot holds is committed. A server that has its last entry has all of it (Log Matching), and keeps what
-     * follows that entry: it may have acknowledged it (§7). One that has committed as much must not go back.
+     * Acknowledges a snapshot without installing it if this server does not need it, and returns whether it did so.
+     *
+     * <p>A snapshot contains only committed entries. A server that has the last of them has them all (Log Matching),
+     * and must keep the entries after it, which it may have acknowledged (§7). A server that has already committed that
+     * index must not roll its state back.
      */
     private boolean hasAlready(SnapshotTransferId transfer, EntryId lastIncluded) {
         if (lastIncluded.index() > raft.commitIndex() && !raft.log().contains(lastIncluded)) {
@@ -238,7 +251,7 @@ final class Follower extends RaftRole {
         return true;
     }
 
-    /** A chunk is stored, or the whole snapshot is. */
+    /** Acknowledges a stored chunk. After the last chunk, installs the snapshot if it is still needed. */
     void snapshotStored(SnapshotReception reception, boolean whole) {
         if (!whole) {
             replyTo(reception.id, true, reception.storedOffset(), 0);
@@ -268,7 +281,7 @@ final class Follower extends RaftRole {
         }
     }
 
-    /** No pre-vote: the leader itself wants this (thesis §3.10). */
+    /** Starts an election without a pre-vote, because the leader requested it (thesis §3.10). */
     @Override
     public void onTimeoutNow(NodeId from, Message.TimeoutNow request) {
         if (from.equals(leader) && raft.mayCampaign()) {

@@ -3,11 +3,11 @@ package io.balsa.raft;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** What a server must never forget besides its log: "persistent state", Figure 2. One record, written whole. */
+/** The term and vote, which must survive a restart ("persistent state" in Figure 2). Written atomically. */
 public record HardState(long currentTerm, @Nullable NodeId votedFor) {
     public static final HardState INITIAL = new HardState(0, null);
 
-    /** As the record's own says; that one makes classes when it first runs, while a cluster waits for its start. */
+    /** Equivalent to the generated method, which creates classes on its first call and would delay startup. */
     @Override
     public boolean equals(@Nullable Object other) {
         return other instanceof HardState that

@@ -32,7 +32,7 @@ final class Leader extends RaftRole {
         adopt(raft.membership());
     }
 
-    /** Replicates to whoever belongs to it, learners too, and to nobody else. */
+    /** Tracks replication progress for exactly the other members of {@code membership}, including learners. */
     private void adopt(Membership membership) {
         peers.entrySet().removeIf(peer -> {
             boolean removed = !membership.contains(peer.getKey());
@@ -49,7 +49,7 @@ final class Leader extends RaftRole {
         }
     }
 
-    /** What was known of that peer's log is no longer so: its disk is another one. */
+    /** Discards what is known about a peer's log and state, because its disk was replaced. */
     void forget(NodeId peer) {
         comparisons.forget(peer);
         Progress known = peers.remove(peer);
@@ -68,13 +68,13 @@ final class Leader extends RaftRole {
         return raft.self();
     }
 
-    /** It would have stepped down otherwise. */
+    /** Returns true: a leader that loses contact with the majority steps down. */
     @Override
     boolean hasLiveLeader() {
         return true;
     }
 
-    /** The empty entry lets it commit what earlier terms left behind (§5.4.2, §8). */
+    /** Appends a no-op entry, whose commit also commits the entries of earlier terms (§5.4.2, §8). */
     void start() {
         append(LogEntry.Kind.COMMAND, NO_OP);
         ticksUntilHeartbeat = 0;
@@ -106,15 +106,16 @@ final class Leader extends RaftRole {
         return transfer.isUnderWay() ? new Proposal.Transferring() : changes.propose(change, expectedRevision);
     }
 
-    /** A member answers from another disk than the membership knows. */
+    /** Handles a response from a member whose data directory ID differs from the one in the membership. */
     void unknownDisk(Envelope answer) {
         if (changes.isReplaced(answer)) {
-            // The state that was in dispute is gone, and whoever needs a snapshot to make a majority must get one.
+            // The disputed state no longer exists. End the dispute, because it blocks the snapshots that followers may
+            // need before they can form a majority.
             comparisons.forget(answer.from());
         }
     }
 
-    /** The number of a round of heartbeats that is yet to begin. */
+    /** Requests a new heartbeat round and returns its number. */
     long nextRound() {
         return reads.nextRound();
     }
@@ -177,7 +178,7 @@ final class Leader extends RaftRole {
         return reads.roundWanted() || ticksUntilHeartbeat <= 0;
     }
 
-    /** Sends each peer what it lacks. Called once a turn, so that one message carries every new entry. */
+    /** Sends each peer the entries that it lacks. Called once per turn, so that new entries are sent in batches. */
     void replicate() {
         boolean heartbeat = ticksUntilHeartbeat <= 0;
         if (heartbeat) {
@@ -207,10 +208,13 @@ final class Leader extends RaftRole {
                 appendEntries(peer, heartbeatIndex(progress), List.of());
             }
         }
-        confirmReads(); // Alone, it needs nobody's answer.
+        confirmReads(); // A single voter needs no responses.
     }
 
-    /** An empty AppendEntries at the front of the stream finds out whether any before it was lost. */
+    /**
+     * Returns the previous log index for a heartbeat. While streaming, this is the last entry sent, so that the
+     * follower rejects the heartbeat if an earlier message was lost.
+     */
     private long heartbeatIndex(Progress progress) {
         EntryId anchor = raft.log().anchor();
         if (!progress.probing && !progress.needsSnapshot(anchor)) {
@@ -268,7 +272,7 @@ final class Leader extends RaftRole {
         throw new AssertionError("two leaders in term " + request.term() + ": " + raft.self() + " and " + from);
     }
 
-    /** Null: an answer from before it was removed. */
+    /** Records contact with a peer and returns its progress, or null if the peer has since been removed. */
     private @Nullable Progress heardFrom(NodeId from) {
         Progress progress = peers.get(from);
         if (progress != null) {
@@ -342,8 +346,8 @@ final class Leader extends RaftRole {
     }
 
     /**
-     * Commits what a majority has on disk. Only an entry of the current term is committed by
-     * counting; those before it are then committed with it (§5.4.2, Figure 8).
+     * Commits the entries that a majority has on disk. Only an entry of the current term is committed by counting
+     * replicas; earlier entries are committed with it (§5.4.2, Figure 8).
      */
     private void advanceCommitIndex() {
         long majorityHas = majorityReached(raft.log().writtenIndex(), progress -> progress.matchIndex);
@@ -359,7 +363,7 @@ final class Leader extends RaftRole {
     void readIndex(NodeId from, long id) {
         PendingReads.Read read = new PendingReads.Read(from, id, raft.commitIndex());
         if (!hasCommittedInItsTerm()) {
-            readsBeforeFirstCommit.add(read); // It does not know yet what is committed (§8).
+            readsBeforeFirstCommit.add(read); // Our commit index may still be out of date (§8).
         } else {
             reads.add(read);
         }
@@ -397,10 +401,10 @@ final class Leader extends RaftRole {
     }
 
     /**
-     * The largest value that a majority of the voters has reached. A leader that is being removed does not count itself
-     * (thesis §4.2.2).
+     * Returns the largest value that a majority of the voters has reached. A leader that is being removed does not
+     * count itself (thesis §4.2.2).
      *
-     * @param own this server's, when it is a voter
+     * @param own this server's value, used only if it is a voter
      */
     long majorityReached(long own, ToLongFunction<Progress> ofPeer) {
         List<NodeId> voters = raft.membership().voters();
@@ -412,7 +416,10 @@ final class Leader extends RaftRole {
         return raft.membership().majorityReached(reached);
     }
 
-    /** Its removal is committed; or it was elected as a learner, and the voters have what it had. */
+    /**
+     * Returns whether this leader should step down because it is not a voter. Either its removal is committed, or it
+     * was elected as a learner and has committed its entries.
+     */
     boolean isRemoved() {
         Membership membership = raft.membership();
         return !membership.isVoter(raft.self())
@@ -420,7 +427,7 @@ final class Leader extends RaftRole {
                 && hasCommittedInItsTerm();
     }
 
-    /** Transfers its leadership first, so that nobody has to wait for an election timeout (thesis §4.2.2). */
+    /** Steps down once removed, by a leadership transfer if possible, to avoid an election timeout (thesis §4.2.2). */
     private void leaveIfRemoved() {
         if (raft.isLeader() && !transfer.isUnderWay() && isRemoved() && !transfer.begin(null)) {
             raft.becomeFollower(raft.currentTerm(), null, Transition.Trigger.REMOVED);

@@ -4,8 +4,9 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A leader's way to make another server lead: once that one has all of the log, it is asked to call an election at once (thesis
- * §3.10). Until then, or until an election timeout has passed, the leader takes no proposals.
+ * Transfers leadership to another voter (thesis §3.10). Once the target has the entire log, the leader tells it to
+ * start an election immediately. The leader rejects proposals until the transfer succeeds or an election timeout
+ * passes.
  */
 final class LeadershipTransfer {
     private final Raft raft;
@@ -24,7 +25,10 @@ final class LeadershipTransfer {
         return target != null;
     }
 
-    /** Begins one to {@code successor}, or to the follower that is furthest when null; false: there is nobody. */
+    /**
+     * Starts a transfer to {@code successor} or, if that is null, to the responsive voter with the highest match index.
+     * Returns false if there is no eligible target.
+     */
     boolean begin(@Nullable NodeId successor) {
         NodeId next = successor == null ? furthest() : successor;
         if (next == null || next.equals(raft.self()) || !raft.membership().isVoter(next)) {
@@ -50,7 +54,7 @@ final class LeadershipTransfer {
         return furthest;
     }
 
-    /** Whether one has just failed. */
+    /** Advances the transfer's timeout by one tick and returns whether it has just expired. */
     boolean failsNow() {
         if (target == null || --ticksUntilItFails > 0) {
             return false;
@@ -59,7 +63,7 @@ final class LeadershipTransfer {
         return true;
     }
 
-    /** After every acknowledgement. */
+    /** Sends TimeoutNow if the target has the entire log. Called after every acknowledgement. */
     void finishIfCaughtUp() {
         if (target != null && leader.progressOf(target).matchIndex == raft.log().lastIndex()) {
             leader.readLease().giveUp();

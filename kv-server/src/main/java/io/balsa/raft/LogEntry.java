@@ -4,42 +4,42 @@ import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One slot of the replicated log. An empty command is the no-op that a new leader appends (§8).
+ * An entry of the replicated log. An empty command is the no-op that a new leader appends (§8).
  *
- * @param index from 1, without gaps
- * @param term of the leader that appended it; never decreases along a log
- * @param kind whom the command is for
- * @param command read-only, position 0 to limit; whoever reads it works on a {@link ByteBuffer#duplicate}
+ * @param index the position in the log, starting at 1, without gaps
+ * @param term the term of the leader that appended the entry; never decreases along a log
+ * @param kind whether the command is for the state machine or for Raft
+ * @param command a read-only buffer, from position 0 to its limit; readers must use a {@link ByteBuffer#duplicate}
  */
 public record LogEntry(long index, long term, Kind kind, ByteBuffer command) {
-    /** Whom a command is for. */
+    /** The type of an entry's command. */
     public enum Kind {
-        /** The state machine. */
+        /** A state machine command. */
         COMMAND(0),
-        /** Raft itself: the cluster's new membership ({@link MembershipCodec}). */
+        /** A new cluster membership, encoded by {@link MembershipCodec}. */
         MEMBERSHIP(1);
 
-        /** On disk and on the wire. */
+        /** The code used on disk and on the wire. */
         public final byte number;
 
         Kind(int number) {
             this.number = (byte) number;
         }
 
-        /** Null when this program does not know it. */
+        /** Returns the kind with this code, or null if the code is unknown. */
         public static @Nullable Kind of(byte number) {
             return number == COMMAND.number ? COMMAND : number == MEMBERSHIP.number ? MEMBERSHIP : null;
         }
     }
 
-    /** What an entry costs besides its command: two numbers, two references, a buffer. An estimate for limits. */
+    /** The estimated memory that an entry uses in addition to its command bytes. */
     private static final int OVERHEAD_BYTES = 64;
 
     public LogEntry {
         command = command.isReadOnly() ? command : command.asReadOnlyBuffer();
     }
 
-    /** A command for the state machine. */
+    /** Creates an entry with a state machine command. */
     public LogEntry(long index, long term, ByteBuffer command) {
         this(index, term, Kind.COMMAND, command);
     }
@@ -52,13 +52,13 @@ public record LogEntry(long index, long term, Kind kind, ByteBuffer command) {
         return kind == Kind.COMMAND && !command.hasRemaining();
     }
 
-    /** The membership that this entry brings; of an entry of that kind. */
+    /** Decodes the membership in this entry, which must be of kind {@link Kind#MEMBERSHIP}. */
     public Membership membership() {
         Check.that(kind == Kind.MEMBERSHIP, "entry %s contains no membership", id());
         return MembershipCodec.decode(index, command);
     }
 
-    /** What this entry counts in a window or a limit, in bytes. */
+    /** Returns the number of bytes that this entry counts toward replication windows and memory limits. */
     public int sizeBytes() {
         return command.remaining() + OVERHEAD_BYTES;
     }

@@ -3,23 +3,23 @@ package io.balsa.raft;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One server of the cluster, as its membership knows it.
+ * A server in the cluster's membership.
  *
- * @param directoryId of the data directory that its votes and copies are kept in: the same server on a wiped disk has
- *     another one, and counts for nothing until the cluster has taken it in anew
- * @param address where it listens for the others, host and port; opaque here
+ * @param directoryId the ID of the data directory that stores the server's vote and log. A wiped disk has a new ID, and
+ *     the server's votes and acknowledgements are ignored until the membership records that ID
+ * @param address the host and port for peer connections; opaque to Raft
  */
 public record Member(NodeId id, Standing standing, String directoryId, String address) {
-    /** Whether its vote and its copy count. */
+    /** Whether a member is a voter or a learner. */
     public enum Standing {
-        /** Counts. */
+        /** A member that counts toward election and commit quorums. */
         VOTER(0),
         /** A learner, which the leader promotes once it has caught up. */
         JOINING(1),
         /** A learner, which stays one until an operator promotes it. */
         LEARNER(2);
 
-        /** On disk and on the wire. */
+        /** The code used on disk and on the wire. */
         final byte number;
 
         Standing(int number) {
@@ -48,7 +48,7 @@ public record Member(NodeId id, Standing standing, String directoryId, String ad
         return new Member(id, standing, directoryId, newAddress);
     }
 
-    /** The same server on another disk, which has nothing yet. */
+    /** Returns this member as a joining learner with a new, empty data directory. */
     Member wiped(String newDirectoryId) {
         return new Member(id, Standing.JOINING, newDirectoryId, address);
     }

@@ -8,14 +8,14 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The servers of the cluster (thesis §4.1): the voters, whose votes and copies count, and the learners, which are only
- * replicated to. Immutable; sorted, each server once.
+ * The servers of the cluster (thesis §4.1): voters, which count toward quorums, and learners, which only receive the
+ * log. Immutable. Members are unique and sorted by ID.
  */
 public final class Membership {
-    /** More would make every message and every majority slow. */
+    /** The maximum cluster size. More members would slow down replication and every quorum. */
     public static final int MEMBERS_MAX = 31;
 
-    /** Of a server that has not been told who belongs to its cluster. */
+    /** The membership of a server that does not know its cluster's members yet. */
     public static final Membership NONE = new Membership(0, "", List.of());
 
     private final long revision;
@@ -25,15 +25,15 @@ public final class Membership {
     private final List<NodeId> voters;
 
     /**
-     * A membership.
+     * Creates a membership with command version 1.
      *
-     * @param revision the index of the entry that brought it; 0 of a cluster's first one, which is in no log
+     * @param revision the index of its log entry, or 0 for a cluster's initial membership, which is not in the log
      */
     public Membership(long revision, String clusterId, Collection<Member> members) {
         this(revision, clusterId, 1, members);
     }
 
-    /** @param commandVersion see {@link #commandVersion()} */
+    /** Creates a membership with the given {@link #commandVersion()}. */
     public Membership(long revision, String clusterId, int commandVersion, Collection<Member> members) {
         this.revision = revision;
         this.clusterId = clusterId;
@@ -50,7 +50,7 @@ public final class Membership {
                 members);
     }
 
-    /** A cluster of voters that are told apart by nothing but their ids. */
+    /** Returns a membership of voters with empty data directory IDs and addresses. */
     public static Membership of(Collection<NodeId> voters) {
         return new Membership(
                 0,
@@ -74,19 +74,19 @@ public final class Membership {
     }
 
     /**
-     * The newest version of the state machine's commands that may be in the log: every member knows it, and who does not is none.
-     * 1: what the first release knew.
+     * Returns the newest version of state machine commands that the log may contain. Every member must support it.
+     * Version 1 is that of the first release.
      */
     public int commandVersion() {
         return commandVersion;
     }
 
-    /** Voters and learners, in order. */
+    /** Returns the voters and learners, sorted by ID. */
     public List<Member> members() {
         return members;
     }
 
-    /** In order. */
+    /** Returns the IDs of the voters, sorted. */
     public List<NodeId> voters() {
         return voters;
     }
@@ -112,18 +112,21 @@ public final class Membership {
         return voters.contains(server);
     }
 
-    /** That very server, on that very disk. */
+    /** Returns whether the server is a member with this data directory ID. */
     boolean holds(NodeId server, String directoryId) {
         Member member = member(server);
         return member != null && member.directoryId().equals(directoryId);
     }
 
-    /** More than half: any two majorities share a server, also one of this membership and one of the next. */
+    /**
+     * Returns the quorum size: more than half of the voters. Any two majorities overlap, even if one belongs to this
+     * membership and the other to the next.
+     */
     public int majority() {
         return voters.size() / 2 + 1;
     }
 
-    /** How many voters may fail before nothing can be committed any more. */
+    /** Returns how many voters may fail without losing the quorum. */
     public int failureTolerance() {
         return Math.max(0, voters.size() - majority());
     }
@@ -132,21 +135,21 @@ public final class Membership {
         return !isEmpty() && voters.stream().filter(servers::contains).count() >= majority();
     }
 
-    /** The voters but {@code self}, in order. */
+    /** Returns the voters other than {@code self}, sorted. */
     Stream<NodeId> peersOf(NodeId self) {
         return voters.stream().filter(voter -> !voter.equals(self));
     }
 
-    /** How many voters, {@code leader} not counted, come before {@code server}: spreads out what all would do at once. */
+    /** Returns how many voters other than {@code leader} have a lower ID than {@code server}, to stagger elections. */
     int rankWithout(NodeId leader, NodeId server) {
         return (int)
                 peersOf(leader).filter(voter -> voter.compareTo(server) < 0).count();
     }
 
     /**
-     * The largest value that a majority has reached.
+     * Returns the largest value that a majority has reached.
      *
-     * @param reached one value a voter; sorted by this call
+     * @param reached one value per voter; sorted in place
      */
     long majorityReached(long[] reached) {
         Check.that(reached.length == voters.size(), "%d values for %d voters", reached.length, voters.size());
@@ -158,7 +161,7 @@ public final class Membership {
         return new Membership(newRevision, clusterId, commandVersion, members);
     }
 
-    /** With this member, in place of the one with its id if there is one. */
+    /** Returns a copy that includes {@code member}, replacing any member with the same ID. */
     Membership with(Member member) {
         Stream<Member> others = members.stream().filter(other -> !other.id().equals(member.id()));
         return new Membership(

@@ -1,26 +1,29 @@
 package io.balsa.raft;
 
-/** What an operator, or the leader itself, may ask of the leader; each takes at most one server in or out of the voters (thesis §4.1). */
+/**
+ * A membership change, requested by an operator or by a server. Each change adds or removes at most one voter (thesis
+ * §4.1).
+ */
 public sealed interface MembershipChange {
-    /** Takes in a server that is no member, as a learner. */
+    /** Adds a new server as a learner. */
     record Add(Member learner) implements MembershipChange {
         public Add {
             Check.that(!learner.isVoter(), "%s must join as a learner", learner);
         }
     }
 
-    /** Lets a member go; the leader too, which hands over once that is committed. */
+    /** Removes a member. A leader that is removed transfers leadership once the change is committed. */
     record Remove(NodeId server) implements MembershipChange {}
 
-    /** Makes a learner that has caught up a voter. */
+    /** Promotes a learner that has caught up to a voter. */
     record Promote(NodeId server) implements MembershipChange {}
 
-    /** A member listens for the others at {@code address} now. */
+    /** Changes a member's peer address. */
     record Move(NodeId server, String address) implements MembershipChange {}
 
-    /** From now on every member must know the state machine's commands of that version. */
+    /** Requires every member to support this version of the state machine's commands from now on. */
     record Require(int commandVersion) implements MembershipChange {}
 
-    /** Whatever the membership's revision is at the moment. */
+    /** The expected revision of an unconditional change. */
     long ANY_REVISION = -1;
 }

@@ -5,9 +5,11 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How a leader changes the membership: one server at a time, so that the majorities before and after a change share a
- * server, and never before an entry of its own term is committed. Without that rule two leaders can each append a change
- * that the other does not know, and their majorities share nobody (Ongaro's correction of 2015 to thesis §4.1).
+ * Validates and appends a leader's membership changes.
+ *
+ * <p>Changes affect one server at a time, so that the majorities before and after a change overlap. A leader must also
+ * commit an entry of its own term before its first change. Otherwise two leaders could each append a change that the
+ * other has not seen, and their majorities might not overlap (Ongaro's 2015 correction to thesis §4.1).
  */
 final class MembershipChanges {
     private final Raft raft;
@@ -15,16 +17,19 @@ final class MembershipChanges {
     private final long firstIndex;
 
     /**
-     * A member was heard from on another disk than the membership knows.
+     * A member that responded with a different data directory ID than the one in the membership.
      *
-     * @param round begun since: who answers it lives now
-     * @param directoryId of the disk that did; null: none yet
+     * @param round a heartbeat round that started after that response; acknowledging it proves that a disk is in use
+     *     now
+     * @param directoryId the data directory that acknowledged the round, or null if none has yet
      */
     private record OtherDisk(long round, @Nullable String directoryId) {}
 
     private final TreeMap<NodeId, OtherDisk> otherDisks = new TreeMap<>();
 
-    /** @param firstIndex of the leader's own term */
+    /**
+     * @param firstIndex the index of the first entry of the leader's term
+     */
     MembershipChanges(Raft raft, Leader leader, long firstIndex) {
         this.raft = raft;
         this.leader = leader;
@@ -127,7 +132,7 @@ final class MembershipChanges {
         return append(now.with(member.at(move.address())));
     }
 
-    /** Null when a majority of {@code next} is alive, as far as the leader knows. */
+    /** Returns a rejection if the leader has no recent contact with a majority of {@code next}, otherwise null. */
     private Proposal.@Nullable Rejected costly(Membership next, String how) {
         if (next.voters().isEmpty()) {
             return rejected(Proposal.Reason.WOULD_COST_THE_QUORUM, how + " the cluster would have no voter left");
@@ -152,9 +157,9 @@ final class MembershipChanges {
     }
 
     /**
-     * Whether a member's disk is another one now, judged by an answer from a disk that the membership does not know. That may
-     * be a disk of the past: its last words can be late by any time. So it must have answered a round of heartbeats that was
-     * begun after it was first heard from.
+     * Returns whether a response with an unknown data directory ID proves that the member's disk was replaced. Messages
+     * can be delayed indefinitely, so the response may come from an earlier disk. It counts only if it acknowledges a
+     * heartbeat round that started after an unknown ID was first seen.
      */
     boolean isReplaced(Envelope answer) {
         OtherDisk other = otherDisks.computeIfAbsent(answer.from(), member -> new OtherDisk(leader.nextRound(), null));
@@ -167,14 +172,14 @@ final class MembershipChanges {
         return false;
     }
 
-    /** That member answered from the disk that the membership knows: what came from another one was late. */
+    /** Records a response from the member's known data directory, and forgets responses from any other as stale. */
     void knownDisk(NodeId member) {
         if (!otherDisks.isEmpty()) {
             otherDisks.remove(member);
         }
     }
 
-    /** The leader's own changes: a wiped server becomes a learner again, and one that has caught up a voter. */
+    /** Makes automatic changes: demotes a member whose disk was wiped, or promotes a joining learner that caught up. */
     void tick() {
         Membership now = raft.membership();
         if (notNow() != null || leader.transfer().isUnderWay()) {
@@ -183,11 +188,11 @@ final class MembershipChanges {
         for (Member member : now.members()) {
             OtherDisk other = otherDisks.get(member.id());
             String directoryId = other == null ? null : other.directoryId();
-            // The known disk may live as well, where two servers were started under one id: then it stays.
+            // If two servers were started with the same ID, the known disk still responds and remains the member.
             if (directoryId != null
                     && leader.progressOf(member.id()).ticksSinceContact
                             >= raft.config().electionTicksMin()) {
-                // Also when that leaves no majority alive: its vote counts for nothing as it is.
+                // Skip the quorum check: this member's votes and acknowledgements are already ignored.
                 otherDisks.remove(member.id());
                 leader.forget(member.id());
                 append(now.with(member.wiped(directoryId)));

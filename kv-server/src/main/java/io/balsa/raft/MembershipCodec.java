@@ -8,17 +8,19 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * A membership as the command of a log entry; the entry's index is its revision. Numbers are big-endian.
+ * Encodes a membership as the command of a log entry, whose index is the membership's revision. Numbers are big-endian,
+ * and field sizes are in bytes. Format 2 is used only if the command version is above 1, because the first release
+ * cannot read it.
  *
  * <pre>
- *   version:1 = 1 | clusterId | members:4 | member, member, …
- *   version:1 = 2 | commandVersion:1 | the same; only where that is more than 1, which servers of the first release do not read
+ *   format 1  version:1 = 1 | clusterId | members:4 | member, member, …
+ *   format 2  version:1 = 2 | commandVersion:1 | clusterId | members:4 | member, member, …
  *   member    id:4 | standing:1 (0 voter, 1 joining, 2 learner) | directoryId | address
- *   a text is its length:2 and UTF-8
+ *   string    length:2 | UTF-8
  * </pre>
  */
 public final class MembershipCodec {
-    /** Of one text. */
+    /** The maximum length of a string, in UTF-8 bytes. */
     public static final int TEXT_BYTES_MAX = 512;
 
     private static final byte VERSION = 1;
@@ -26,7 +28,7 @@ public final class MembershipCodec {
 
     private MembershipCodec() {}
 
-    /** The bytes, without the revision. */
+    /** Encodes a membership without its revision. */
     public static ByteBuffer encode(Membership membership) {
         int bytes = 1 + 2 + utf8(membership.clusterId()).length + 4;
         for (Member member : membership.members()) {
@@ -50,9 +52,9 @@ public final class MembershipCodec {
     }
 
     /**
-     * Reads what {@link #encode} wrote; {@code in} does not move.
+     * Decodes the output of {@link #encode} without changing the position of {@code in}.
      *
-     * @throws IllegalArgumentException for anything else
+     * @throws IllegalArgumentException if the bytes are not a valid membership
      */
     public static Membership decode(long revision, ByteBuffer in) {
         ByteBuffer bytes = in.duplicate();
@@ -116,8 +118,8 @@ public final class MembershipCodec {
         ByteBuffer bytes = in.slice(in.position(), length);
         in.position(in.position() + length);
         try {
-            // A decoder of its own: the constructor of String would replace what is no UTF-8, by more bytes than a text
-            // may have.
+            // Decode strictly. The String constructor would substitute replacement characters for invalid UTF-8, and
+            // the result could exceed the length limit when it is encoded again.
             return StandardCharsets.UTF_8.newDecoder().decode(bytes).toString();
         } catch (CharacterCodingException notText) {
             throw new IllegalArgumentException("a membership string is not UTF-8", notText);

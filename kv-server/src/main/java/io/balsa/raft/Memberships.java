@@ -5,9 +5,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The memberships that one server's log brings, newest last. A server uses the newest as soon as it is in its log, not
- * only when it is committed, and goes back to the one before when that entry is replaced (thesis §4.1). The first one here
- * was in force when what is applied ended.
+ * The memberships in one server's log, oldest first, starting with the one in effect at the last applied entry. A
+ * server uses a membership as soon as it is appended, without waiting for its commit, and reverts to the previous one
+ * if the entry is overwritten (thesis §4.1).
  */
 final class Memberships {
     private final List<Membership> known = new ArrayList<>();
@@ -25,14 +25,14 @@ final class Memberships {
         known.add(membership);
     }
 
-    /** The log's entries from {@code index} on are gone. */
+    /** Drops the memberships at or after {@code index}, where the log was truncated. */
     void truncatedFrom(long index) {
         while (known.size() > 1 && latest().revision() >= index) {
             known.remove(known.size() - 1);
         }
     }
 
-    /** Nothing up to {@code index} is ever replaced. */
+    /** Drops the memberships that were superseded at or before {@code index}: applied entries are never overwritten. */
     void applied(long index) {
         while (known.size() > 1 && known.get(1).revision() <= index) {
             known.remove(0);
@@ -40,9 +40,9 @@ final class Memberships {
     }
 
     /**
-     * The log begins anew behind entry {@code lastIncluded}, as a snapshot has it.
+     * Replaces the memberships up to {@code lastIncluded} with that of an installed snapshot.
      *
-     * @param recorded in force there, as the snapshot says; null: none that was ever changed
+     * @param recorded the snapshot's membership, or null if the initial membership was never changed
      */
     void installed(@Nullable Membership recorded, long lastIncluded) {
         Membership first = recorded == null ? known.get(0) : recorded;
@@ -50,7 +50,7 @@ final class Memberships {
         known.add(0, first);
     }
 
-    /** The cluster's first one, unless the log or the state has brought one already. */
+    /** Sets the cluster's initial membership unless a membership is already known, and returns whether it did so. */
     boolean form(Membership first) {
         boolean unformed = known.size() == 1 && latest().isEmpty();
         if (unformed) {
@@ -60,16 +60,16 @@ final class Memberships {
     }
 
     /**
-     * Whether the server, on this very disk, belongs to any of them. One that does not may not vote: its disk may have been
-     * wiped, and with it the memory of a vote.
+     * Returns whether any of the memberships contains the server with this data directory ID. If none does, the server
+     * must not vote: its disk may have been wiped, together with the record of an earlier vote.
      */
     boolean knowsDisk(NodeId server, String directoryId) {
         return known.stream().anyMatch(membership -> membership.holds(server, directoryId));
     }
 
     /**
-     * Whether the server may call an election: as a voter, and also when its own removal is not known to be committed, as it
-     * may be the only one that can bring that about (thesis §4.2.2).
+     * Returns whether the server may start an election. A voter may, and so may a removed voter whose removal is not
+     * known to be committed, because it may be the only server that can commit it (thesis §4.2.2).
      */
     boolean mayCampaign(NodeId server, String directoryId, long commitIndex) {
         for (int i = known.size() - 1; i >= 0; i--) {

@@ -4,17 +4,20 @@ import java.nio.ByteBuffer;
 import java.util.List;
 
 /**
- * The RPCs of Figure 2 and of the thesis, each split into a request and a reply that travel on their own.
- * A new kind does not compile until every role handles it.
+ * The RPCs of Figure 2 and of the thesis. Requests and responses are separate one-way messages. Each type has a method
+ * in {@link Handler}, so a new type does not compile until the roles handle it.
  */
 public sealed interface Message {
-    /** The sender's current term; of a pre-vote, the term it would campaign in. */
+    /** Returns the sender's current term or, for a pre-vote, the term in which the candidate would campaign. */
     long term();
 
     /** Calls the handler method for this kind of message. */
     void deliverTo(Handler handler, NodeId from);
 
-    /** Whether it says what its sender's disk holds, or pledges a vote: then it must be from the disk that the membership knows. */
+    /**
+     * Returns whether this is a response to a vote, pre-vote or replication request. Such a response depends on the
+     * sender's disk, so it counts only if it comes from the data directory recorded in the membership.
+     */
     default boolean promises() {
         return this instanceof AppendEntriesReply
                 || this instanceof PreVoteReply
@@ -22,7 +25,7 @@ public sealed interface Message {
                 || this instanceof InstallSnapshotReply;
     }
 
-    /** "Would you vote for me in {@code term}?" Changes no term and no vote (thesis §9.6). */
+    /** Asks whether the recipient would vote for the sender in {@code term}. Changes no term or vote (thesis §9.6). */
     record PreVote(long term, EntryId lastLog) implements Message {
         @Override
         public void deliverTo(Handler handler, NodeId from) {
@@ -31,9 +34,9 @@ public sealed interface Message {
     }
 
     /**
-     * The answer to {@link PreVote}.
+     * The response to {@link PreVote}.
      *
-     * @param term when granted the term asked about, else the voter's own
+     * @param term the requested term if the pre-vote is granted, otherwise the voter's current term
      */
     record PreVoteReply(long term, boolean voteGranted) implements Message {
         @Override
@@ -45,7 +48,8 @@ public sealed interface Message {
     /**
      * Invoked by candidates to gather votes (§5.2).
      *
-     * @param leaderTransfer the old leader asked for this election, so a live leader is no reason to refuse (thesis §3.10)
+     * @param leaderTransfer whether the leader requested this election, in which case voters do not reject it for
+     *     having an active leader (thesis §3.10)
      */
     record RequestVote(long term, EntryId lastLog, boolean leaderTransfer) implements Message {
         @Override
@@ -54,7 +58,7 @@ public sealed interface Message {
         }
     }
 
-    /** The answer to {@link RequestVote}. */
+    /** The response to {@link RequestVote}. */
     record RequestVoteReply(long term, boolean voteGranted) implements Message {
         @Override
         public void deliverTo(Handler handler, NodeId from) {
@@ -65,9 +69,9 @@ public sealed interface Message {
     /**
      * Invoked by the leader to replicate entries (§5.3); without entries it is a heartbeat (§5.2).
      *
-     * @param round counts the leader's heartbeats in this term; the reply returns it, which confirms reads (thesis §6.4)
-     * @param askedIndex behind which entry states are being compared: the follower answers with its digest there; 0: none
-     * @param agreed what a majority of the voters last agreed on; {@link Digest#NONE}: nothing yet
+     * @param round the leader's heartbeat round in this term; the response echoes it to confirm reads (thesis §6.4)
+     * @param askedIndex the index for which the leader requests the follower's state hash, or 0 for none
+     * @param agreed the latest digest that a majority of the voters reported, or {@link Digest#NONE}
      */
     record AppendEntries(
             long term,
@@ -78,7 +82,7 @@ public sealed interface Message {
             long askedIndex,
             Digest agreed)
             implements Message {
-        /** Compares nothing. */
+        /** Creates a request without a state comparison. */
         public AppendEntries(long term, EntryId prevLog, List<LogEntry> entries, long leaderCommit, long round) {
             this(term, prevLog, entries, leaderCommit, round, 0, Digest.NONE);
         }
@@ -90,16 +94,17 @@ public sealed interface Message {
     }
 
     /**
-     * The answer to {@link AppendEntries}.
+     * The response to {@link AppendEntries}.
      *
-     * @param matchIndex on success, the logs agree up to here
-     * @param rejected on failure, the index of the request's prevLog; tells the leader which attempt failed. 0 in the
-     *     answer to a request of an older term
-     * @param hint on failure, the last entry of this server that may still agree: the leader looks for the last entry of
-     *     its own at or before {@code hint.index()} whose term is at most {@code hint.term()} (end of §5.3)
-     * @param round as received; 0 in the answer to a request of an older term
-     * @param pledgeNanos for how long this server elects nobody else, from when it received the request; see {@link ReadLeases}
-     * @param digest of the state behind the last entry that a leader asked for and that was applied since
+     * @param matchIndex on success, the index up to which the logs match
+     * @param rejected on failure, the request's previous log index, which identifies the failed attempt; 0 if the
+     *     request had a stale term
+     * @param hint on failure, the follower's last entry that may still match. The leader resumes from its own last
+     *     entry at or before {@code hint.index()} whose term is at most {@code hint.term()} (end of §5.3)
+     * @param round the request's heartbeat round; 0 if the request had a stale term
+     * @param pledgeNanos the duration of the follower's lease grant, counted from when it received the request; see
+     *     {@link ReadLeases}
+     * @param digest the follower's state hash at the latest requested index for which it has one
      */
     record AppendEntriesReply(
             long term,
@@ -111,7 +116,7 @@ public sealed interface Message {
             long pledgeNanos,
             Digest digest)
             implements Message {
-        /** Says nothing of the state. */
+        /** Creates a response without a state hash. */
         public AppendEntriesReply(
                 long term,
                 boolean success,
@@ -123,7 +128,7 @@ public sealed interface Message {
             this(term, success, matchIndex, rejected, hint, round, pledgeNanos, Digest.NONE);
         }
 
-        /** Of a server that pledges nothing, either. */
+        /** Creates a response without a state hash or a lease grant. */
         public AppendEntriesReply(
                 long term, boolean success, long matchIndex, long rejected, EntryId hint, long round) {
             this(term, success, matchIndex, rejected, hint, round, 0);
@@ -136,13 +141,13 @@ public sealed interface Message {
     }
 
     /**
-     * Invoked by the leader to send a chunk of a snapshot to a follower that lacks entries which the leader no longer has
-     * (§7). Heartbeats go on beside it.
+     * Invoked by the leader to send a snapshot chunk to a follower that needs compacted entries (§7). Heartbeats
+     * continue during the transfer.
      *
-     * @param transfer tells this transfer from all others of the term's leader
+     * @param transfer the number of the transfer, unique within the term
      * @param lastIncluded the snapshot replaces all entries up to and including this one
-     * @param offset bytes of the transfer before this chunk
-     * @param data raw bytes of the chunk, not empty
+     * @param offset the byte offset of this chunk in the transfer
+     * @param data the bytes of the chunk; not empty
      * @param done whether this is the last chunk
      */
     record InstallSnapshot(long term, long transfer, EntryId lastIncluded, long offset, ByteBuffer data, boolean done)
@@ -168,12 +173,12 @@ public sealed interface Message {
     }
 
     /**
-     * The answer to {@link InstallSnapshot}.
+     * The response to {@link InstallSnapshot}.
      *
-     * @param transfer as received; 0 in the answer to a request of an older term
-     * @param accepted false: this server does not have, or could not use, what came before; begin another transfer
-     * @param offset bytes of this transfer that are stored, without a gap
-     * @param matchIndex the logs agree up to here, since the snapshot is installed or was not needed; else 0
+     * @param transfer the request's transfer number; 0 if the request had a stale term
+     * @param accepted false if the follower lacks or could not use the earlier chunks, so that a new transfer is needed
+     * @param offset the number of contiguous bytes of this transfer that the follower has stored
+     * @param matchIndex the index up to which the logs match if the snapshot was installed or not needed, otherwise 0
      */
     record InstallSnapshotReply(long term, long transfer, boolean accepted, long offset, long matchIndex)
             implements Message {
@@ -186,7 +191,7 @@ public sealed interface Message {
     /**
      * A follower asks the leader for a read index, so that it can serve linearizable reads itself (thesis §6.4).
      *
-     * @param id never used again by this server, restarts included
+     * @param id a request ID that the follower never reuses, even after a restart
      */
     record ReadIndex(long term, long id) implements Message {
         @Override
@@ -196,9 +201,9 @@ public sealed interface Message {
     }
 
     /**
-     * The answer to {@link ReadIndex}, sent once leadership is confirmed.
+     * The response to {@link ReadIndex}, sent once leadership is confirmed.
      *
-     * @param readIndex what was applied up to here is fresh enough
+     * @param readIndex the index that the follower must apply before it serves the read
      */
     record ReadIndexReply(long term, long id, long readIndex) implements Message {
         @Override
@@ -207,7 +212,7 @@ public sealed interface Message {
         }
     }
 
-    /** The leader asks its successor to campaign at once (thesis §3.10). */
+    /** Tells the target of a leadership transfer to start an election immediately (thesis §3.10). */
     record TimeoutNow(long term) implements Message {
         @Override
         public void deliverTo(Handler handler, NodeId from) {

@@ -8,7 +8,7 @@ public record NodeId(int value) implements Comparable<NodeId> {
         Check.that(value > 0, "a node id must be positive, got %d", value);
     }
 
-    /** Reads {@code "n1"} as 1. Throws IllegalArgumentException for anything else than n and a positive int. */
+    /** Parses an ID such as {@code "n1"}, and throws IllegalArgumentException if the text has any other form. */
     public static NodeId parse(String text) {
         if (!text.matches("n[1-9][0-9]{0,8}")) {
             throw new IllegalArgumentException("'" + text + "' is not a node id; expected n1, n2, n3 and so on");
@@ -16,7 +16,7 @@ public record NodeId(int value) implements Comparable<NodeId> {
         return new NodeId(Integer.parseInt(text.substring(1)));
     }
 
-    /** As the record's own says; that one takes fifteen times as long until the second compiler has seen it. */
+    /** Equivalent to the generated method, which is 15 times slower until the optimizing JIT compiles it. */
     @Override
     public boolean equals(@Nullable Object other) {
         return other instanceof NodeId that && value == that.value;

@@ -4,7 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** What a server has to say or to have done by the end of the turn, beside what its log and its hard state say themselves. */
+/** Collects the messages, confirmed reads, snapshot work and transitions for the next {@link Ready}. */
 final class Outbox {
     private List<Envelope> messages = new ArrayList<>();
     private List<Envelope> promises = new ArrayList<>();
@@ -13,12 +13,12 @@ final class Outbox {
     private List<Transition> transitions = new ArrayList<>();
     private Ready.@Nullable Snapshot snapshot;
 
-    /** May leave before the write. */
+    /** Queues a message that may be sent before this turn's write. */
     void message(Envelope envelope) {
         messages.add(envelope);
     }
 
-    /** Must not leave before the write. */
+    /** Queues a message that may be sent only after this turn's write is durable. */
     void promise(Envelope envelope) {
         promises.add(envelope);
     }
@@ -48,7 +48,7 @@ final class Outbox {
                 && snapshot == null;
     }
 
-    /** All of it, with what the core adds; begins anew. */
+    /** Combines the collected output and the arguments into a {@link Ready}, and empties the outbox. */
     Ready take(@Nullable HardState changed, List<LogEntry> unwritten, List<LogEntry> committed, List<Vote> votes) {
         Ready ready = new Ready(
                 messages, snapshot, changed, unwritten, promises, committed, reads, snapshotTasks, transitions, votes);

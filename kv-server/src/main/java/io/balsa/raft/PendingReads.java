@@ -5,12 +5,12 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The leader's linearizable reads on their way (thesis §6.4). A read notes the commit index when it comes in, and is
- * confirmed by a majority's answers to a heartbeat that was sent later: then nobody else led at that moment. One round
- * of heartbeats confirms all reads that came before it.
+ * The leader's linearizable reads that await confirmation (thesis §6.4). A read records the commit index when it
+ * arrives. It is confirmed once a majority acknowledges a heartbeat that was sent later, which proves that no newer
+ * leader existed when the read arrived. One heartbeat round confirms all earlier reads.
  */
 final class PendingReads {
-    /** A read, and who asked for it. */
+    /** A read index request from this server or a follower. */
     record Read(NodeId from, long id, long readIndex) {}
 
     private record Waiting(Read read, long round) {}
@@ -19,7 +19,7 @@ final class PendingReads {
     private boolean roundWanted;
     private long round;
 
-    /** The number of the last heartbeat round; grows by one for each that confirms reads. */
+    /** Returns the number of the current heartbeat round. */
     long round() {
         return round;
     }
@@ -37,19 +37,19 @@ final class PendingReads {
         return roundWanted;
     }
 
-    /** Wants one more round: who answers it is there now. Returns its number. */
+    /** Requests a new heartbeat round and returns its number. */
     long nextRound() {
         roundWanted = true;
         return round + 1;
     }
 
-    /** The heartbeats that are sent from now on confirm all reads so far. */
+    /** Starts a new round, whose heartbeats confirm all reads added so far. */
     void startRound() {
         round++;
         roundWanted = false;
     }
 
-    /** Takes the reads that a majority's answers to {@code confirmedRound} confirm. */
+    /** Removes and returns the reads that are confirmed once a majority has acknowledged {@code confirmedRound}. */
     List<Read> confirmed(long confirmedRound) {
         List<Read> confirmed = new ArrayList<>();
         while (!waiting.isEmpty() && waiting.peek().round() <= confirmedRound) {

@@ -2,7 +2,7 @@ package io.balsa.raft;
 
 import java.util.TreeSet;
 
-/** Asks whether it could win an election, before it disturbs anyone with a new term (thesis §9.6). */
+/** Checks with a pre-vote that it could win an election before it disrupts others with a new term (thesis §9.6). */
 final class PreCandidate extends RaftRole {
     private final TreeSet<NodeId> votes = new TreeSet<>();
     private int ticksUntilNextPoll;
@@ -10,7 +10,9 @@ final class PreCandidate extends RaftRole {
     private boolean mayYield;
     private boolean yields;
 
-    /** {@code leaderClosed}: the leader's connection closed, which others notice at about the same moment. */
+    /**
+     * @param leaderClosed whether the leader's connection closed, which other servers notice at about the same time
+     */
     PreCandidate(Raft raft, boolean leaderClosed) {
         super(raft);
         int heartbeatTicks = raft.config().heartbeatTicks();
@@ -19,8 +21,8 @@ final class PreCandidate extends RaftRole {
     }
 
     /**
-     * Asks everyone; again after a heartbeat's time, and sooner at first when the leader's connection closed, since the
-     * others may notice its end a little later.
+     * Requests pre-votes from all other voters and schedules a retry after one to two heartbeat intervals. The first
+     * retries come sooner if the leader's connection closed, because the other servers may notice that slightly later.
      */
     void poll() {
         ticksUntilNextPoll = patienceTicks + raft.timers().ticksBelow(patienceTicks);
@@ -47,9 +49,10 @@ final class PreCandidate extends RaftRole {
     }
 
     /**
-     * Of two that ask at the same moment the one with the further log, or the smaller id, goes first: if both won, they
-     * would split the votes and wait for an election timeout. The other asks again soon, and yields only once: under a
-     * partial partition it may be the only one that can win.
+     * Responds to a pre-vote, and breaks the tie between servers that noticed the leader's disconnect together. If both
+     * won their pre-votes, they would split the vote and wait for an election timeout. The server with the more
+     * up-to-date log, or else the lower ID, goes first. The other retries soon and yields only once, because under a
+     * partial partition it may be the only server that can win.
      */
     @Override
     public void onPreVote(NodeId from, Message.PreVote request) {
@@ -77,7 +80,7 @@ final class PreCandidate extends RaftRole {
         }
     }
 
-    /** Its vote of this term may still be free: a poll is no candidacy. */
+    /** Votes like a follower: a pre-vote does not use up this server's vote in the current term. */
     @Override
     public void onRequestVote(NodeId from, Message.RequestVote request) {
         if (raft.mayVoteFor(from, request)) {

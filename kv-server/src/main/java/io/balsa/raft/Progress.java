@@ -4,11 +4,12 @@ import java.util.ArrayDeque;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How far one follower is, as its leader sees it: {@code matchIndex} is known, {@code nextIndex} is a guess (Figure 2).
+ * The leader's view of one follower's log: {@code matchIndex} is confirmed, and {@code nextIndex} is a guess (Figure
+ * 2).
  *
- * <p>While probing, the leader looks for the place where the two logs part, one message at a time. Once it is found, it
- * streams: messages follow each other without waiting, as far as the window allows, and a lost one shows as a failure
- * of a later one. A follower that needs an entry which the leader no longer has gets a snapshot first.
+ * <p>While probing, the leader sends one message at a time to find the last entry that both logs share. It then
+ * streams: it sends messages without waiting for responses, up to the window limit, and detects a lost message when a
+ * later one is rejected. A follower that needs a compacted entry receives a snapshot first.
  */
 final class Progress {
     private record Sent(long lastIndex, long bytes) {}
@@ -21,7 +22,7 @@ final class Progress {
     long matchIndex;
     long ackedRound;
 
-    /** By the leader's clock; see {@link ReadLease}. */
+    /** When the follower's lease grant expires, on the leader's clock; see {@link ReadLease}. */
     long pledgedUntilNanos;
 
     boolean probing = true;
@@ -31,7 +32,7 @@ final class Progress {
     @Nullable
     SnapshotTransfer transfer;
 
-    /** For how long it has kept up; 0: it does not. */
+    /** For how many consecutive ticks the follower has been caught up; 0 if it is behind or unresponsive. */
     long caughtUpTicks;
 
     private long roundTarget;
@@ -45,8 +46,9 @@ final class Progress {
     }
 
     /**
-     * It keeps up while it is heard from, and while what the log held at some moment is with it within an election timeout,
-     * again and again (thesis §4.2.1): then a commit that needs it will not wait long.
+     * Advances the timers and tracks whether the follower is caught up (thesis §4.2.1). Each catch-up round targets the
+     * leader's last index at the start of the round. A responsive follower that completes each round within an election
+     * timeout is caught up, and would not delay commits for long as a voter.
      */
     void tick(long lastIndex) {
         ticksSinceContact++;
@@ -66,12 +68,12 @@ final class Progress {
         return !probing && window.size() < config.windowMessagesMax() && windowBytes < config.windowBytesMax();
     }
 
-    /** What it needs next is no longer in the leader's log. */
+    /** Returns whether the next entry that the follower needs has been compacted. */
     boolean needsSnapshot(EntryId anchor) {
         return nextIndex <= anchor.index();
     }
 
-    /** The entries behind this index are still of use to it. */
+    /** Returns the index after which the follower still needs the leader's entries. */
     long neededIndex(EntryId anchor) {
         if (!needsSnapshot(anchor)) {
             return matchIndex;
@@ -86,11 +88,13 @@ final class Progress {
         nextIndex = lastIndex + 1;
     }
 
-    /** The follower's log agrees with ours up to {@code index}; late and repeated news change nothing. */
+    /**
+     * Records that the follower's log matches ours up to {@code index}. Stale or duplicate responses have no effect.
+     */
     void matched(long index) {
         matchIndex = Math.max(matchIndex, index);
         if (index >= nextIndex - 1) {
-            probing = false; // An empty heartbeat at matchIndex, or a late answer, would say nothing new.
+            probing = false; // Stale responses and heartbeats at an old matchIndex do not end probing.
         }
         nextIndex = Math.max(nextIndex, matchIndex + 1);
         while (!window.isEmpty() && window.peek().lastIndex() <= matchIndex) {
@@ -99,11 +103,11 @@ final class Progress {
     }
 
     /**
-     * The follower has not got the entry before those we sent.
+     * Handles a rejected AppendEntries by lowering {@code nextIndex} and probing again.
      *
-     * @param rejected the index that it was asked for
-     * @param agreed the last index that may agree
-     * @return whether this is news; anything else is late or a duplicate, and answering it would multiply the probes
+     * @param rejected the previous log index of the rejected request
+     * @param agreed the last index at which the logs may match
+     * @return false if the rejection was ignored as stale or duplicate; acting on it would multiply the probes
      */
     boolean failed(long rejected, long agreed) {
         boolean late = probing ? rejected != nextIndex - 1 : rejected <= matchIndex;

@@ -8,9 +8,9 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The Raft algorithm for one server, as a deterministic state machine: no threads, clock, network or
- * disk. Its owner calls {@link #tick}, {@link #step}, {@link #propose} and {@link #readIndex}, then does what
- * {@link #takeReady} asks for and reports {@link #written}. Not thread-safe.
+ * The Raft algorithm for one server, as a deterministic state machine without threads, clocks or I/O. The caller passes
+ * inputs to {@link #tick}, {@link #step}, {@link #propose} and {@link #readIndex}, performs the actions that
+ * {@link #takeReady} returns, and calls {@link #written}. {@link Ready} describes their order. Not thread-safe.
  */
 public final class Raft {
     private final NodeId self;
@@ -25,7 +25,7 @@ public final class Raft {
     private long lastApplied;
     private RaftRole role;
 
-    /** Peers whose connection closed, and that were not heard from since. */
+    /** Peers that have sent no message since their connection closed. */
     private final TreeSet<NodeId> silent = new TreeSet<>();
 
     private final SnapshotResults snapshotResults = new SnapshotResults(this);
@@ -36,14 +36,14 @@ public final class Raft {
     private final ReadLeases readLeases;
 
     /**
-     * A server as it comes back after a restart, as a follower.
+     * Restores a server from its persistent state. It starts as a follower.
      *
-     * @param directoryId of its data directory: another one than the membership knows, and it may not vote
-     * @param membership in force behind entry {@code lastApplied}; {@link Membership#NONE}: it waits until it is told
-     * @param random for the election timeouts; the only source of chance
-     * @param hardState as stored
+     * @param directoryId the ID of its data directory; the server may vote only if the membership records this ID
+     * @param membership the membership in effect at {@code lastApplied}, or {@link Membership#NONE} if not yet known
+     * @param random the only source of randomness, used for election timeouts
+     * @param hardState the stored term and vote
      * @param stored the log on disk
-     * @param lastApplied of the state machine; everything up to it is committed
+     * @param lastApplied the last index that the state machine has applied; all entries up to it are committed
      */
     public Raft(
             NodeId self,
@@ -75,13 +75,13 @@ public final class Raft {
         note(Trigger.STARTED);
     }
 
-    /** A tick of the clock has passed. A driver that was paused reports one tick, however long it was. */
+    /** Advances the logical clock by one tick. A caller that was paused reports one tick, however long the pause. */
     public void tick() {
         timers.patience().tick();
         role.tick();
     }
 
-    /** A message came in. */
+    /** Processes a message from another server. */
     public void step(Envelope envelope) {
         Check.that(envelope.to().equals(self), "%s is not for %s", envelope, self);
         NodeId from = envelope.from();
@@ -92,13 +92,13 @@ public final class Raft {
             return;
         }
         if (message instanceof Message.PreVote || message instanceof Message.PreVoteReply) {
-            message.deliverTo(role, from); // Changes no term (thesis §9.6).
+            message.deliverTo(role, from); // A pre-vote request never changes our term (thesis §9.6).
             return;
         }
         if (message.term() > currentTerm()) {
             if (message instanceof Message.RequestVote vote && !vote.leaderTransfer() && hasLiveLeader()) {
                 votesSeen.decided(from, vote, Vote.Verdict.LEADER_ALIVE);
-                return; // Not even its term is taken over (thesis §4.2.3).
+                return; // Ignore the request without adopting its term (thesis §4.2.3).
             }
             if (message instanceof Message.RequestVote vote && !vote.leaderTransfer()) {
                 role.suspectLeader();
@@ -113,9 +113,10 @@ public final class Raft {
     }
 
     /**
-     * A vote or an acknowledgement from another disk than the membership knows: the one that it knows may have promised
-     * something else, or have held what this one lacks. Requests are another matter: they are judged by what they say, also
-     * from servers that this one's log does not know yet (thesis §4.1).
+     * Returns whether this is a vote or acknowledgement from a different data directory than the membership records.
+     * Such a response must not count: the recorded disk may have voted differently, or held entries that this one
+     * lacks. Requests are processed regardless of their sender, even if it is not in this server's membership yet
+     * (thesis §4.1).
      */
     private boolean isFromUnknownDisk(Envelope envelope) {
         Message message = envelope.message();
@@ -130,10 +131,11 @@ public final class Raft {
     }
 
     /**
-     * Proposes a change of the membership, when this server leads; {@link Proposal.Rejected} when it may not be made, or not
-     * now. It takes effect at once and is certain when it comes back in {@link Ready#committed}.
+     * Proposes a membership change if this server is the leader. An accepted change takes effect immediately, and is
+     * permanent once it appears in {@link Ready#committed}. A change that is not allowed returns
+     * {@link Proposal.Rejected}.
      *
-     * @param expectedRevision of the membership that the change was made for, or {@link MembershipChange#ANY_REVISION}
+     * @param expectedRevision the revision that the membership must have, or {@link MembershipChange#ANY_REVISION}
      */
     public Proposal changeMembership(MembershipChange change, long expectedRevision) {
         return role instanceof Leader leader
@@ -141,7 +143,7 @@ public final class Raft {
                 : new Proposal.NotLeader(role.leader());
     }
 
-    /** Tells a server that waits for it the cluster's first membership; one that has been told goes by what it knows. */
+    /** Sets the cluster's initial membership. Does nothing if this server already knows a membership. */
     public void form(Membership first) {
         if (log.memberships().form(first)) {
             role.formed();
@@ -149,10 +151,10 @@ public final class Raft {
     }
 
     /**
-     * Appends a command, when this server leads. It is committed when it comes back in {@link Ready#committed} with the
-     * same id; when another entry comes back with its index, it is lost.
+     * Appends a command if this server is the leader. The command is committed when an entry with the same ID appears
+     * in {@link Ready#committed}. If a different entry appears at its index, the command was overwritten.
      *
-     * @param command not empty, not changed by anyone afterwards
+     * @param command must not be empty, and must not be modified afterwards
      */
     public Proposal propose(ByteBuffer command) {
         Check.that(command.hasRemaining(), "the command is empty");
@@ -162,11 +164,11 @@ public final class Raft {
     }
 
     /**
-     * Asks for the index up to which a linearizable read must see everything; it comes in {@link Ready#reads}, or, when
-     * messages are lost or leaders change, never: then ask again.
+     * Requests the index that must be applied before a linearizable read is served. The result appears in
+     * {@link Ready#reads}. It may never arrive if messages are lost or the leader changes, so the caller must retry.
      *
-     * @param id never used before by this server, restarts included
-     * @return false when there is no leader to ask
+     * @param id a request ID that this server has never used, even before a restart
+     * @return false if no leader is known
      */
     public boolean readIndex(long id) {
         NodeId leader = role.leader();
@@ -179,16 +181,16 @@ public final class Raft {
     }
 
     /**
-     * Transfers leadership to {@code target} (null: whoever is furthest), after it has caught up. Meanwhile proposals are
-     * refused; after an election timeout without success they are accepted again.
+     * Transfers leadership to {@code target} once it has caught up. A null target selects the most up-to-date
+     * responsive voter. Proposals are rejected until the transfer succeeds or an election timeout passes.
      *
-     * @return false when this server does not lead, or there is nobody to transfer it to
+     * @return false if this server is not the leader or there is no eligible target
      */
     public boolean transferLeadership(@Nullable NodeId target) {
         return role instanceof Leader leader && leader.transfer().begin(target);
     }
 
-    /** A peer's process closed its connection, a hint that it ended. */
+    /** Reports that a peer closed its connection, which suggests that its process has exited. */
     public void connectionClosed(NodeId peer) {
         if (membership().contains(peer)) {
             silent.add(peer);
@@ -197,9 +199,10 @@ public final class Raft {
     }
 
     /**
-     * Whether {@link #takeReady} must be called again though nothing came in since. Call it after every input in any case.
+     * Returns whether {@link #takeReady} has work even without further input. After any input, call {@link #takeReady}
+     * regardless of this result.
      *
-     * @param mayApply whether it would be called with a positive applyBytesMax
+     * @param mayApply whether the state machine can accept committed entries
      */
     public boolean hasReady(boolean mayApply) {
         return !outbox.isEmpty()
@@ -211,9 +214,10 @@ public final class Raft {
     }
 
     /**
-     * Everything to be done since the last call. {@link #written} must follow.
+     * Returns the actions that have accumulated since the last call. The caller must perform them and call
+     * {@link #written} before it passes further input.
      *
-     * @param applyBytesMax of committed entries; 0 when the state machine has no room at the moment
+     * @param applyBytesMax the size limit for committed entries, or 0 if the state machine cannot accept any now
      */
     public Ready takeReady(long applyBytesMax) {
         if (role instanceof Leader leader) {
@@ -233,34 +237,34 @@ public final class Raft {
     }
 
     private List<LogEntry> committed(long applyBytesMax) {
-        // What is not on this server's disk yet waits: the state must never be ahead of the log.
+        // Apply only entries that are on this server's disk: the state must never be ahead of the log.
         long last = Math.min(commitIndex, log.writtenIndex());
         return applyBytesMax > 0 && lastApplied < last ? log.read(lastApplied + 1, last, applyBytesMax) : List.of();
     }
 
-    /** The last {@link Ready} is durable. */
+    /** Reports that the hard state and entries of the last {@link Ready} are durable. */
     public void written() {
         writtenHardState = hardState;
         log.written(lastApplied);
         role.written();
     }
 
-    /** What came of snapshot tasks is told there. */
+    /** Returns the object to which the caller reports the results of snapshot tasks. */
     public SnapshotResults snapshotResults() {
         return snapshotResults;
     }
 
-    /** Read leases: give it the time each turn; ask it whether a read may be served at once. */
+    /** Returns the lease read state, whose clock the caller must update in every turn. */
     public ReadLeases readLeases() {
         return readLeases;
     }
 
-    /** What the state hashes to is told there, and what came of comparing it. */
+    /** Returns the divergence detector, to which the caller reports state hashes. */
     public Digests digests() {
         return digests;
     }
 
-    /** How far the other servers are, when this one leads. */
+    /** Returns a view of the followers' progress, which is meaningful only while this server is the leader. */
     public Replication replication() {
         return replication;
     }
@@ -269,7 +273,7 @@ public final class Raft {
         return self;
     }
 
-    /** The newest in this server's log, committed or not. */
+    /** Returns the newest membership in this server's log, whether or not it is committed. */
     public Membership membership() {
         return log.memberships().latest();
     }
@@ -278,12 +282,12 @@ public final class Raft {
         return role instanceof Leader;
     }
 
-    /** The leader of the current term, as far as known. */
+    /** Returns the leader of the current term, or null if it is unknown. */
     public @Nullable NodeId leader() {
         return role.leader();
     }
 
-    /** {@code follower}, {@code pre-candidate}, {@code candidate} or {@code leader}. */
+    /** Returns {@code follower}, {@code pre-candidate}, {@code candidate} or {@code leader}. */
     public String role() {
         return role.title();
     }
@@ -304,17 +308,17 @@ public final class Raft {
         return log.last();
     }
 
-    /** Whether the log has this entry, or had it before it was let go; for checks and diagnostics. */
+    /** Returns whether the log contains this entry or has been compacted past it. For checks and diagnostics. */
     public boolean contains(EntryId id) {
         return log.contains(id);
     }
 
-    /** The entry before the first one of the log; {@link EntryId#NONE} when the log was never cut. */
+    /** Returns the last compacted entry, or {@link EntryId#NONE} if the log was never compacted. */
     public EntryId anchor() {
         return log.anchor();
     }
 
-    /** The entry at {@code index}, behind the anchor and up to {@code lastLog().index()}; for checks and diagnostics. */
+    /** Returns the entry at {@code index}, which must exist and not be compacted. For checks and diagnostics. */
     public LogEntry entryAt(long index) {
         return log.read(index, index, Long.MAX_VALUE).get(0);
     }
@@ -335,7 +339,7 @@ public final class Raft {
         return follower;
     }
 
-    /** Asks for pre-votes. */
+    /** Becomes a pre-candidate and requests pre-votes. */
     void poll(Trigger trigger) {
         role.suspectLeader();
         PreCandidate preCandidate = new PreCandidate(this, trigger == Trigger.CONNECTION_CLOSED);
@@ -363,12 +367,12 @@ public final class Raft {
         outbox.transition(new Transition(currentTerm(), role.title(), role.leader(), trigger));
     }
 
-    /** What is known of votes, for those who explain elections. */
+    /** Returns the recorder of votes for the election journal. */
     VotesSeen votesSeen() {
         return votesSeen;
     }
 
-    /** As far as this server knows, or as it has pledged. */
+    /** Returns whether this server knows an active leader or is bound by an unexpired lease grant. */
     boolean hasLiveLeader() {
         return role.hasLiveLeader() || readLeases.isPledged();
     }
@@ -389,12 +393,12 @@ public final class Raft {
         return log;
     }
 
-    /** Its connection closed, and nothing was heard from it since: waiting for its answer is in vain, as far as known. */
+    /** Returns whether a peer has sent nothing since its connection closed, so that no response can be expected. */
     boolean isSilent(NodeId peer) {
         return silent.contains(peer);
     }
 
-    /** Not on a disk that the cluster has not taken in: its memory of a vote may have been wiped. */
+    /** Returns whether the membership records this server's disk. An unknown disk may have lost an earlier vote. */
     boolean mayVote() {
         return log.memberships().knowsDisk(self, directoryId);
     }
@@ -403,7 +407,24 @@ public final class Raft {
         return log.memberships().mayCampaign(self, directoryId, commitIndex);
     }
 
-    /** One vote a term, first come first served, for a log no older than ours (§5.2, §5.4.1), if no pledge forbids it. */
+    /**
+     * Returns whether this server may vote for a candidate in the current term.
+     *
+     * <p>A vote request passes these rules in order. {@link #step} applies the first two,
+     * {@link RaftRole#onRequestVote} the third, and this method the rest.
+     *
+     * <ol>
+     *   <li>A request with a higher term is ignored while this server has an active leader or an unexpired lease grant,
+     *       unless it is part of a leadership transfer (thesis §4.2.3). Otherwise this server adopts the term and
+     *       becomes a follower that has not voted.
+     *   <li>A request with a lower term is rejected (§5.1).
+     *   <li>A candidate or leader rejects the request, because it has voted for itself.
+     *   <li>The membership must record this server's data directory ({@link #mayVote}).
+     *   <li>Any lease grant must have expired, unless the request is part of a leadership transfer.
+     *   <li>This server must not have voted for another candidate in this term (§5.2).
+     *   <li>The candidate's log must be at least as up to date as this server's (§5.4.1).
+     * </ol>
+     */
     boolean mayVoteFor(NodeId candidate, Message.RequestVote request) {
         NodeId votedFor = votedFor();
         return mayVote()
@@ -429,7 +450,7 @@ public final class Raft {
         outbox.task(task);
     }
 
-    /** The log begins anew behind the snapshot, which is committed and, for its owner, applied. */
+    /** Restarts the log after a fully received snapshot, and treats its entries as committed and applied. */
     void install(SnapshotReception whole) {
         Check.that(
                 whole.lastIncluded.index() > commitIndex,
@@ -447,21 +468,24 @@ public final class Raft {
     }
 
     /**
-     * May leave before the write: an AppendEntries claims nothing about the sender's disk. Nor does an InstallSnapshot: what
-     * it carries is durable at its sender, and committed. Nor a request for a vote, where the log that it tells of is durable.
+     * Queues a message that may be sent before this turn's write, because it does not depend on that write. See
+     * {@link Ready} for which messages qualify.
      */
     void sendAtOnce(NodeId to, Message message) {
         outbox.message(new Envelope(self, directoryId, to, message));
     }
 
+    /** Queues a message that may be sent only after this turn's write is durable; {@link Ready} explains why. */
     void promise(NodeId to, Message message) {
         outbox.promise(new Envelope(self, directoryId, to, message));
     }
 
     /**
-     * Tells a server that lives in the past which term it is; without that it would never catch up. The answer to an
-     * AppendEntries bears this term and so tells nothing of the request: its sender may lead this term by now, count its
-     * rounds from 0 again, and must not take the round of a term that is over for one that confirms its reads.
+     * Rejects a request from an older term, so that its sender learns the current term.
+     *
+     * <p>The response to an AppendEntries carries the current term, so it must not echo the request's round or index.
+     * The sender may have become the leader of this term in the meantime and restarted its rounds at 0. It would then
+     * mistake a round from the old term for a confirmation of its reads.
      */
     private void rejectStale(NodeId from, Message message) {
         if (message instanceof Message.AppendEntries) {

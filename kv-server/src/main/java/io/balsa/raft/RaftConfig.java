@@ -1,21 +1,22 @@
 package io.balsa.raft;
 
 /**
- * The core's timeouts and limits; a tick is as long as its driver makes it.
+ * Raft's timeouts and limits. The caller determines the length of a tick.
  *
- * @param electionTicksFloor a follower whose leader was never silent for long waits less than {@code electionTicksMin}, down to
- *     this ({@link AdaptiveElectionTimeout}); equal to it: it never does
- * @param electionTicksMin a follower that hears nothing for this long, and up to {@code electionTicksMax}, asks for
- *     votes (§5.2); a leader that hears from no majority for {@code electionTicksMin} steps down (thesis §6.2)
- * @param heartbeatTicks between two heartbeats of an idle leader
- * @param staggerTicks between the servers that notice at the same moment that the leader's connection closed
- * @param messageBytesMax of entries in one AppendEntries; one larger entry still goes, alone
- * @param windowMessagesMax unanswered AppendEntries with entries to one follower
- * @param windowBytesMax the same in bytes
- * @param unappliedBytesMax what a leader appends beyond what is applied; then it refuses
- * @param cacheBytesMax of the log's tail in memory, as far as it is written and applied
- * @param snapshotWindowMax chunks of a snapshot that one follower has not stored yet; all are kept in memory
- * @param readLeases whether, and how, this server takes part in reads by lease
+ * @param electionTicksFloor the lower bound of the {@link AdaptiveElectionTimeout}; a value equal to
+ *     {@code electionTicksMin} disables adaptation
+ * @param electionTicksMin the minimum of the randomized election timeout before adaptation (§5.2). A leader also steps
+ *     down after this long without contact with a majority (thesis §6.2)
+ * @param electionTicksMax the maximum of the randomized election timeout
+ * @param heartbeatTicks the heartbeat interval
+ * @param staggerTicks the delay between the elections of followers that all notice the leader's disconnect
+ * @param messageBytesMax the maximum size of the entries in one AppendEntries; a larger entry is sent alone
+ * @param windowMessagesMax the maximum number of unacknowledged, non-empty AppendEntries per follower
+ * @param windowBytesMax the same limit in bytes
+ * @param unappliedBytesMax the size of appended but unapplied entries at which the leader rejects proposals
+ * @param cacheBytesMax the size of the entry cache above which written and applied entries are evicted
+ * @param snapshotWindowMax the maximum number of unacknowledged snapshot chunks per follower, all kept in memory
+ * @param readLeases this server's settings for lease reads
  */
 public record RaftConfig(
         int electionTicksFloor,
@@ -31,7 +32,7 @@ public record RaftConfig(
         int snapshotWindowMax,
         ReadLeaseConfig readLeases) {
 
-    /** A transfer of a snapshot that comes no further for this many of the longest election timeouts is given up. */
+    /** A snapshot transfer is cancelled after this many maximum election timeouts without progress. */
     private static final int SNAPSHOT_PATIENCE = 20;
 
     private static final int SMALL_COMMAND_BYTES = 4 << 10;
@@ -52,12 +53,12 @@ public record RaftConfig(
                 "the replication window must not be empty");
     }
 
-    /** The limits of production with the given timeouts, in ticks, which are the same whatever happens. */
+    /** Returns the production limits with the given timeouts, in ticks, and without an adaptive election timeout. */
     public static RaftConfig ofTicks(int electionTicksMin, int electionTicksMax, int heartbeatTicks) {
         return ofTicks(electionTicksMin, electionTicksMin, electionTicksMax, heartbeatTicks);
     }
 
-    /** The limits of production with the given timeouts, in ticks. */
+    /** Returns the production limits with the given timeouts, in ticks. */
     public static RaftConfig ofTicks(
             int electionTicksFloor, int electionTicksMin, int electionTicksMax, int heartbeatTicks) {
         return new RaftConfig(
@@ -103,7 +104,7 @@ public record RaftConfig(
         return SNAPSHOT_PATIENCE * electionTicksMax;
     }
 
-    /** Large commands leave an eighth of the limit to small ones, such as lease renewals. */
+    /** Returns the limit for a command of this size. An eighth is reserved for small ones, such as lease renewals. */
     long unappliedBytesMax(int commandBytes) {
         return commandBytes > SMALL_COMMAND_BYTES ? unappliedBytesMax / 8 * 7 : unappliedBytesMax;
     }

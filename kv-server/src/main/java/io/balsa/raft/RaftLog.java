@@ -4,8 +4,9 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The log of one server: its tail in memory, what is older on disk, and what is older still only in the state: up to the
- * anchor, of which the term is known (§7). Indexes have no gaps; terms never decrease.
+ * One server's log. The newest entries are cached in memory, older ones are read from disk, and the oldest have been
+ * compacted into the state. The index and term of the last compacted entry, {@link #anchor}, remain known (§7). Indexes
+ * have no gaps, and terms never decrease.
  *
  * <pre>
  *   1 ......... anchor ............ firstCached ......... written ......... last
@@ -25,7 +26,9 @@ final class RaftLog {
     private long writtenIndex;
     private EntryId installed = EntryId.NONE;
 
-    /** @param membership in force behind entry {@code lastApplied} */
+    /**
+     * @param membership the membership in effect at {@code lastApplied}
+     */
     RaftLog(StoredLog stored, long cacheBytesMax, Membership membership, long lastApplied) {
         this.stored = stored;
         this.cacheBytesMax = cacheBytesMax;
@@ -52,7 +55,6 @@ final class RaftLog {
         }
     }
 
-    /** What the entries say about who belongs to the cluster. */
     Memberships memberships() {
         return memberships;
     }
@@ -61,7 +63,7 @@ final class RaftLog {
         return last;
     }
 
-    /** The entry before the first one. It is applied and committed, so it is in every leader's log from its commit on. */
+    /** Returns the last compacted entry. It is committed and applied, so every later leader has it too. */
     EntryId anchor() {
         EntryId onDisk = stored.anchor();
         return installed.index() > onDisk.index() ? installed : onDisk;
@@ -71,7 +73,7 @@ final class RaftLog {
         return last.index();
     }
 
-    /** Everything up to here is durable on this server. */
+    /** Returns the last index that is durable on this server. */
     long writtenIndex() {
         return writtenIndex;
     }
@@ -97,14 +99,17 @@ final class RaftLog {
         return new EntryId(index, termAt(index));
     }
 
-    /** Entries before the anchor are committed, so a leader that asks for one has the same (Leader Completeness). */
+    /**
+     * Returns whether the log contains this entry. An index before the last compacted entry always matches: it is
+     * committed, so the leader has the same entry there (Leader Completeness).
+     */
     boolean contains(EntryId id) {
         return id.index() < anchor().index() || (id.index() <= lastIndex() && termAt(id.index()) == id.term());
     }
 
     /**
-     * The last entry at or before {@code limit.index()} whose term is at most {@code limit.term()} (end of §5.3); {@link
-     * EntryId#NONE} when it would lie before the anchor.
+     * Returns the last entry at or before {@code limit.index()} whose term is at most {@code limit.term()} (end of
+     * §5.3), or {@link EntryId#NONE} if that entry would precede the last compacted one.
      */
     EntryId lastNotAfter(EntryId limit) {
         long anchorIndex = anchor().index();
@@ -124,7 +129,7 @@ final class RaftLog {
         noteMembership(entry);
     }
 
-    /** Adds what is new in {@code incoming}, first dropping the entries that conflict with it (§5.3). */
+    /** Appends the new entries of {@code incoming}, first truncating the log at any conflicting entry (§5.3). */
     void reconcile(List<LogEntry> incoming, long commitIndex) {
         for (LogEntry entry : incoming) {
             if (contains(entry.id())) {
@@ -138,7 +143,7 @@ final class RaftLog {
         }
     }
 
-    /** A snapshot takes the place of everything: the log begins anew behind it. */
+    /** Discards all entries and restarts the log after the last entry of a snapshot. */
     void install(EntryId lastIncluded) {
         cached.clear();
         cachedBytes = 0;
@@ -159,7 +164,10 @@ final class RaftLog {
         writtenIndex = Math.min(writtenIndex, index - 1);
     }
 
-    /** Entries of the range in order: at least one, then as many as fit; fewer where memory and disk meet. */
+    /**
+     * Returns entries from the start of the range: at least one, and as many as fit in {@code bytesMax}. A read from
+     * disk stops before the first cached entry.
+     */
     List<LogEntry> read(long firstIndex, long lastIndex, long bytesMax) {
         Check.that(
                 anchor().index() < firstIndex && firstIndex <= lastIndex && lastIndex <= lastIndex(),
@@ -193,7 +201,7 @@ final class RaftLog {
         return List.copyOf(cached.subList((int) (writtenIndex + 1 - firstCachedIndex), cached.size()));
     }
 
-    /** All entries are durable now; those up to {@code lastApplied} may leave the memory. */
+    /** Marks all entries as durable. If the cache is too large, evicts entries up to {@code lastApplied}. */
     void written(long lastApplied) {
         writtenIndex = lastIndex();
         memberships.applied(lastApplied);
@@ -201,7 +209,7 @@ final class RaftLog {
             return;
         }
         int drop = 0;
-        // Down to half, so that this is done once in a while and not at each turn.
+        // Evict down to half the limit, so that eviction does not run in every turn.
         while (drop < cached.size() && cached.get(drop).index() <= lastApplied && cachedBytes > cacheBytesMax / 2) {
             cachedBytes -= cached.get(drop).sizeBytes();
             drop++;

@@ -14,41 +14,45 @@ abstract sealed class RaftRole implements Message.Handler permits Follower, PreC
 
     abstract void tick();
 
-    /** The leader of the current term, as far as this server knows. */
+    /** Returns the leader of the current term, or null if it is unknown. */
     @Nullable
     NodeId leader() {
         return null;
     }
 
-    /** The same, but for one whose connection was closed and that was not heard from since: nobody is sent there. */
+    /** Returns the leader to direct clients to, or null if it is unknown or has disconnected. */
     @Nullable
     NodeId leaderForClients() {
         return leader();
     }
 
-    /** A live leader makes a server deaf to candidates, so that nobody disturbs a working cluster (thesis §4.2.3). */
+    /**
+     * Returns whether this server knows an active leader. If so, it grants no votes, so that a single server cannot
+     * disrupt a working cluster (thesis §4.2.3).
+     */
     boolean hasLiveLeader() {
         return false;
     }
 
-    /** This server is about to help to replace its leader, if it has one. */
+    /** Called when this server is about to help replace its leader, if it has one. */
     void suspectLeader() {}
 
     void connectionClosed(NodeId peer) {
-        // Only a follower's leader matters.
+        // By default, a closed connection needs no action.
     }
 
-    /** The cluster's servers have just met. */
+    /** Called when this server learns the initial membership of a new cluster. */
     void formed() {
         // Only a follower waits for an election.
     }
 
-    /** The last {@link Ready} is durable. */
+    /** Called when the write of the last {@link Ready} is durable. */
     void written() {}
 
     /**
-     * Asks all others for their votes, or for pre-votes. What is asked speaks for this server's log, not for its term and vote: so if the log is
-     * on disk it leaves at once, and the others write their votes while this server writes its own.
+     * Sends a vote or pre-vote request to the other voters. The request describes this server's log, but does not
+     * depend on its term and vote being durable. If the log is already on disk, the request is therefore sent
+     * immediately, and the voters write their votes while this server writes its own.
      */
     final void ask(Message request, boolean preVote) {
         for (NodeId voter : raft.peers()) {
@@ -61,7 +65,7 @@ abstract sealed class RaftRole implements Message.Handler permits Follower, PreC
         }
     }
 
-    /** Pre-votes promise nothing, so any number may be granted (thesis §9.6). */
+    /** Responds to a pre-vote. Pre-votes are not binding, so any number may be granted (thesis §9.6). */
     @Override
     public void onPreVote(NodeId from, Message.PreVote request) {
         boolean granted = raft.mayVote() && wouldVoteFor(request);
@@ -77,10 +81,10 @@ abstract sealed class RaftRole implements Message.Handler permits Follower, PreC
 
     @Override
     public void onPreVoteReply(NodeId from, Message.PreVoteReply reply) {
-        // A late answer, from a poll that is over.
+        // Ignore a late response: the pre-vote has ended.
     }
 
-    /** A candidate voted for itself, and so did a leader. */
+    /** Rejects the request. A candidate or leader has already voted for itself in this term. */
     @Override
     public void onRequestVote(NodeId from, Message.RequestVote request) {
         raft.votesSeen().decided(from, request, false);
@@ -89,10 +93,10 @@ abstract sealed class RaftRole implements Message.Handler permits Follower, PreC
 
     @Override
     public void onRequestVoteReply(NodeId from, Message.RequestVoteReply reply) {
-        // A late vote, from an election that is over.
+        // Ignore a late vote: the election has ended.
     }
 
-    /** The election of this term is decided: follow (§5.2). */
+    /** Becomes a follower of the sender, which has won this term's election (§5.2). */
     @Override
     public void onAppendEntries(NodeId from, Message.AppendEntries request) {
         raft.becomeFollower(request.term(), from, Transition.Trigger.FOUND_LEADER)
@@ -101,10 +105,10 @@ abstract sealed class RaftRole implements Message.Handler permits Follower, PreC
 
     @Override
     public void onAppendEntriesReply(NodeId from, Message.AppendEntriesReply reply) {
-        // A late answer, to a leader that stepped down.
+        // Ignore a late response: this server is no longer the leader.
     }
 
-    /** The election of this term is decided: follow (§5.2). */
+    /** Becomes a follower of the sender, which has won this term's election (§5.2). */
     @Override
     public void onInstallSnapshot(NodeId from, Message.InstallSnapshot request) {
         raft.becomeFollower(request.term(), from, Transition.Trigger.FOUND_LEADER)
@@ -113,17 +117,17 @@ abstract sealed class RaftRole implements Message.Handler permits Follower, PreC
 
     @Override
     public void onInstallSnapshotReply(NodeId from, Message.InstallSnapshotReply reply) {
-        // A late answer, to a leader that stepped down.
+        // Ignore a late response: this server is no longer the leader.
     }
 
     @Override
     public void onReadIndex(NodeId from, Message.ReadIndex request) {
-        // Asked the wrong server; it asks again when it knows better.
+        // Only the leader handles this request. The sender will retry.
     }
 
     @Override
     public void onReadIndexReply(NodeId from, Message.ReadIndexReply reply) {
-        // Late: this server follows nobody now.
+        // Ignore a late response: this server is no longer a follower.
     }
 
     @Override

@@ -2,13 +2,13 @@ package io.balsa.raft;
 
 import java.util.TreeMap;
 
-/** A leader's knowledge of who is pledged to it, and until when by its own clock; see {@link ReadLeases}. */
+/** The leader's lease, derived from its followers' lease grants and timed by its own clock; see {@link ReadLeases}. */
 final class ReadLease {
     private final Raft raft;
     private final Leader leader;
     private final ReadLeaseConfig config;
 
-    /** When each round of heartbeats was begun, as long as its answers may be of use. */
+    /** The start time of each heartbeat round whose acknowledgements could still extend the lease. */
     private final TreeMap<Long, Long> sentNanos = new TreeMap<>();
 
     private boolean givenUp;
@@ -19,12 +19,12 @@ final class ReadLease {
         this.config = raft.config().readLeases();
     }
 
-    /** Each heartbeat must be told from the one before it, so that its answer renews the lease. */
+    /** Returns whether each heartbeat must start a new round, so that its acknowledgements renew the lease. */
     boolean needsRounds() {
         return config.isOn() && !givenUp;
     }
 
-    /** Heartbeats of this number leave from now on. */
+    /** Records the start time of a heartbeat round, and forgets rounds that are too old to extend the lease. */
     void roundBegins(long round) {
         if (needsRounds()) {
             sentNanos.put(round, now());
@@ -34,7 +34,7 @@ final class ReadLease {
         }
     }
 
-    /** Counted from when the round began, at the latest moment that is surely before the follower heard of it. */
+    /** Records a lease grant, counted from the start of the round, which is before the follower received it. */
     void acknowledged(Progress follower, long round, long pledgeNanos) {
         Long sent = sentNanos.get(round);
         if (sent != null) {
@@ -42,7 +42,10 @@ final class ReadLease {
         }
     }
 
-    /** The TimeoutNow that follows may arrive at any time while this term lasts, also when the leadership transfer seems to have failed. */
+    /**
+     * Disables the lease for the rest of the term, before TimeoutNow is sent. That message may arrive at any time, even
+     * after the leadership transfer appears to have failed.
+     */
     void giveUp() {
         givenUp = true;
     }

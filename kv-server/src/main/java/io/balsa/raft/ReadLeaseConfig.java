@@ -1,15 +1,15 @@
 package io.balsa.raft;
 
 /**
- * Whether, and how, a server takes part in reads by lease; see {@link ReadLeases}. The servers of a cluster may differ in it.
+ * One server's settings for lease reads; see {@link ReadLeases}. They may differ between the servers of a cluster.
  *
- * @param pledgeNanos for how long after each AppendEntries that it answers this server elects nobody else; 0: it pledges nothing, and
- *     leads without a lease
- * @param formerPledgeNanos the longest pledge that an earlier process of this server may have given
- * @param clockDriftPercent no server's clock gains or loses more than this against true time; less than 100
+ * @param pledgeNanos the duration of the lease grant in each AppendEntries response; 0 if this server neither grants
+ *     leases nor uses one as leader
+ * @param formerPledgeNanos the longest lease grant that this server may have given before it restarted
+ * @param clockDriftPercent the maximum deviation of any server's clock rate from real time; less than 100
  */
 public record ReadLeaseConfig(long pledgeNanos, long formerPledgeNanos, int clockDriftPercent) {
-    /** Also of a server that has never pledged anything. */
+    /** The settings of a server that has lease reads disabled and has never granted a lease. */
     public static final ReadLeaseConfig OFF = new ReadLeaseConfig(0, 0, 0);
 
     public ReadLeaseConfig {
@@ -26,8 +26,8 @@ public record ReadLeaseConfig(long pledgeNanos, long formerPledgeNanos, int cloc
     }
 
     /**
-     * What is left of a follower's pledge by the leader's clock: the follower's may gain all that a clock can, and the
-     * leader's lose as much.
+     * Returns how long the leader may rely on a follower's lease grant, assuming that the follower's clock runs fast
+     * and the leader's runs slow, each by the maximum drift.
      */
     long leaseNanos(long followersPledgeNanos) {
         long counted = Math.min(followersPledgeNanos, pledgeNanos);

@@ -1,24 +1,24 @@
 package io.balsa.raft;
 
 /**
- * What reads by lease (thesis §6.4.1) ask of one server: a clock, its pledge to the leader, and, when it leads, whether its
- * {@link ReadLease} holds.
+ * One server's state for lease reads (thesis §6.4.1): a clock, its lease grant to the leader and, while it is the
+ * leader, access to its {@link ReadLease}.
  *
- * <p><b>The pledge.</b> A server that acknowledges an AppendEntries elects nobody else for a while, which the acknowledgement
- * states: it grants no vote and calls no election, whatever it hears of closed connections or later terms. Only an election
- * that the leader itself asked for is another matter ({@link Message.TimeoutNow}): it has given up its lease before. A new
- * process does not know what the one before it pledged, and begins as if that had been at its very end.
+ * <p><b>Lease grants.</b> Each AppendEntries response states a duration during which the follower grants no vote and
+ * starts no election, even if it sees a closed connection or a higher term. The only exception is an election that the
+ * leader requested with {@link Message.TimeoutNow}, because the leader gives up its lease first. A restarted server
+ * does not know when it last granted a lease, so it assumes that it did so just before the restart.
  *
- * <p><b>The lease.</b> While more than half of the voters are bound, nobody else can be elected, so nothing that the leader
- * does not know of can be committed, and its commit index is as good as one that a round of heartbeats has confirmed. The
- * leader counts each pledge from when it sent what was acknowledged, which was before it was received, and shortens it by what
- * two clocks may drift apart. A majority of its newest membership is enough: it shares a server with each majority of the
- * membership before, or of the next.
+ * <p><b>The lease.</b> While a majority of the voters is bound by grants, no other leader can be elected, so nothing
+ * can be committed without this leader. Its commit index is then a valid read index without a heartbeat round. The
+ * leader counts each grant from when it sent the request, which is before the follower received it, and shortens the
+ * grant by the maximum clock drift. A majority of the newest membership is sufficient, because it overlaps with every
+ * majority of the previous and the next membership.
  *
- * <p><b>The clock.</b> {@link #now} is called when the inputs of a turn have been taken in. So a pledge is counted from after the
- * message came in, and a read by lease is confirmed for a moment after it was asked: if the process stops right then and goes on
- * when the lease has run out, the answer is late, but right for that moment. Ticks would not do: a process that was stopped
- * reports one, however long that was.
+ * <p><b>The clock.</b> The time passed to {@link #now} is read after a turn's inputs have been collected. A grant
+ * therefore starts after its request arrived, and the lease is checked for a time after the read arrived. If the
+ * process pauses right after the check and resumes when the lease has expired, the response is late but still
+ * linearizable. Counting ticks would be unsafe, because a pause of any length produces only one tick.
  */
 public final class ReadLeases {
     private final Raft raft;
@@ -34,9 +34,10 @@ public final class ReadLeases {
     }
 
     /**
-     * What the time is; to be told before each turn's inputs, and read after they were taken from where they waited.
+     * Sets the current time. In each turn, read the clock after collecting the inputs, and call this method before
+     * processing them.
      *
-     * @param clockNanos of a clock that goes on while the process is stopped, and that nobody sets; from any origin
+     * @param clockNanos the time of a monotonic clock that keeps running while the process is paused; any origin
      */
     public void now(long clockNanos) {
         if (!begun) {
@@ -48,14 +49,14 @@ public final class ReadLeases {
     }
 
     /**
-     * The index up to which a read that was asked before the last {@link #now} must see everything, known by lease; -1 when this
-     * server has no lease: then {@link Raft#readIndex} finds it out.
+     * Returns the read index for reads that arrived before the last call of {@link #now}, if this server holds the
+     * leader's lease. Otherwise returns -1, and the caller must use {@link Raft#readIndex}.
      */
     public long readIndex() {
         return raft.currentRole() instanceof Leader leader && leader.readLease().holds() ? raft.commitIndex() : -1;
     }
 
-    /** This server takes part. */
+    /** Returns whether lease reads are enabled on this server. */
     public boolean isOn() {
         return config.isOn();
     }
@@ -65,12 +66,12 @@ public final class ReadLeases {
         return nowNanos;
     }
 
-    /** This server must not help to elect anyone now. */
+    /** Returns whether an unexpired lease grant forbids this server to vote or start an election. */
     boolean isPledged() {
         return nowNanos < pledgedUntilNanos || (!begun && config.formerPledgeNanos() > 0);
     }
 
-    /** The leader was heard from; returns for how long this server is bound to it from now on, in nanoseconds. */
+    /** Renews this server's lease grant to the leader and returns its duration in nanoseconds. */
     long pledge() {
         pledgedUntilNanos = Math.max(pledgedUntilNanos, nowNanos + config.pledgeNanos());
         return config.pledgeNanos();

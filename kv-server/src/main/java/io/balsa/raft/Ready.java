@@ -4,21 +4,40 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What has to happen outside the core, in this order: send {@code messages}; replace the state by
- * {@code snapshot}; apply {@code committed} and serve {@code reads}; write {@code hardState} and {@code entries} durably; send
- * {@code promises}; start {@code snapshotTasks}.
+ * The actions that Raft asks its caller to perform in one turn. The Raft loop performs them in this order:
  *
- * @param messages safe to send before the write: the leader replicates while its own disk works
- *     (thesis §10.2.1)
- * @param snapshot takes the place of the state and of the whole log, durably and before anything else, or null
- * @param hardState to be written, or null if it did not change
- * @param entries to be written; they replace every stored entry at or after the first one's index
- * @param promises votes, acknowledgements and all else that a peer may only learn once the write is durable
- * @param committed to be applied to the state machine, in order; all of them are on this server's disk already
- * @param reads requested by {@link Raft#readIndex} and confirmed
- * @param snapshotTasks to be done beside the core
- * @param transitions what this server became since the last one, in order; for the log and the metrics
- * @param votes asked for, decided on and answered since the last one; for the journal of elections
+ * <ol>
+ *   <li>Send {@code messages}.
+ *   <li>Install {@code snapshot}, if there is one.
+ *   <li>Write {@code hardState} and {@code entries} durably.
+ *   <li>Send {@code promises}, then call {@link Raft#written}.
+ *   <li>Start {@code snapshotTasks}, and report {@code transitions} and {@code votes}.
+ * </ol>
+ *
+ * <p>Applying {@code committed} and serving {@code reads} do not depend on the write, because those entries are already
+ * on disk. A leader, or a follower with waiting reads, does both before step 3, so that its clients do not wait for the
+ * disk. Any other server does both after step 4, so that the leader gets its acknowledgement sooner.
+ *
+ * <p><b>Why votes and acknowledgements wait for the disk.</b> Other servers rely on them even if the sender then
+ * crashes (thesis §3.8). A server that sent a vote and crashed before storing it could vote again in the same term, and
+ * two leaders could be elected. A server that acknowledged entries and crashed before storing them would have been
+ * counted toward a majority that does not have them, and a later leader could overwrite committed entries.
+ *
+ * <p><b>Why some messages do not wait.</b> AppendEntries makes no claim about the leader's disk: the leader counts its
+ * own copy of an entry only once that copy is durable, so it can write in parallel with its followers (thesis §10.2.1).
+ * InstallSnapshot carries only committed, durable state. A vote or pre-vote request is sent early if the log that it
+ * describes is already durable; the candidate counts its own vote only after the write. All other messages wait.
+ *
+ * @param messages the messages that may be sent before the write
+ * @param snapshot a received snapshot that must durably replace the state and the entire log, or null
+ * @param hardState the term and vote to write, or null if they are unchanged
+ * @param entries the entries to write; they replace all stored entries at or after the first one's index
+ * @param promises votes, acknowledgements and other messages that may be sent only once the write is durable
+ * @param committed the entries to apply to the state machine, in order; all are already on this server's disk
+ * @param reads the confirmed results of {@link Raft#readIndex}
+ * @param snapshotTasks snapshot I/O to run in the background
+ * @param transitions this turn's changes of role, term or leader, in order; for logging and metrics
+ * @param votes this turn's vote requests, decisions and responses; for the election journal
  */
 public record Ready(
         List<Envelope> messages,
@@ -33,16 +52,16 @@ public record Ready(
         List<Vote> votes) {
 
     /**
-     * A snapshot that has arrived whole and is needed.
+     * A fully received snapshot that must be installed.
      *
-     * @param lastIncluded where the log begins anew
+     * @param lastIncluded the snapshot's last entry, after which the log restarts
      */
     public record Snapshot(SnapshotTransferId transfer, EntryId lastIncluded) {}
 
     /**
      * A linearizable read may be served from any state that has applied {@code readIndex}.
      *
-     * @param id as given to {@link Raft#readIndex}
+     * @param id the ID that was passed to {@link Raft#readIndex}
      */
     public record ReadState(long id, long readIndex) {}
 }

@@ -1,6 +1,6 @@
 package io.balsa.raft;
 
-/** How far a leader has come with the other servers. While this server does not lead, all of it is as if there was nothing to know. */
+/** A read-only view of the leader's replication progress. On other servers, each method returns a default value. */
 public final class Replication {
     private final Raft raft;
 
@@ -8,34 +8,43 @@ public final class Replication {
         this.raft = raft;
     }
 
-    /** The entries behind this index are still needed by a follower that answers; no limit when there is none. */
+    /**
+     * Returns the index after which responsive followers still need entries, or {@link Long#MAX_VALUE} if there are no
+     * such followers or this server is not the leader.
+     */
     public long neededIndex() {
         return raft.currentRole() instanceof Leader leader ? leader.snapshots().neededIndex() : Long.MAX_VALUE;
     }
 
-    /** Bytes that this leader has appended and not yet seen applied; 0 when it does not lead. */
+    /** Returns the size of the entries that this leader has appended but not applied, or 0 if it is not the leader. */
     public long unappliedBytes() {
         return raft.currentRole() instanceof Leader leader ? leader.unappliedBytes() : 0;
     }
 
-    /** This leader's last entry, when all is committed and nothing waits for an answer: what acknowledges it is no news; else -1. */
+    /**
+     * Returns the leader's last index if everything is committed and no read or leadership transfer is pending,
+     * otherwise -1. Further acknowledgements of that index carry no new information.
+     */
     public long settledIndex() {
         return raft.currentRole() instanceof Leader leader && leader.isSettled()
                 ? raft.log().lastIndex()
                 : -1;
     }
 
-    /** The first entry of this leader's term: all that any leader before it has committed lies in front. -1 unless it leads. */
+    /**
+     * Returns the index of the first entry of this leader's term, or -1 if this server is not the leader. All entries
+     * that earlier leaders committed precede it.
+     */
     public long firstIndexOfTerm() {
         return raft.currentRole() instanceof Leader leader ? leader.firstIndex() : -1;
     }
 
-    /** What the leader knows to be on that server's disk; 0 unless this server leads. */
+    /** Returns the last index known to be replicated on that server's disk, or 0 if this server is not the leader. */
     public long matchIndexOf(NodeId server) {
         return raft.currentRole() instanceof Leader leader ? leader.matchIndexOf(server) : 0;
     }
 
-    /** Ticks since the leader heard from that server; -1 unless this server leads. */
+    /** Returns the ticks since that server last responded, or -1 if this server is not the leader. */
     public long ticksSinceContact(NodeId server) {
         return raft.currentRole() instanceof Leader leader ? leader.ticksSinceContact(server) : -1;
     }

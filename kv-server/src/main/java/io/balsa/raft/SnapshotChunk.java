@@ -3,12 +3,12 @@ package io.balsa.raft;
 import java.nio.ByteBuffer;
 
 /**
- * A piece of a snapshot, as it was read from the state of the server that sends it.
+ * A chunk of a snapshot, read from the sender's state.
  *
- * @param index of the last entry that the snapshot includes; the same in all chunks of a transfer
- * @param offset bytes of the transfer before this chunk
- * @param data not empty; read-only, position 0 to limit
- * @param done the last one
+ * @param index the index of the snapshot's last entry; the same in all chunks of a transfer
+ * @param offset the byte offset of this chunk in the transfer
+ * @param data a non-empty, read-only buffer, from position 0 to its limit
+ * @param done whether this is the last chunk
  */
 public record SnapshotChunk(SnapshotTransferId transfer, long index, long offset, ByteBuffer data, boolean done) {
     public SnapshotChunk {

@@ -1,6 +1,6 @@
 package io.balsa.raft;
 
-/** A snapshot that comes in from the leader (§7): how much of it has arrived, and how much is stored. */
+/** A follower's progress in receiving a snapshot (§7): how many bytes have arrived, and how many are stored. */
 final class SnapshotReception {
     final SnapshotTransferId id;
     final EntryId lastIncluded;
@@ -13,10 +13,10 @@ final class SnapshotReception {
         this.lastIncluded = lastIncluded;
     }
 
-    /** Whether the chunk continues what has arrived; if so, it counts as arrived from now on. */
+    /** Accepts the chunk if it is the next one expected, and returns whether it did so. */
     boolean take(Message.InstallSnapshot chunk) {
         if (allArrived || chunk.offset() != arrivedOffset) {
-            return false; // Repeated, or it has overtaken another.
+            return false; // The chunk is a duplicate or out of order.
         }
         arrivedOffset += chunk.data().remaining();
         allArrived = chunk.done();

@@ -2,7 +2,7 @@ package io.balsa.raft;
 
 import org.jspecify.annotations.Nullable;
 
-/** Takes in what came of the {@link SnapshotTask}s of one server. Not thread-safe, as its {@link Raft} is not. */
+/** Passes the results of {@link SnapshotTask}s to {@link Raft}. Not thread-safe. */
 public final class SnapshotResults {
     private final Raft raft;
     private @Nullable SnapshotReception reception;
@@ -11,14 +11,14 @@ public final class SnapshotResults {
         this.raft = raft;
     }
 
-    /** The next chunk of a transfer has been read. */
+    /** Reports that the next chunk of a transfer has been read. */
     public void read(SnapshotChunk chunk) {
         if (raft.currentRole() instanceof Leader leader) {
             leader.snapshots().read(chunk);
         }
     }
 
-    /** No more of a transfer can be read; another one is begun if it is still needed. */
+    /** Reports that reading failed. The leader starts a new transfer if the follower still needs a snapshot. */
     public void readFailed(SnapshotTransferId transfer) {
         if (raft.currentRole() instanceof Leader leader) {
             leader.snapshots().readFailed(transfer);
@@ -26,10 +26,10 @@ public final class SnapshotResults {
     }
 
     /**
-     * Chunks of a transfer have been stored.
+     * Reports that chunks of a transfer have been stored.
      *
-     * @param offset bytes of the transfer that are stored now
-     * @param whole all of it is there, verified and durable
+     * @param offset the number of bytes stored so far
+     * @param whole whether the snapshot is complete, verified and durable
      */
     public void stored(SnapshotTransferId transfer, long offset, boolean whole) {
         SnapshotReception stored = reception;
@@ -40,22 +40,22 @@ public final class SnapshotResults {
         if (whole) {
             reception = null;
         }
-        // A leader's log is complete, and of another term's transfer nobody waits for the answer.
+        // A leader needs no snapshot, and no server waits for the response to a transfer from an earlier term.
         if (raft.currentRole() instanceof Follower follower && transfer.term() == raft.currentTerm()) {
             follower.snapshotStored(stored, whole);
         }
     }
 
     /**
-     * A snapshot has replaced the state, as {@link Ready#snapshot} asked; before any other call.
+     * Reports that {@link Ready#snapshot} has replaced the state. Must be called before Raft receives any other input.
      *
-     * @param membership that the state records now; null: none, as it was never changed
+     * @param membership the membership in the new state, or null if the initial membership was never changed
      */
     public void installed(EntryId lastIncluded, @Nullable Membership membership) {
         raft.log().memberships().installed(membership, lastIncluded.index());
     }
 
-    /** A chunk of a transfer did not fit what came before, or is damaged. */
+    /** Reports that a chunk is corrupt or inconsistent with the earlier chunks of its transfer. */
     public void refused(SnapshotTransferId transfer) {
         if (reception == null || !reception.id.equals(transfer)) {
             return;

@@ -1,19 +1,20 @@
 package io.balsa.raft;
 
-/** Work on snapshots that takes long and is done beside the core; what comes of it is an input of {@link Raft}. */
+/** Slow snapshot I/O that runs in the background. Its results are reported to {@link SnapshotResults}. */
 public sealed interface SnapshotTask {
     /**
-     * Read the next chunk of a transfer, the first one from the state as it is at its last checkpoint; then {@link
-     * SnapshotResults#read} or {@link SnapshotResults#readFailed}.
+     * Reads the next chunk of a transfer, then calls {@link SnapshotResults#read} or
+     * {@link SnapshotResults#readFailed}. The first read opens the state's latest checkpoint.
      */
     record Read(SnapshotTransferId transfer) implements SnapshotTask {}
 
-    /** No more chunks of this transfer are wanted: what it holds open must be closed. */
+    /** Releases the resources of a transfer that needs no more chunks. */
     record EndRead(SnapshotTransferId transfer) implements SnapshotTask {}
 
     /**
-     * Store a chunk beside the present state; the first one of a transfer takes the place of what was stored of another.
-     * Then {@link SnapshotResults#stored} or {@link SnapshotResults#refused}. Chunks of a transfer come in order and once.
+     * Stores a chunk separately from the current state, then calls {@link SnapshotResults#stored} or
+     * {@link SnapshotResults#refused}. The first chunk of a transfer discards any earlier transfer's data. Chunks
+     * arrive in order and without duplicates.
      */
     record Store(Message.InstallSnapshot chunk) implements SnapshotTask {}
 }

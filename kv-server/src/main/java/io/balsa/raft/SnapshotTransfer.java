@@ -5,9 +5,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A snapshot on its way to one follower, as its leader sees it (§7). Chunks are read one after the other and kept until
- * the follower has stored them, so that a lost one can be sent again; a window bounds how many. The first one goes alone:
- * a follower that gets a later one without the first has lost the transfer, and says so.
+ * The leader's state for sending a snapshot to one follower (§7). Chunks are read sequentially and kept until the
+ * follower has stored them, so that lost chunks can be resent. A window limits their number. The first chunk is sent
+ * alone, because a follower rejects the transfer if a later chunk arrives before it.
  */
 final class SnapshotTransfer {
     final SnapshotTransferId id;
@@ -28,13 +28,13 @@ final class SnapshotTransfer {
         this.config = config;
     }
 
-    /** The last entry in the snapshot; null until the first chunk has been read. */
+    /** Returns the snapshot's last entry, or null until the first chunk has been read. */
     @Nullable
     EntryId lastIncluded() {
         return lastIncluded;
     }
 
-    /** Whether to read one more chunk; true once for each. */
+    /** Returns whether the caller should read another chunk, and if so marks that read as in progress. */
     boolean startReading() {
         boolean start = !reading && !allRead && unacked.size() < config.snapshotWindowMax();
         reading |= start;
@@ -50,7 +50,7 @@ final class SnapshotTransfer {
         ticksSinceProgress = 0;
     }
 
-    /** The next chunk to send now, or null. */
+    /** Returns the next chunk to send, or null if none is ready or the window is full. */
     @Nullable
     SnapshotChunk nextToSend() {
         int window = ackedOffset == 0 || stalled ? 1 : config.snapshotWindowMax();
@@ -61,7 +61,7 @@ final class SnapshotTransfer {
         return unacked.get(sent++);
     }
 
-    /** The follower has stored that many bytes; late and repeated news change nothing. */
+    /** Records that the follower has stored {@code offset} bytes. A repeated offset may trigger a retransmission. */
     void stored(long offset) {
         boolean progress = false;
         while (!unacked.isEmpty() && unacked.get(0).endOffset() <= offset) {
@@ -74,7 +74,7 @@ final class SnapshotTransfer {
             ticksSinceSent = 0;
             ticksSinceProgress = 0;
         } else if (offset == ackedOffset && sent > 1 && resentOffset != offset) {
-            resentOffset = offset; // A chunk overtook another, or one is lost: again from here, but once.
+            resentOffset = offset; // A chunk was lost or reordered. Resend from this offset, but only once.
             sent = 0;
         }
     }
@@ -88,7 +88,7 @@ final class SnapshotTransfer {
         }
     }
 
-    /** Nothing has come of it for so long that it must not go on holding a snapshot open. */
+    /** Returns whether the transfer has stalled for so long that it must release its snapshot. */
     boolean expired() {
         return ticksSinceProgress >= config.snapshotPatienceTicks();
     }

@@ -1,11 +1,11 @@
 package io.balsa.raft;
 
 /**
- * Names one transfer of a snapshot from a leader to a follower; never used twice, as a term has one leader. What two
- * transfers carry must not be mixed, even when both are of the same leader.
+ * Identifies one snapshot transfer from a leader to a follower. IDs are unique because a term has only one leader.
+ * Chunks of different transfers must never be mixed, even if they come from the same leader.
  *
- * @param term of the leader
- * @param number counts the leader's transfers in this term, from 1
+ * @param term the leader's term
+ * @param number the sequence number of the transfer in that term, starting at 1
  */
 public record SnapshotTransferId(long term, long number) implements Comparable<SnapshotTransferId> {
     @Override

@@ -2,19 +2,21 @@ package io.balsa.raft;
 
 import java.util.Map;
 
-/** The snapshots that a leader sends to followers which need what its log no longer has (§7). */
+/** Sends the leader's snapshots to followers that need compacted entries (§7). */
 final class SnapshotTransfers {
     private final Raft raft;
     private final Map<NodeId, Progress> peers;
     private long count;
 
-    /** @param peers of the leader, as they come and go */
+    /**
+     * @param peers a live view of the leader's followers
+     */
     SnapshotTransfers(Raft raft, Map<NodeId, Progress> peers) {
         this.raft = raft;
         this.peers = peers;
     }
 
-    /** Begins a transfer, or goes on with it. Not to a server that does not answer: it would hold a snapshot open. */
+    /** Starts or continues a transfer. None is started for an unresponsive peer, as it would hold a snapshot open. */
     void send(NodeId peer, Progress progress) {
         SnapshotTransfer transfer = progress.transfer;
         if (transfer == null) {
@@ -60,7 +62,7 @@ final class SnapshotTransfers {
         }
     }
 
-    /** This server leads no longer. */
+    /** Cancels all transfers when the leader steps down. */
     void endAll() {
         peers.values().forEach(this::end);
     }
@@ -72,7 +74,7 @@ final class SnapshotTransfers {
                 continue;
             }
             if (chunk.index() < raft.log().anchor().index()) {
-                end(progress); // The log was cut beyond it meanwhile: it would lead to the next snapshot.
+                end(progress); // The log was compacted past this snapshot, so the follower would need another.
             } else {
                 transfer.read(chunk, raft.log().idAt(chunk.index()));
             }
@@ -87,7 +89,7 @@ final class SnapshotTransfers {
         }
     }
 
-    /** The entries behind this one are still needed by a follower that answers. */
+    /** Returns the index after which responsive followers still need entries. */
     long neededIndex() {
         long needed = Long.MAX_VALUE;
         for (Progress progress : peers.values()) {
@@ -98,7 +100,7 @@ final class SnapshotTransfers {
         return needed;
     }
 
-    /** The follower's word on the transfer under way, if it means that one. */
+    /** Handles a follower's response, unless it belongs to a transfer other than the current one. */
     void answered(Progress progress, Message.InstallSnapshotReply reply) {
         SnapshotTransfer transfer = progress.transfer;
         if (transfer == null || transfer.id.number() != reply.transfer()) {

@@ -6,13 +6,14 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The leader's side of divergence detection: it requests state hashes for one log index at a time. It travels with
- * every AppendEntries, the answers with the replies. Beside the question goes the last hash that a majority of the
- * voters agreed on, by which each server judges itself ({@link Digests}). Learners are judged and do not count. Where
- * no majority agrees, as between two servers, nobody is judged.
+ * The leader's side of divergence detection: it requests state hashes for one log index at a time. Every AppendEntries
+ * carries the requested index, and the responses carry the hashes. AppendEntries also carries the latest hash that a
+ * majority of the voters reported, which each server compares with its own ({@link Digests}). Learners are checked too,
+ * but do not count toward the majority. Without a majority, as when two voters disagree, no server is declared
+ * diverged.
  */
 final class StateComparisons {
-    /** In longest election timeouts; then the next question comes, whoever is behind. */
+    /** How many maximum election timeouts to wait for agreement before requesting the next index anyway. */
     private static final int PATIENCE = 10;
 
     private final Raft raft;
@@ -21,36 +22,39 @@ final class StateComparisons {
     private final TreeMap<NodeId, Long> answers = new TreeMap<>();
     private final TreeSet<NodeId> different = new TreeSet<>();
 
-    /** Whose state is not this server's, and no majority has said yet which of the two is wrong. */
+    /** The servers whose state differs from the leader's, while no majority has determined which state is correct. */
     private final TreeSet<NodeId> disputed = new TreeSet<>();
 
     private long askedIndex;
     private int ticksSinceAsked;
     private Digest agreed = Digest.NONE;
 
-    /** @param firstIndex of the leader's own term */
+    /**
+     * @param firstIndex the index of the first entry of the leader's term
+     */
     StateComparisons(Raft raft, Map<NodeId, Progress> peers, long firstIndex) {
         this.raft = raft;
         this.peers = peers;
         this.firstIndex = firstIndex;
     }
 
-    /** 0: nothing is asked yet. */
+    /** Returns the index whose hash is being requested, or 0 if there is none yet. */
     long askedIndex() {
         return askedIndex;
     }
 
     /**
-     * What that peer is to judge itself by; {@link Digest#NONE}: nothing yet. Until its answer is here it is told nothing of the
-     * question: a server that finds itself wrong says no more, and nobody would count it among those that differ.
+     * Returns the majority's digest to send to a peer, or {@link Digest#NONE}. The digest for the current index is
+     * withheld until the peer has responded, because a server that finds itself diverged stops responding, and the
+     * leader would never report its divergence.
      */
     Digest agreedFor(NodeId peer) {
         return agreed.index() == askedIndex && !answers.containsKey(peer) ? Digest.NONE : agreed;
     }
 
     /**
-     * This server's state may be the wrong one. Then it must not become anyone else's: a server that is filled from it agrees
-     * with it, and the two may be a majority.
+     * Returns whether the leader's own state may be the diverged one. If so, it must not send snapshots: the recipient
+     * would have the same state, and the two could form a majority.
      */
     boolean inDoubt() {
         return !disputed.isEmpty();
@@ -60,7 +64,7 @@ final class StateComparisons {
         ticksSinceAsked++;
     }
 
-    /** With each heartbeat: looks at the answers, and asks for what is committed by now when the last question is done with. */
+    /** Evaluates the responses on each heartbeat, and requests the commit index once the last comparison has ended. */
     void next() {
         judge();
         long commitIndex = raft.commitIndex();
@@ -83,14 +87,14 @@ final class StateComparisons {
         }
     }
 
-    /** What was known of that peer's state is no longer so: its disk is another one. */
+    /** Discards what is known about a peer's state, because it was removed or its disk was replaced. */
     void forget(NodeId peer) {
         answers.remove(peer);
         different.remove(peer);
         disputed.remove(peer);
     }
 
-    /** Everyone that is there; who does not answer anything is not waited for. */
+    /** Returns whether all responsive servers have responded and every response matches the majority's hash. */
     private boolean allAgree() {
         if (agreed.index() != askedIndex || !answers.containsKey(raft.self())) {
             return false;
@@ -112,7 +116,7 @@ final class StateComparisons {
     private void judge() {
         Digest mine = raft.digests().answer();
         if (askedIndex == 0 || raft.membership().revision() > raft.commitIndex()) {
-            return; // Who the voters are is being decided.
+            return; // Nothing was requested, or an uncommitted membership change leaves the voters uncertain.
         }
         if (mine.index() == askedIndex) {
             answers.put(raft.self(), mine.hash());
@@ -137,7 +141,10 @@ final class StateComparisons {
         return null;
     }
 
-    /** Each server once a question; where no majority agrees, whoever differs from this one. */
+    /**
+     * Reports each server that differs from the majority, once per requested index. Without a majority, reports the
+     * servers that differ from the leader.
+     */
     private void report(@Nullable Long majority) {
         Long standard = majority == null ? answers.get(raft.self()) : majority;
         if (standard == null) {

@@ -2,7 +2,7 @@ package io.balsa.raft;
 
 import java.util.random.RandomGenerator;
 
-/** Draws how long to wait, in ticks. */
+/** Picks randomized timeouts, in ticks. */
 final class Timers {
     private final RaftConfig config;
     private final RandomGenerator random;
@@ -14,23 +14,25 @@ final class Timers {
         this.patience = new AdaptiveElectionTimeout(config);
     }
 
-    /** Until an election is called (§5.2): from {@link AdaptiveElectionTimeout#electionTicksMin} on, and as much longer as configured. */
+    /**
+     * Returns a random election timeout (§5.2) of at least {@link AdaptiveElectionTimeout#electionTicksMin}. The range
+     * keeps the configured ratio of maximum to minimum.
+     */
     int electionTicks() {
         int min = patience.electionTicksMin();
         return random.nextInt(min, (int) ((long) min * config.electionTicksMax() / config.electionTicksMin()));
     }
 
-    /** How long a leader may be silent. */
     AdaptiveElectionTimeout patience() {
         return patience;
     }
 
-    /** How long a rival that goes first has to win its election. */
+    /** Returns how long to wait after yielding to another server, so that it has time to win its election. */
     int rivalsTurnTicks() {
         return 2 * config.staggerTicks() + ticksBelow(2 * config.staggerTicks());
     }
 
-    /** From 0 to {@code bound} - 1. */
+    /** Returns a random number from 0 to {@code bound - 1}. */
     int ticksBelow(int bound) {
         return random.nextInt(bound);
     }

@@ -3,13 +3,13 @@ package io.balsa.raft;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A server changed its role, its term or its leader.
+ * A change of a server's role, term or leader.
  *
  * @param role {@code follower}, {@code pre-candidate}, {@code candidate} or {@code leader}
- * @param leader as far as known
+ * @param leader the leader, or null if it is unknown
  */
 public record Transition(long term, String role, @Nullable NodeId leader, Trigger trigger) {
-    /** Why. */
+    /** The cause of a transition. */
     public enum Trigger {
         STARTED("started"),
         FORMED("its cluster has just been formed"),

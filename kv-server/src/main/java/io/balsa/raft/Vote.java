@@ -1,14 +1,14 @@
 package io.balsa.raft;
 
 /**
- * A vote that was asked for, as one server sees it: as the voter that decided, or as the candidate that asked and was
- * answered. For those who explain elections; the algorithm does not read it.
+ * A vote request or its outcome, as seen by the voter or by the candidate. Used only for election diagnostics; the
+ * algorithm does not read it.
  *
- * @param term that the candidate stands for
- * @param preVote only whether the voter would vote so (thesis §9.6)
+ * @param term the term in which the candidate campaigns
+ * @param preVote whether this is a pre-vote (thesis §9.6)
  */
 public record Vote(long term, NodeId candidate, NodeId voter, boolean preVote, Verdict verdict) {
-    /** What became of it. Only the voter knows the reason of its refusal. */
+    /** The outcome of a vote request. Only the voter knows the reason for a rejection. */
     public enum Verdict {
         ASKED("did not respond"),
         GRANTED("granted the vote"),

@@ -3,7 +3,7 @@ package io.balsa.raft;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The votes that a server asked for, decided on or was answered since the last turn; see {@link Vote}. */
+/** Collects the vote requests, decisions and responses of the current turn; see {@link Vote}. */
 final class VotesSeen {
     private final Raft raft;
     private List<Vote> seen = new ArrayList<>();
@@ -16,13 +16,13 @@ final class VotesSeen {
         seen.add(new Vote(term, raft.self(), voter, preVote, Vote.Verdict.ASKED));
     }
 
-    /** What a voter answered to this server. */
+    /** Records a voter's response to this server. */
     void answered(NodeId voter, long term, boolean preVote, boolean granted) {
         Vote.Verdict verdict = granted ? Vote.Verdict.GRANTED : Vote.Verdict.REFUSED;
         seen.add(new Vote(term, raft.self(), voter, preVote, verdict));
     }
 
-    /** This server's decision; when it refuses, for the reason that its state gives. */
+    /** Records this server's decision on a pre-vote, deriving the reason for a rejection from its current state. */
     void decided(NodeId candidate, Message.PreVote request, boolean granted) {
         Vote.Verdict verdict = granted
                 ? Vote.Verdict.GRANTED
@@ -32,7 +32,7 @@ final class VotesSeen {
         seen.add(new Vote(request.term(), candidate, raft.self(), true, verdict));
     }
 
-    /** The same for a vote. */
+    /** Records this server's decision on a vote, deriving the reason for a rejection from its current state. */
     void decided(NodeId candidate, Message.RequestVote request, boolean granted) {
         NodeId votedFor = raft.votedFor();
         decided(
