@@ -9,9 +9,9 @@ import java.nio.ByteOrder;
 import java.util.Objects;
 
 /**
- * Iterates over and validates the entries of one log block; {@link EntryCodec} describes the format. It reads LMDB's
- * memory in place: valid only within the transaction; what it returns is copied. Owned by one thread, reused for many
- * blocks.
+ * Iterates over and validates the entries of one log block; {@link EntryCodec} describes the format. Blocks from LMDB
+ * are read in place, so they are valid only within the transaction, but returned entries are copies. A reader is reused
+ * for many blocks and is not thread-safe.
  */
 public final class BlockReader {
     private static final int[] EARLIER_CHECKSUMS_AT = {20, 48};
@@ -29,7 +29,7 @@ public final class BlockReader {
         this.codec = codec;
     }
 
-    /** Turns to the block stored under {@code key}, before its first entry. Refuses one whose header is damaged. */
+    /** Validates the header of the block stored under {@code key} and positions the reader before its first entry. */
     public void open(long key, ByteBuffer value) {
         block = value.order(ByteOrder.LITTLE_ENDIAN);
         firstIndex = key;
@@ -58,7 +58,7 @@ public final class BlockReader {
         term = 0;
     }
 
-    /** Their headers had 24 and 52 bytes, with the checksum at the end. */
+    /** Throws a version error for a block of format 1 or 2, whose 24- or 52-byte header ends in a checksum. */
     private void refuseEarlierFormat(ByteBuffer value) {
         int version = value.remaining() < EARLIER_CHECKSUMS_AT[0] + Integer.BYTES ? 0 : value.get(0);
         if (version < 1 || version > EARLIER_CHECKSUMS_AT.length) {
@@ -82,7 +82,7 @@ public final class BlockReader {
         return firstIndex + count - 1;
     }
 
-    /** Steps to the next entry and checks that it lies in the block, not its checksum; false after the last. */
+    /** Advances to the next entry and checks its bounds, but not its checksum. Returns false after the last entry. */
     public boolean next() {
         if (position >= 0) {
             at += EntryCodec.ENTRY_HEADER_BYTES + length;
@@ -107,10 +107,10 @@ public final class BlockReader {
         return true;
     }
 
-    /** Steps to the entry at {@code index}, which the block holds, and checks it and those before it. */
+    /** Advances to the entry at {@code index}, which must be in this block, verifying it and all entries before it. */
     void seek(long index) {
         while (next()) {
-            verify(); // Of every entry on the way: a damaged length would only show in a later one, and blame that.
+            verify(); // Verify skipped entries too, or a corrupt length would be blamed on a later entry.
             if (index() == index) {
                 return;
             }
@@ -133,7 +133,7 @@ public final class BlockReader {
         }
     }
 
-    /** Checks every entry of a block that was just opened, and that they are the ones that it was written with. */
+    /** Verifies every entry of a newly opened block, and the content checksum that ties them to its header. */
     void verifyAll() {
         EntryCodec.Content content = new EntryCodec.Content();
         while (next()) {
@@ -153,7 +153,7 @@ public final class BlockReader {
         return new EntryId(index(), term);
     }
 
-    /** A copy of the current entry. */
+    /** Returns a copy of the current entry. */
     LogEntry entry() {
         byte[] command = new byte[length];
         block.get(at + EntryCodec.ENTRY_HEADER_BYTES, command, 0, length);

@@ -3,15 +3,15 @@ package io.balsa.storage.log;
 /** Observes log commits on the Raft thread, and must not block. */
 @FunctionalInterface
 public interface CommitObserver {
-    /** Looks away. */
+    /** An observer that does nothing. */
     CommitObserver NONE = (nanos, entries, bytes) -> {};
 
     /**
-     * One commit is durable.
+     * Called when a commit is durable.
      *
-     * @param nanos from the transaction's begin until it was on the disk
-     * @param entries how many log entries it wrote; 0 when only the term or the vote changed
-     * @param bytes of these entries as they are stored, without LMDB's own pages
+     * @param nanos the time from the start of the write until it was durable
+     * @param entries the number of log entries written, which may be 0
+     * @param bytes the encoded size of these entries, without LMDB's overhead
      */
     void committed(long nanos, int entries, long bytes);
 }

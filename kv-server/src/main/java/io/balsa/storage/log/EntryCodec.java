@@ -14,42 +14,42 @@ import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Encodes log entries. What one turn appends is one block (several when it is large), so that a commit changes as few
- * pages as it can. All numbers are little-endian.
+ * Encodes log entries. The entries of one turn form one block, or several if they are large, so that a commit changes
+ * as few pages as possible. All numbers are little-endian.
  *
  * <pre>
- * block, in the tree stored under the index of its first entry
+ * block (in LMDB, its key is the index of its first entry)
  *   0         1          4         8               16          20          24       40          44
- *   +---------+----------+---------+---------------+-----------+-----------+--------+-----------+---------+---------+----
- *   | version | 0  0  0  | entries | first index   | bytes     | content   | seal   | CRC32C    | entry   | entry   | …
- *   +---------+----------+---------+---------------+-----------+-----------+--------+-----------+---------+---------+----
- *   bytes: of the whole block.  content: CRC32C over the checksums of its entries.  CRC32C: over the 40 bytes before it.
+ *   +---------+----------+---------+---------------+-----------+-----------+--------+-----------+---------+----
+ *   | version | 0  0  0  | entries | first index   | bytes     | content   | seal   | CRC32C    | entry   | …
+ *   +---------+----------+---------+---------------+-----------+-----------+--------+-----------+---------+----
+ *   bytes: the size of the block.  content: a CRC32C of its entries' checksums.  CRC32C: covers the first 40 bytes.
  *
- * seal, of a block in the {@link WriteAheadLog}; in the tree zeros
+ * seal (identifies the valid blocks in the {@link WriteAheadLog}; all zeros in LMDB)
  *   0         8         16
  *   +---------+---------+
  *   | opening | commit  |
  *   +---------+---------+
- *   opening: the head's.  commit: LMDB's number of the last transaction before it.
+ *   opening: copied from the head.  commit: the ID of the last LMDB transaction before the block was written.
  *
  * entry
  *   0          4          8            16     17
  *   +----------+----------+------------+------+------------------+
  *   | CRC32C   | length   | term       | kind | command (length) |
  *   +----------+----------+------------+------+------------------+
- *   CRC32C: over the entry's index (8 bytes, not stored: the place says it) and all that follows the checksum.
- *   kind: 0 a command of a client or, when empty, a leader's no-op; 1 a membership. Others are refused.
+ *   CRC32C: covers the entry's index (8 bytes, implied by its position and not stored) and the rest of the entry.
+ *   kind: 0 for a state machine command or, if empty, a leader's no-op; 1 for a membership. Others are rejected.
  *
- * head, stored under 0
+ * head (the log's metadata, stored in LMDB under key 0)
  *   0         1       4        8            16                20                28                36        44
  *   +---------+-------+--------+------------+-----------------+-----------------+-----------------+---------+--------+
  *   | version | 0 0 0 | vote   | term       | 0 (4)           | anchor's index  | anchor's term   | opening | CRC32C |
  *   +---------+-------+--------+------------+-----------------+-----------------+-----------------+---------+--------+
- *   vote: the node's number, 0 for none.  anchor: the last entry that was cut off the log's front, zeros at first.
- *   opening: drawn each time the log is opened, never 0.
+ *   vote: the server's ID, or 0 for none.  anchor: the last compacted entry, initially zeros.
+ *   opening: a random, nonzero number that changes each time the log is opened.
  * </pre>
  *
- * <p>Owned by one thread: it holds the running checksum.
+ * <p>Not thread-safe, because it reuses its checksum state.
  */
 public final class EntryCodec {
     static final int BLOCK_HEADER_BYTES = 44;
@@ -69,9 +69,9 @@ public final class EntryCodec {
     private final ByteBuffer indexBytes = ByteBuffer.allocate(Long.BYTES).order(ByteOrder.LITTLE_ENDIAN);
 
     /**
-     * A codec.
+     * Creates a codec.
      *
-     * @param file named in the messages about damage
+     * @param file the file to name in error messages
      */
     public EntryCodec(Path file) {
         this.file = file;
@@ -81,7 +81,7 @@ public final class EntryCodec {
         return file;
     }
 
-    /** What the entry takes in a block. */
+    /** Returns the encoded size of an entry, including its header. */
     static int sizeOf(LogEntry entry) {
         return ENTRY_HEADER_BYTES + entry.command().remaining();
     }
@@ -133,7 +133,7 @@ public final class EntryCodec {
         }
     }
 
-    /** What a block of these takes. */
+    /** Returns the encoded size of a block that contains these entries. */
     static long sizeOf(List<LogEntry> entries) {
         long bytes = BLOCK_HEADER_BYTES;
         for (LogEntry entry : entries) {
@@ -142,7 +142,7 @@ public final class EntryCodec {
         return bytes;
     }
 
-    /** The seal in the header of a block. */
+    /** Returns the seal from a block's header. */
     static Seal seal(ByteBuffer block) {
         return new Seal(block.getLong(SEAL_AT), block.getLong(SEAL_AT + 8));
     }
@@ -151,17 +151,17 @@ public final class EntryCodec {
         return block.getLong(8);
     }
 
-    /** What the header of a block says that it takes. */
+    /** Returns the block size stated in a block's header. */
     static int blockBytes(ByteBuffer block) {
         return block.getInt(16);
     }
 
-    /** Whether the header of a block is as it was written. */
+    /** Returns whether a block's header matches its checksum. */
     boolean isWholeHeader(ByteBuffer block) {
         return block.getInt(BLOCK_CHECKSUM_AT) == checksum(block, 0, BLOCK_CHECKSUM_AT);
     }
 
-    /** The checksum of the entry whose header starts at {@code at}. */
+    /** Computes the checksum of the entry whose header starts at {@code at}. */
     int entryChecksum(ByteBuffer block, int at, long index, int length) {
         crc.reset();
         indexBytes.putLong(0, index);
@@ -169,7 +169,7 @@ public final class EntryCodec {
         return finish(block, at + 4, at + ENTRY_HEADER_BYTES + length);
     }
 
-    /** The checksum over the bytes {@code from} to {@code to} (exclusive). */
+    /** Computes the checksum of the bytes {@code from} to {@code to} (exclusive). */
     int checksum(ByteBuffer bytes, int from, int to) {
         crc.reset();
         return finish(bytes, from, to);
@@ -197,7 +197,7 @@ public final class EntryCodec {
         target.putInt(HEAD_CHECKSUM_AT, checksum(target, 0, HEAD_CHECKSUM_AT));
     }
 
-    /** Reads what {@link #writeHead} wrote; refuses anything else. */
+    /** Decodes the output of {@link #writeHead}, and throws if it is corrupt or has another format version. */
     public Head readHead(ByteBuffer source) {
         source.order(ByteOrder.LITTLE_ENDIAN);
         if (source.remaining() == FORMAT_1_HEAD_BYTES && source.get(0) == 1) {
@@ -223,7 +223,7 @@ public final class EntryCodec {
         return new Head(hardState, new EntryId(source.getLong(20), source.getLong(28)), source.getLong(36));
     }
 
-    /** The record under 0: what is not an entry. */
+    /** The log's metadata: term and vote, last compacted entry, and the random number chosen when it was opened. */
     public record Head(HardState hardState, EntryId anchor, long opening) {
         public static final Head INITIAL = new Head(HardState.INITIAL, EntryId.NONE, 0);
 
@@ -235,7 +235,10 @@ public final class EntryCodec {
             return new Head(hardState, newAnchor, opening);
         }
 
-        /** With an opening that was never drawn before, and that no client can know and write into a command. */
+        /**
+         * Returns a copy with a new random {@code opening}. It must be unpredictable, so that a client cannot forge a
+         * valid block inside a command.
+         */
         Head reopened() {
             SecureRandom random = new SecureRandom();
             long drawn = 0;
@@ -249,7 +252,7 @@ public final class EntryCodec {
             return new Seal(opening, commit);
         }
 
-        /** As the record's own says; that one makes classes when it first runs, while a cluster waits for its start. */
+        /** Equivalent to the generated method, which creates classes on its first call and would delay startup. */
         @Override
         public boolean equals(@Nullable Object other) {
             return other instanceof Head that
@@ -265,10 +268,10 @@ public final class EntryCodec {
     }
 
     /**
-     * Which opening and which commit of the tree a block of the tail follows.
+     * Ties a block in the write-ahead log to one opening of the log and to the LMDB transaction that the block follows.
      *
-     * @param opening the head's; 0: no seal
-     * @param commit LMDB's number of the transaction
+     * @param opening the random number from the {@link Head}, or 0 for no seal
+     * @param commit the ID of the LMDB transaction
      */
     record Seal(long opening, long commit) {
         static final Seal NONE = new Seal(0, 0);

@@ -15,19 +15,20 @@ import org.jspecify.annotations.Nullable;
 /**
  * The Raft log: older entries are in LMDB ({@link LogTree}), and the newest in the {@link WriteAheadLog}.
  *
- * <p>What only appends goes to the tail, which takes one flush of as few pages as there can be. Everything else, and the
- * append for which the tail has no room, is one durable transaction of LMDB, which takes along what the tail has. Term, vote, a
- * conflict's cut, a trim and a reset are of that kind. {@link LogPreallocator} keeps LMDB's file longer than its content, since a
- * flush that must also record a new file length takes about twice as long.
+ * <p>A plain append goes to the write-ahead log, which needs one flush of very few pages. Every other write is one
+ * durable LMDB transaction: a change of term or vote, a truncation after a conflict, compaction, or an append that does
+ * not fit in the write-ahead log. That transaction also moves the write-ahead log's entries into LMDB.
+ * {@link LogPreallocator} extends LMDB's file in advance, because a flush that must also record a new file length takes
+ * about twice as long.
  *
- * <p>Everything that is read is checked, and refused with a {@link StorageException} that names the entry when it is
- * damaged: nothing is ever cut off silently, since a damaged entry may be an acknowledged one.
+ * <p>All data read from disk is verified. A corrupt entry causes a {@link StorageException} that names it. It is never
+ * silently truncated, because it may have been acknowledged.
  *
- * <p>May be opened by any thread; then owned by one, except {@link #usedBytes} and {@link #liveBytes}. After a failed
- * {@link #write} every later one is refused.
+ * <p>Any thread may open the log. Afterwards only one thread may use it, except for methods marked as thread-safe.
+ * After a failed {@link #write}, all later writes are rejected.
  */
 public final class LmdbLog implements Storage, AutoCloseable {
-    /** Address space, not disk: a log is compacted long before. */
+    /** The default size of LMDB's memory map. It reserves only address space; the log is compacted far sooner. */
     public static final long MAP_BYTES_DEFAULT = 64L << 30;
 
     private static final long NOTHING_TRIMMED = 0;
@@ -47,12 +48,12 @@ public final class LmdbLog implements Storage, AutoCloseable {
     private volatile boolean abandoned;
 
     /**
-     * What is measured rather than known.
+     * Tuning parameters of the log.
      *
-     * @param blockBytes a block is closed when it has reached this size
-     * @param fillAheadBytes how far the file is kept filled ahead of its content; 0: not at all
-     * @param verifiedBytes of the log's end, of which every checksum is computed when it is opened
-     * @param tailBytes of blocks, what is appended at most before LMDB gets it; in whole pages
+     * @param blockBytes the size at which a new block is started in LMDB
+     * @param fillAheadBytes how much of LMDB's file to preallocate beyond its content; 0 disables preallocation
+     * @param verifiedBytes how much of the end of the log has its entry checksums verified at startup
+     * @param tailBytes the maximum total size of the blocks in the write-ahead log; a multiple of the page size
      */
     public record Options(int blockBytes, long fillAheadBytes, long verifiedBytes, int tailBytes) {
         static final Options DEFAULT = new Options(64 << 10, 16 << 20, 64 << 20, 1 << 20);
@@ -69,8 +70,9 @@ public final class LmdbLog implements Storage, AutoCloseable {
     }
 
     /**
-     * Has the tree take what the file holds, under a new opening, so that nothing in it counts any more. The file is there from
-     * the tree's first commit on.
+     * Opens the write-ahead log and moves its entries into LMDB. The same transaction stores a new opening number,
+     * which invalidates all blocks in the file. For a new log, the file is created before the first commit, so that a
+     * missing file later indicates corruption.
      */
     private WriteAheadLog takeTail(Path path, int bytes) {
         EntryCodec.Head head = tree.head();
@@ -91,10 +93,10 @@ public final class LmdbLog implements Storage, AutoCloseable {
     }
 
     /**
-     * Opens the log, or creates it, and verifies it: that it has no gap, and every checksum of its last 64 MiB.
+     * Opens or creates the log, and verifies that it has no gaps and that its last 64 MiB match their checksums.
      *
-     * @param mapBytes what the log can grow to; address space only, fixed until it is opened again
-     * @throws StorageException when it is damaged, or the disk is full or fails
+     * @param mapBytes the maximum size of the log; reserves only address space, and is fixed while the log is open
+     * @throws StorageException if the log is corrupt, or the disk is full or fails
      */
     public static LmdbLog open(DataDirectory directory, long mapBytes, CommitObserver observer) {
         return open(directory.log(), mapBytes, Options.DEFAULT, observer);
@@ -134,17 +136,17 @@ public final class LmdbLog implements Storage, AutoCloseable {
         return tree.bytes() + tail.blockBytes();
     }
 
-    /** What the log's entries take, about. Thread-safe. */
+    /** Returns the approximate size of the log's entries. Thread-safe. */
     public long liveBytes() {
         return liveBytes;
     }
 
-    /** What the log's pages take on disk, free ones included, without what is filled ahead. Thread-safe. */
+    /** Returns the size of LMDB's pages on disk, including free pages but not preallocated space. Thread-safe. */
     public long usedBytes() {
         return usedBytes;
     }
 
-    /** Also answers for the {@link #anchor}, as Raft needs the term before the first entry. */
+    /** Returns an entry's term. Also accepts the index of the last compacted entry, whose term Raft needs. */
     @Override
     public long termAt(long index) {
         checkOpen();
@@ -202,7 +204,7 @@ public final class LmdbLog implements Storage, AutoCloseable {
         checkNotFailed();
         checkFollows(newEntries);
         long start = System.nanoTime();
-        failed = true; // Until it is known that it did not.
+        failed = true; // Stays set if the write throws.
         EntryCodec.Head newHead = hardState == null ? tree.head() : tree.head().with(hardState);
         long bytes;
         if (newHead.equals(tree.head()) && onlyAppends(newEntries) && !trimDue && tail.hasRoomFor(newEntries)) {
@@ -220,7 +222,7 @@ public final class LmdbLog implements Storage, AutoCloseable {
         return newEntries.get(0).index() > last().index();
     }
 
-    /** Writes the tree, with what the tail has and the new entries do not replace. */
+    /** Commits the new entries to LMDB, together with the write-ahead log's entries that they do not replace. */
     private void commit(EntryCodec.Head newHead, List<LogEntry> newEntries) {
         List<LogEntry> added = new ArrayList<>();
         for (LogEntry entry : tail.entries()) {
@@ -259,13 +261,14 @@ public final class LmdbLog implements Storage, AutoCloseable {
     }
 
     /**
-     * The entries are removed in whole blocks, beginning with the next write, and then with each that LMDB gets, a bounded
-     * number at a time and faster than new ones come.
+     * Schedules the removal of the entries before {@code index}. Removal starts with the next write and continues with
+     * each LMDB commit. Each step removes a bounded number of whole blocks, at a higher rate than entries are appended.
      */
     @Override
     public void truncateBefore(long index) {
         Check.that(index <= last().index() + 1, "cannot compact up to %d; the log ends at %s", index, last());
-        trimDue |= trimTarget <= anchor().index() + 1; // The first step: an idle log would wait long for it.
+        // Force a commit for the first step, which a nearly idle log would otherwise delay for a long time.
+        trimDue |= trimTarget <= anchor().index() + 1;
         trimTarget = Math.max(trimTarget, index);
     }
 
@@ -275,7 +278,7 @@ public final class LmdbLog implements Storage, AutoCloseable {
         checkNotFailed();
         Check.that(anchor.index() > anchor().index(), "the log goes back from %s to %s", anchor(), anchor);
         long start = System.nanoTime();
-        failed = true; // Until it is known that it did not.
+        failed = true; // Stays set if the reset throws.
         tree.reset(anchor);
         tail.clear();
         failed = false;
@@ -300,12 +303,15 @@ public final class LmdbLog implements Storage, AutoCloseable {
         }
     }
 
-    /** Has {@link #close} leave the files as they are. Thread-safe. */
+    /** Makes {@link #close} skip its final commit and leave the files unchanged. Thread-safe. */
     public void abandon() {
         abandoned = true;
     }
 
-    /** Closes the files, after LMDB has got all; a second call does nothing. What was written is durable in any case. */
+    /**
+     * Moves the write-ahead log's entries into LMDB and closes the files. Completed writes are durable even without
+     * this call. A second call does nothing.
+     */
     @Override
     public void close() {
         if (closed) {

@@ -10,27 +10,27 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
 /**
- * Extends the log file with zeros in advance, so that most commits need no file system allocation. Really written:
- * space that is only reserved is marked as unwritten, and the first write to it must record the change as a longer file
- * would. What is filled also takes the deletes of a disk that is full: when that is over it is filled again.
+ * Extends the log file with zeros in advance, so that most commits need no file system allocation. The zeros are
+ * actually written: space that is only reserved is marked as unwritten, and the first write to it needs a metadata
+ * update, just as extending the file does. The preallocated space also lets deletes commit when the disk is full, and
+ * is replenished once space is available again.
  *
- * <p>It writes between two commits, on the thread that commits, and only past the end of the file and of LMDB's last
- * page: so it can never touch a page that LMDB has written or is writing. A step is small, and the next commit flushes
- * it along with its own pages. Owned by the log's thread.
+ * <p>Zeros are written between commits, on the log's thread, and only beyond both the end of the file and LMDB's last
+ * page, so they never overwrite LMDB's data. Each step is small, and the next commit flushes it with its own pages.
  */
 final class LogPreallocator implements AutoCloseable {
     private static final int STEP_BYTES = 512 << 10;
 
     /**
-     * Of one write to the file. The page cache keeps what came in one write in one piece, and each page that is later
-     * written anew makes the whole piece dirty: with a step in one write the kernel counted 300 KB for each commit.
+     * The size of each write. The page cache keeps the data of one write as a unit, and rewriting any page of it
+     * dirties the entire unit. With one write per step, the kernel counted 300 KB for each commit.
      */
     private static final int PAGE_BYTES = 4 << 10;
 
-    /** Of what is filled ahead, what a start waits for; the commits after it do the rest. */
+    /** How much is preallocated at startup. The rest follows between later commits. */
     private static final long FIRST_BYTES = 4 << 20;
 
-    /** After a step for which there was no room. */
+    /** The delay before retrying a step that failed for lack of disk space. */
     private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     private final Path path;
@@ -60,7 +60,7 @@ final class LogPreallocator implements AutoCloseable {
         }
     }
 
-    /** Fills the first part at once, before the server serves. */
+    /** Preallocates and flushes the initial space, before the server starts serving. */
     void fillFirst(long usedBytes) {
         boolean filled = false;
         while (filledBytes < usedBytes + Math.min(aheadBytes, FIRST_BYTES) && step(usedBytes)) {
@@ -79,7 +79,10 @@ final class LogPreallocator implements AutoCloseable {
         }
     }
 
-    /** Fills one step when less than the wanted distance is left; not while a transaction is open. Takes about a millisecond. */
+    /**
+     * Preallocates one step if the reserve is below its target, which takes about a millisecond. Must not be called
+     * while a transaction is open.
+     */
     void ahead(long usedBytes) {
         if (filledBytes < usedBytes + aheadBytes
                 && !(hadNoRoom && nanoClock.getAsLong() - hadNoRoomAtNanos < RETRY_NANOS)) {
@@ -87,7 +90,7 @@ final class LogPreallocator implements AutoCloseable {
         }
     }
 
-    /** Returns whether there was room. */
+    /** Writes one step of zeros, and returns false if that fails, as it does on a full disk. */
     private boolean step(long usedBytes) {
         long start = Math.max(filledBytes, usedBytes);
         try {
@@ -101,7 +104,7 @@ final class LogPreallocator implements AutoCloseable {
             hadNoRoom = false;
             return true;
         } catch (IOException noRoom) {
-            // What a full disk means is decided by the next commit that needs more than was filled.
+            // Not an error yet. A commit reports the full disk if it needs more than the preallocated space.
             hadNoRoom = true;
             hadNoRoomAtNanos = nanoClock.getAsLong();
             return false;

@@ -6,9 +6,9 @@ import java.nio.ByteBuffer;
 import org.lmdbjava.Cursor;
 
 /**
- * Verifies a log when it is opened, from its end to its front: that no block is missing, damaged in its header or out
- * of place, and that every entry of the last part is whole. The older entries are checked when they are read; reading
- * all of a large log would delay every start.
+ * Verifies a log when it is opened, from the last block to the first. It checks that no block is missing, misplaced or
+ * has a corrupt header, and verifies the checksums of the newest entries. Older entries are verified when they are
+ * read, because reading all of a large log would delay every startup.
  */
 final class LogScan {
     private final EntryCodec codec;
@@ -35,15 +35,15 @@ final class LogScan {
         return last;
     }
 
-    /** Of all blocks. */
+    /** Returns the total size of all blocks. */
     long bytes() {
         return bytes;
     }
 
     /**
-     * Does it.
+     * Scans the log, and throws if it is corrupt.
      *
-     * @param records how many LMDB counts: a root that points to an older tree has another number
+     * @param records LMDB's record count; a mismatch reveals a root pointer to an older version of the tree
      */
     void run(long records) {
         long heads = 0;
@@ -108,7 +108,7 @@ final class LogScan {
             firstTerm = firstTerm == 0 ? id.term() : firstTerm;
             term = id.term();
             if (id.index() > last.index()) {
-                last = id; // Only in the last block, which comes first.
+                last = id; // This happens only in the last block, which is scanned first.
             }
         }
         if (term > nextTerm) {

@@ -23,24 +23,24 @@ import org.lmdbjava.PutFlags;
 import org.lmdbjava.Txn;
 
 /**
- * The part of the log that is stored in LMDB rather than in the {@link WriteAheadLog}. Everything is in the main
- * database, under integers: the head (term, vote, anchor) under 0, blocks of entries under the index of their first one
- * ({@link EntryCodec}).
+ * The part of the log that is stored in LMDB rather than in the {@link WriteAheadLog}. All records are in the main
+ * database and have integer keys. Key 0 holds the head (term, vote and last compacted entry), and each block of entries
+ * is stored under the index of its first entry ({@link EntryCodec}).
  *
- * <p>Everything that is read is checked, and refused with a {@link StorageException} that names the entry when it is
- * damaged: nothing is ever cut off silently, since a damaged entry may be an acknowledged one.
+ * <p>All data read from disk is verified. A corrupt entry causes a {@link StorageException} that names it. It is never
+ * silently truncated, because it may have been acknowledged.
  *
- * <p>LMDB reads through its map, and what was read once stays mapped and counts as this process's memory. A log reads most of
- * itself once, when it trims it; so the map is made anew when enough of it has been read.
+ * <p>LMDB reads through a memory map, and pages that were read stay mapped and count toward the process's memory.
+ * Compaction reads most of the log once, so the file is remapped regularly to release those pages.
  *
- * <p>Owned by the log's thread. After a failed {@link #commit} it is not to be trusted.
+ * <p>Used only by the log's thread. Must not be used after a failed {@link #commit}.
  */
 final class LogTree implements AutoCloseable {
     private static final int HEAD_KEY = 0;
 
     /**
-     * A block that begins with an entry of this size may be several times larger than usual. Every block is padded to whole pages,
-     * which added 8% to the log of 16 KiB values.
+     * A block whose first entry is at least this large may be several times the usual size. This reduces the padding of
+     * blocks to whole pages, which added 8% to a log of 16 KiB values.
      */
     private static final int LARGE_ENTRY_BYTES = 4 << 10;
 
@@ -49,7 +49,7 @@ final class LogTree implements AutoCloseable {
     private static final long TRIM_BYTES_MIN = 512 << 10;
     private static final int TRIM_BLOCKS = 512;
 
-    /** What is read before the map is made anew. */
+    /** The number of bytes read after which the file is remapped. */
     private static final long READ_BYTES_MAX = 1 << 20;
 
     private final Env<ByteBuffer> env;
@@ -88,11 +88,11 @@ final class LogTree implements AutoCloseable {
     }
 
     /**
-     * Opens it, or creates it, and verifies it: that it has no gap, and every checksum of its end.
+     * Opens or creates the database, and verifies it with a {@link LogScan}.
      *
-     * @param mapBytes what it can grow to
-     * @param blockBytes a block is closed when it has reached this size
-     * @param verifiedBytes of its end
+     * @param mapBytes the maximum size of the database
+     * @param blockBytes the size at which a new block is started
+     * @param verifiedBytes how much of the end of the log has its entry checksums verified
      */
     static LogTree open(Path file, long mapBytes, int blockBytes, long verifiedBytes) {
         MetaPages.verify(file);
@@ -112,27 +112,27 @@ final class LogTree implements AutoCloseable {
         return head;
     }
 
-    /** The last entry that it has, or the anchor. */
+    /** Returns the last entry in LMDB, or the last compacted entry if there is none. */
     EntryId last() {
         return last;
     }
 
-    /** Of its blocks. */
+    /** Returns the total size of all blocks. */
     long bytes() {
         return bytes;
     }
 
-    /** What its pages take on disk, free ones included. */
+    /** Returns the size of LMDB's pages on disk, including free pages. */
     long usedBytes() {
         return usedBytes;
     }
 
-    /** LMDB's number of the last transaction. */
+    /** Returns the ID of the last committed LMDB transaction. */
     long lastCommit() {
         return lastCommit;
     }
 
-    /** Of an entry that it has. */
+    /** Returns the term of an entry, which must be in LMDB. */
     long termAt(long index) {
         return reading(() -> {
             seekBlock(readCursor, index);
@@ -141,7 +141,7 @@ final class LogTree implements AutoCloseable {
         });
     }
 
-    /** Entries that it has, as many as fit into {@code bytesMax}, but at least the first. */
+    /** Returns entries from a range that is in LMDB: at least one, and as many as fit in {@code bytesMax}. */
     List<LogEntry> read(long firstIndex, long lastIndex, long bytesMax) {
         return reading(() -> {
             List<LogEntry> result = new ArrayList<>();
@@ -164,7 +164,7 @@ final class LogTree implements AutoCloseable {
         });
     }
 
-    /** Turns the reader from an entry to the one after it, which may be in the next block. */
+    /** Advances the reader to the next entry, which may be in the next block, and verifies it. */
     private void stepTo(long index) {
         if (!reader.next()) {
             long found = readCursor.next() ? keyOf(readCursor) : -1;
@@ -189,12 +189,12 @@ final class LogTree implements AutoCloseable {
         } catch (LmdbException failure) {
             throw Environments.failed(codec.file(), "reading the file", failure);
         } finally {
-            readTxn.reset(); // An idle read transaction would keep every freed page.
+            readTxn.reset(); // An open read transaction would prevent the reuse of freed pages.
             mapAnewWhenDue();
         }
     }
 
-    /** While no transaction is open, as what it has read would be gone. */
+    /** Remaps the file if enough was read. No transaction may be open, because remapping invalidates its buffers. */
     private void mapAnewWhenDue() {
         if (readBytes >= READ_BYTES_MAX) {
             mapAnew();
@@ -210,7 +210,7 @@ final class LogTree implements AutoCloseable {
         }
     }
 
-    /** Turns cursor and reader to the block that holds the entry. */
+    /** Positions the cursor and the reader at the block that contains the entry. */
     private void seekBlock(Cursor<ByteBuffer> cursor, long index) {
         boolean atOrAfter = cursor.get(keyFor(index), GetOp.MDB_SET_RANGE);
         if (!atOrAfter) {
@@ -222,13 +222,14 @@ final class LogTree implements AutoCloseable {
     }
 
     /**
-     * One durable transaction: entries that replace everything from the first one's index on, then the removal of whole blocks
-     * from the front, a bounded number and about twice as much as is added: many at once would stall a turn and make a
-     * free list so long that every commit writes it again.
+     * Writes entries and performs one compaction step in a single durable transaction. The entries replace all stored
+     * entries at or after the first one's index. Compaction removes a bounded number of whole blocks from the front,
+     * about twice as many bytes as were added. Removing many at once would stall the turn and create a long free list
+     * that every later commit rewrites.
      *
-     * @param newHead but for the anchor, which is this one's
-     * @param added may be empty
-     * @param trimBefore whole blocks of entries before this index may go
+     * @param newHead the head to store; its last compacted entry is ignored and determined here
+     * @param added the entries to write; may be empty
+     * @param trimBefore blocks whose entries all precede this index may be removed
      */
     void commit(EntryCodec.Head newHead, List<LogEntry> added, long trimBefore) {
         EntryId newLast = added.isEmpty() ? last : added.get(added.size() - 1).id();
@@ -273,7 +274,7 @@ final class LogTree implements AutoCloseable {
         }
     }
 
-    /** Removes the entries from {@code firstIndex} on; a block that begins before it is written again, cut. */
+    /** Removes the entries from {@code firstIndex} on, and rewrites a block that is only partly removed. */
     private void cutFrom(Txn<ByteBuffer> txn, long firstIndex) {
         if (firstIndex > last.index()) {
             return;
@@ -294,7 +295,7 @@ final class LogTree implements AutoCloseable {
         append(txn, kept);
     }
 
-    /** Returns the new anchor. */
+    /** Removes a bounded number of blocks from the front of the log, and returns the new last compacted entry. */
     private EntryId trim(Txn<ByteBuffer> txn, long before, long bytesMax) {
         EntryId anchor = head.anchor();
         if (anchor.index() + 1 >= before) {
@@ -339,7 +340,7 @@ final class LogTree implements AutoCloseable {
         bytes = 0;
     }
 
-    /** LMDB compares integers of the machine's own byte order. */
+    /** Returns the shared key buffer, set to {@code index} in native byte order as LMDB's integer keys require. */
     private ByteBuffer keyFor(long index) {
         return key.putLong(0, index);
     }

@@ -18,35 +18,38 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A fixed-size file for the log entries that are not in LMDB yet; each append writes and flushes one block
- * ({@link EntryCodec}). Nothing else of the disk changes: LMDB would write a path of its tree for the same entries, and
- * another one of its tree of free pages. When it has enough, and whenever the tree is written anyway, its entries go
- * into the tree in the same commit, many in a block, and it begins anew.
+ * A fixed-size file for the log entries that are not in LMDB yet. Each append writes and flushes one block
+ * ({@link EntryCodec}) and nothing else, whereas LMDB would also rewrite a path in its data tree and one in its free
+ * list. When the file is full, or LMDB is written for another reason, the entries move to LMDB in large blocks as part
+ * of that commit, and the file is reused from its start.
  *
  * <pre>
  *   page 0          page 1          page 2          page 3          page 4
  *   +---------------+---------------+---------------+---------------+---------------
- *   | block 41      | block 42 to 60, of two pages  | block 61      | block 17, of before
+ *   | block 41      | block 42 to 60, of two pages  | block 61      | block 17 (stale)
  *   +---------------+---------------+---------------+---------------+---------------
  * </pre>
  *
- * <p>A block begins on a page of its own, so no acknowledged byte is ever written again. It counts when its
- * {@link EntryCodec.Seal} names the log's opening and the last commit of the tree: so a commit of the tree empties the file without
- * touching it. After a crash the blocks are read up to the first that is not whole: of that one the append had not ended. One
- * that is not whole though others follow is damaged.
+ * <p>Each block starts on a new page, so an append never rewrites acknowledged data. A block is valid only if its
+ * {@link EntryCodec.Seal} matches the log's current opening number and LMDB's last transaction. An LMDB commit
+ * therefore empties the file without writing to it. Recovery reads blocks up to the first incomplete one, which is an
+ * interrupted append. An incomplete block that is followed by valid ones is corruption.
  *
- * <p>Owned by the log's thread.
+ * <p>Used only by the log's thread.
  */
 public final class WriteAheadLog implements AutoCloseable {
-    /** Of the file's format, so that it can move to a system whose own pages are others. */
+    /** The page size is fixed by the file format, so that the file can move to a system with a different page size. */
     private static final int PAGE_BYTES = 4 << 10;
 
-    /** Larger appends go to the tree at once: they would be written twice, and a flush is little beside them. */
+    /**
+     * An append larger than {@code bytesMax / PARTS} goes directly to LMDB. Writing it twice would cost more than the
+     * flush that is saved.
+     */
     private static final int PARTS = 4;
 
     /**
-     * The file's length in what its blocks take at most: a small one has a page to itself, and the tree is to get as many
-     * entries at once when they come one by one.
+     * The file is this many times {@code bytesMax}, because each block is padded to a full page. LMDB thus still
+     * receives large batches when entries are appended one at a time.
      */
     private static final int FILE_TIMES = 4;
 
@@ -68,10 +71,10 @@ public final class WriteAheadLog implements AutoCloseable {
     }
 
     /**
-     * Makes the file, or makes it anew, page by page: the page cache keeps in one piece what came at once, and each append would
-     * make all of it dirty.
+     * Creates or overwrites the file. It is written page by page, because the page cache keeps the data of one write as
+     * a unit, and each append would dirty that entire unit.
      *
-     * @param bytesMax what its blocks take at most; a multiple of the page
+     * @param bytesMax the maximum total size of the blocks; a multiple of the page size
      */
     public static WriteAheadLog create(Path path, int bytesMax) {
         try (FileChannel file = FileChannel.open(path, StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
@@ -87,12 +90,12 @@ public final class WriteAheadLog implements AutoCloseable {
         return open(path, bytesMax);
     }
 
-    /** Of the file. */
+    /** Returns the length of the file. */
     static int fileBytes(int bytesMax) {
         return FILE_TIMES * bytesMax;
     }
 
-    /** Takes the file as an empty one, whatever is in it: the tree has another opening now. */
+    /** Opens the file and treats it as empty. The caller must have invalidated its blocks with a new opening number. */
     static WriteAheadLog open(Path path, int bytesMax) {
         try {
             return new WriteAheadLog(path, FileChannel.open(path, StandardOpenOption.WRITE), bytesMax);
@@ -116,12 +119,13 @@ public final class WriteAheadLog implements AutoCloseable {
     }
 
     /**
-     * The entries that a server has left behind, in order, from {@code firstIndex} on.
+     * Returns the entries that the previous run left in the file, in order, starting at {@code firstIndex}.
      *
-     * @param bytesMax what the file was made with
-     * @param seal of the tree's last commit, that the entries were appended after
-     * @throws CorruptStoreException when it is not there, or a block is damaged that others follow
-     * @throws StorageException when the disk fails
+     * @param bytesMax the value with which the file was created
+     * @param seal the seal of LMDB's last commit; blocks with any other seal are stale
+     * @throws CorruptStoreException if the file is missing or has the wrong size, or a valid block follows a corrupt
+     *     one
+     * @throws StorageException if the disk fails
      */
     static List<LogEntry> recover(Path path, int bytesMax, EntryCodec.Seal seal, long firstIndex) {
         List<LogEntry> entries = new ArrayList<>();
@@ -140,7 +144,7 @@ public final class WriteAheadLog implements AutoCloseable {
                                 + EntryCodec.firstIndex(block));
             }
             if (block == null || !isWhole(reader, index, block)) {
-                at += PAGE_BYTES; // The end, unless something follows.
+                at += PAGE_BYTES; // Probably the end, but a later block would indicate corruption.
                 continue;
             }
             reader.open(index, block);
@@ -153,7 +157,7 @@ public final class WriteAheadLog implements AutoCloseable {
         return entries;
     }
 
-    /** Read from its end, page by page, so that the system does not read ahead: see {@link #create}. */
+    /** Reads the file backwards, page by page, so that the kernel does not read ahead; see {@link #create}. */
     private static ByteBuffer content(Path path, int fileBytes) {
         try (FileChannel file = FileChannel.open(path, StandardOpenOption.READ)) {
             if (file.size() != fileBytes) {
@@ -163,7 +167,7 @@ public final class WriteAheadLog implements AutoCloseable {
             for (int at = fileBytes - PAGE_BYTES; at >= 0; at -= PAGE_BYTES) {
                 ByteBuffer page = content.slice(at, PAGE_BYTES);
                 while (page.hasRemaining() && file.read(page, at + page.position()) >= 0) {
-                    // Until it is full: nobody else lengthens or cuts it.
+                    // Read until the page is full. Nothing else changes the file's length.
                 }
             }
             return content;
@@ -174,7 +178,7 @@ public final class WriteAheadLog implements AutoCloseable {
         }
     }
 
-    /** What begins there, when its header is whole and has that seal; else null. */
+    /** Returns the block at offset {@code at} if its header is intact and has the given seal, otherwise null. */
     private static @Nullable ByteBuffer sealedBlock(
             EntryCodec codec, ByteBuffer content, int at, EntryCodec.Seal seal) {
         ByteBuffer header = content.slice(at, EntryCodec.BLOCK_HEADER_BYTES).order(ByteOrder.LITTLE_ENDIAN);
@@ -193,16 +197,16 @@ public final class WriteAheadLog implements AutoCloseable {
             reader.verifyAll();
             return true;
         } catch (CorruptStoreException inPart) {
-            return false; // Its flush was under way, unless something follows.
+            return false; // An interrupted append, unless another block follows.
         }
     }
 
-    /** What so many bytes take, in whole pages. */
+    /** Rounds a size in bytes up to a multiple of the page size. */
     private static int pages(int bytes) {
         return Math.toIntExact((bytes + PAGE_BYTES - 1L) / PAGE_BYTES * PAGE_BYTES);
     }
 
-    /** Whether {@link #append} may be called with these. */
+    /** Returns whether these entries may be passed to {@link #append}. */
     boolean hasRoomFor(List<LogEntry> more) {
         long bytes = EntryCodec.sizeOf(more);
         return bytes <= bytesMax / PARTS
@@ -211,9 +215,9 @@ public final class WriteAheadLog implements AutoCloseable {
     }
 
     /**
-     * Appends entries that follow the last one, and returns when they are durable, with what they take in bytes.
+     * Appends entries after the last one, waits until they are durable, and returns their encoded size in bytes.
      *
-     * @throws StorageException when the disk fails; nothing may be appended then
+     * @throws StorageException if the disk fails; no further appends are allowed
      */
     int append(List<LogEntry> more, EntryCodec.Seal seal) {
         int bytes = (int) EntryCodec.sizeOf(more);
@@ -234,17 +238,17 @@ public final class WriteAheadLog implements AutoCloseable {
         return bytes;
     }
 
-    /** All that it holds, in order. */
+    /** Returns all entries in the file, in order. */
     List<LogEntry> entries() {
         return Collections.unmodifiableList(entries);
     }
 
-    /** Of its blocks. */
+    /** Returns the total size of the blocks, without padding. */
     long blockBytes() {
         return blockBytes;
     }
 
-    /** The tree has been written, so nothing here counts any more. */
+    /** Forgets all entries, after an LMDB commit has invalidated their blocks. */
     void clear() {
         entries.clear();
         end = 0;
