@@ -9,22 +9,22 @@ public final class Corruption {
     private Corruption() {}
 
     /**
-     * The refusal of something damaged.
+     * Returns the exception for corrupt data.
      *
-     * @param what as in "entry 17 (term 3)"
-     * @param found as in "its checksum is …"
+     * @param what the corrupt item, such as "entry 17 (term 3)"
+     * @param found the symptom, such as a checksum mismatch
      */
     public static CorruptStoreException found(Path file, String what, String found) {
         return new CorruptStoreException(file + ": " + what + " is corrupt: " + found + ".");
     }
 
-    /** The same, found by LMDB. */
+    /** Returns the exception for corruption that LMDB detected. */
     static CorruptStoreException found(Path file, String what, Throwable cause) {
         return new CorruptStoreException(
                 file + ": " + what + " failed because the data is corrupt: " + cause.getMessage() + ".", cause);
     }
 
-    /** Not damage: it is whole, and of another build. */
+    /** Returns the exception for data that is intact but has an unsupported format version. */
     public static StorageException version(Path file, int found, int known) {
         return new StorageException(file + " was written in format " + found + ", but this build supports format "
                 + known + ". Run the version of Balsa that wrote it, or "

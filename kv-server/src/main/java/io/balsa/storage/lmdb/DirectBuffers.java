@@ -29,7 +29,7 @@ final class DirectBuffers extends BufferProxy<ByteBuffer> {
     private static final long ADDRESS = offset("address");
     private static final long CAPACITY = offset("capacity");
 
-    /** A duplicate owns no memory, so it can be pointed anywhere. */
+    /** The template for new buffers. A duplicate owns no memory, so it can be pointed at any address. */
     private static final ByteBuffer EMPTY = ByteBuffer.allocateDirect(0);
 
     static final DirectBuffers PROXY = new DirectBuffers();
@@ -93,7 +93,7 @@ final class DirectBuffers extends BufferProxy<ByteBuffer> {
         return in(buffer, buffer.remaining(), value);
     }
 
-    /** Returns null: there is no copy for the caller to keep reachable. */
+    /** Points an LMDB value at the buffer. Returns null, because there is no copy for the caller to keep reachable. */
     @Override
     protected @Nullable Pointer in(ByteBuffer buffer, int size, Pointer value) {
         if (!buffer.isDirect()) {
@@ -113,7 +113,7 @@ final class DirectBuffers extends BufferProxy<ByteBuffer> {
         return buffer.clear();
     }
 
-    /** Without an object, the offset is an address. */
+    /** Reads a field of {@code object} or, if that is null, the memory at the absolute address {@code offset}. */
     private static long getLong(@Nullable Object object, long offset) {
         try {
             return (long) GET_LONG.invokeExact(object, offset);

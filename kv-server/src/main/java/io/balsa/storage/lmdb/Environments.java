@@ -16,7 +16,7 @@ import org.lmdbjava.Txn;
 
 /** Opens LMDB environments and translates their errors. */
 public final class Environments {
-    /** With less than this free, a failed write is put down to the full disk: it may show as an I/O error first. */
+    /** Below this much free space, a failed write is attributed to a full disk, even if reported as an I/O error. */
     private static final long FULL_BELOW_BYTES = 16 << 20;
 
     private static final int READERS_MAX = 126;
@@ -25,9 +25,9 @@ public final class Environments {
     private Environments() {}
 
     /**
-     * Opens {@code directory} with the largest map that the system grants, from {@code mapBytes} down to
-     * {@code mapBytesMin} by halves, and makes durable that its files are there. Sync mode is LMDB's default: others lose acknowledged
-     * writes.
+     * Opens the environment in {@code directory} and flushes the directory, so that its files survive a crash. If
+     * opening fails, the map size is halved, from {@code mapBytes} down to {@code mapBytesMin}. LMDB's default sync
+     * mode is used, because the other modes can lose acknowledged writes.
      */
     public static Env<ByteBuffer> open(Path directory, long mapBytes, long mapBytesMin, EnvFlags... flags) {
         long size = mapBytes;
@@ -48,7 +48,7 @@ public final class Environments {
         }
     }
 
-    /** At each opening: a process that was killed may have made the files and not come to this. */
+    /** Flushes the directory on every open, as an earlier process may have died right after creating the files. */
     private static Env<ByteBuffer> withNamesFlushed(Path directory, Env<ByteBuffer> env) {
         try {
             Directories.flush(directory);
@@ -59,21 +59,21 @@ public final class Environments {
         }
     }
 
-    /** What the pages take in the file, free ones included. */
+    /** Returns the size of all pages in the file, including free ones. */
     public static long usedBytes(Env<ByteBuffer> env) {
         return (env.info().lastPageNumber + 1) * env.stat().pageSize;
     }
 
-    /** What the pages of a tree take, without the values that have pages of their own. */
+    /** Returns the size of a tree's branch and leaf pages, excluding the overflow pages of large values. */
     public static long treeBytes(Dbi<ByteBuffer> dbi, Txn<ByteBuffer> txn) {
         Stat stat = dbi.stat(txn);
         return (stat.branchPages + stat.leafPages) * stat.pageSize;
     }
 
-    /** What LMDB puts before a value that has pages of its own. */
+    /** The size of the header that precedes a value stored in overflow pages. */
     public static final int PAGE_HEADER_BYTES = 16;
 
-    /** The exception for a failure of LMDB: damage is told from a failing disk, and a full one is called so. */
+    /** Translates an LMDB error into an exception that distinguishes corruption, a full map or disk, and I/O errors. */
     public static StorageException failed(Path file, String what, LmdbException failure) {
         if (failure instanceof LmdbNativeException.PageCorruptedException
                 || failure instanceof LmdbNativeException.PageNotFoundException
@@ -93,7 +93,7 @@ public final class Environments {
         return new StorageException(file + ": " + what + " failed: " + advice, failure);
     }
 
-    /** Whether a transaction failed for want of room. LMDB calls a write that was cut short an I/O error. */
+    /** Returns whether a transaction failed for lack of disk space. LMDB reports a short write as an I/O error. */
     public static boolean isFull(Path file, LmdbException failure) {
         String message = String.valueOf(failure.getMessage());
         if (message.contains("ENOSPC") || message.contains("EDQUOT")) {
@@ -107,7 +107,7 @@ public final class Environments {
         try {
             return Files.getFileStore(file).getUsableSpace();
         } catch (IOException unknown) {
-            return -1; // The failure itself is what matters.
+            return -1; // Do not let this error hide the original failure.
         }
     }
 }

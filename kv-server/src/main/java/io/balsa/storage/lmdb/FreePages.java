@@ -7,23 +7,23 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 
 /**
- * LMDB's tree of free pages, read from the file without LMDB: its keys are the numbers of the transactions that freed
- * them. Everything in it is checked before it is used.
+ * Reads LMDB's free list directly from the file. The free list is a tree whose keys are the IDs of the transactions
+ * that freed the pages. Every field is validated before it is used.
  *
  * <pre>
  * page
  *   0        8     10      12      14      16                        upper
  *   +--------+-----+-------+-------+-------+-------------------+-----+---------------+
- *   | number | pad | flags | lower | upper | places of nodes … |     | … nodes       |
+ *   | number | pad | flags | lower | upper | node offsets …    |     | … nodes       |
  *   +--------+-----+-------+-------+-------+-------------------+-----+---------------+
- *   flags: 1 a branch, 2 a leaf.  Nodes: (lower - 16) / 2, in the order of their keys.
+ *   flags: 1 for a branch, 2 for a leaf.  There are (lower - 16) / 2 node offsets, sorted by key.
  *
  * node
  *   0     2     4       6          8
  *   +-----+-----+-------+----------+-----+------
  *   | low | mid | high  | key size | key | data
  *   +-----+-----+-------+----------+-----+------
- *   In a branch low, mid and high are the number of the page below.
+ *   In a branch, low, mid and high form the page number of the child.
  * </pre>
  */
 final class FreePages {
@@ -32,7 +32,7 @@ final class FreePages {
     private static final int BRANCH = 1;
     private static final int LEAF = 2;
     private static final int KINDS = 15;
-    private static final int DEPTH_MAX = 32; // LMDB's own.
+    private static final int DEPTH_MAX = 32; // LMDB's limit.
 
     private final Path file;
     private final FileChannel channel;
@@ -46,7 +46,7 @@ final class FreePages {
         this.page = ByteBuffer.allocate(pageBytes).order(ByteOrder.nativeOrder());
     }
 
-    /** The highest key below {@code root}; no page lies beyond {@code lastPage}. */
+    /** Returns the highest key in the tree at {@code root}, rejecting page numbers above {@code lastPage}. */
     long highestKey(long root, long lastPage) throws IOException {
         long number = root;
         for (int depth = 0; depth < DEPTH_MAX; depth++) {
@@ -78,7 +78,7 @@ final class FreePages {
         check(page.getLong(0) == number, number);
     }
 
-    /** Where the node with the highest key begins. */
+    /** Returns the offset of the node with the highest key in the current page. */
     private int lastNode(long number) {
         int lower = page.getShort(12) & 0xffff;
         check(lower >= HEADER_BYTES + 2 && lower <= pageBytes && lower % 2 == 0, number);

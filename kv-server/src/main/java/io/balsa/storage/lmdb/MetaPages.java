@@ -11,17 +11,19 @@ import java.nio.file.StandardOpenOption;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Validates LMDB's two meta pages before LMDB opens the file. Each commit writes one of them, in turn, and the one with
- * the higher transaction number counts. They have no checksum: one flipped bit in a number and LMDB would go on from
- * the commit before, without the last, acknowledged one.
+ * Validates LMDB's two meta pages before LMDB opens the file. Commits write them alternately, and LMDB uses the one
+ * with the higher transaction ID. They have no checksum, so one flipped bit in an ID could make LMDB fall back to the
+ * previous commit and lose the last, acknowledged one.
  *
- * <p>So the newer one must prove its number. A commit puts the pages that it freed under its own number into its tree of free
- * pages: the highest key in there is the transaction's number. Only a commit that found no records may have nothing to free, and
- * then leaves that tree as it was. The older one must not be the commit after the newer, which its own tree would tell. Both trees
- * are whole at any moment, also after a crash: a transaction reuses only what was free already in the commit before the last.
+ * <p>The IDs are therefore checked against the free lists. A commit records the pages that it freed under its own
+ * transaction ID, so the highest key in the newer page's free list must equal that page's ID. The exception is a commit
+ * that freed nothing, such as one on an empty database, which leaves the free list unchanged. The older page's free
+ * list must contain no ID above that page's own; otherwise it is really the newer page. Both free lists are always
+ * intact, even after a crash, because a transaction reuses only pages that were already free in the commit before the
+ * last.
  *
- * <p>How large the pages are, these two say: as large as those of the system that made the file, up to 32 KiB. The file may since have
- * moved to another system, where LMDB goes by its meta pages, too.
+ * <p>The page size is read from the meta pages, as LMDB does. It is that of the system that created the file, up to 32
+ * KiB, and may differ from the current system's.
  *
  * <pre>
  * page                        meta, at byte 16
@@ -29,7 +31,7 @@ import org.jspecify.annotations.Nullable;
  *   +----------+---------       +-------+---------+---------+------------+-----------+-----------+-------------+
  *   | header   | meta …         | magic | version | map     | free pages | data      | last page | transaction |
  *   +----------+---------       +-------+---------+---------+------------+-----------+-----------+-------------+
- * tree (48 bytes): that of the free pages begins with what a page takes; at byte 40 its root page, -1 for none
+ * tree (48 bytes): the root page is at byte 40, or -1 if there is none. The free pages' tree starts with the page size.
  * </pre>
  */
 public final class MetaPages {
@@ -43,7 +45,7 @@ public final class MetaPages {
     private static final int TXN_AT = MAGIC_AT + 128;
     private static final int META_BYTES = TXN_AT + Long.BYTES;
     private static final int ROOT = 40;
-    private static final int PAGE_BYTES_MAX = 1 << 16; // Places in a page are numbers of 16 bits.
+    private static final int PAGE_BYTES_MAX = 1 << 16; // Offsets within a page have 16 bits.
     private static final long NO_PAGE = -1;
 
     private final Path file;
@@ -58,7 +60,7 @@ public final class MetaPages {
         this.odd = odd;
     }
 
-    /** One of the two, as far as there is anything in it. */
+    /** The used part of one meta page. */
     private record Meta(ByteBuffer bytes) {
         long transaction() {
             return bytes.getLong(TXN_AT);
@@ -82,14 +84,14 @@ public final class MetaPages {
     }
 
     /**
-     * What the last commit says.
+     * The contents of the last commit's meta page.
      *
-     * @param data its tree of records
-     * @param free its tree of free pages
+     * @param data the descriptor of the tree of records
+     * @param free the descriptor of the free list
      */
     public record Newest(int pageBytes, long transaction, long lastPage, ByteBuffer data, ByteBuffer free) {}
 
-    /** Reads the meta page of the last commit from a file that was verified; null: nothing was written to it yet. */
+    /** Reads the last commit's meta page from a verified file. Returns null if the file is empty. */
     public static @Nullable Newest newest(Path file, FileChannel channel) throws IOException {
         MetaPages pages = read(file, channel);
         if (pages == null) {
@@ -103,7 +105,7 @@ public final class MetaPages {
                 pages.pageBytes, newer.transaction(), newer.lastPage(), newer.tree(DATA_AT), newer.tree(FREE_AT));
     }
 
-    /** Null: the file was created, but the server stopped before LMDB wrote anything. */
+    /** Reads both meta pages. Returns null if the file is empty because the server stopped right after creating it. */
     private static @Nullable MetaPages read(Path file, FileChannel channel) throws IOException {
         if (channel.size() == 0) {
             return null;
@@ -151,7 +153,7 @@ public final class MetaPages {
         return even.transaction() >= odd.transaction() ? odd : even;
     }
 
-    /** Refuses a data file of LMDB whose meta pages do not fit together; a missing or empty one is fine. */
+    /** Throws if the meta pages of an LMDB data file are inconsistent. A missing or empty file is accepted. */
     public static void verify(Path file) {
         if (!Files.exists(file)) {
             return;
@@ -189,7 +191,7 @@ public final class MetaPages {
         }
     }
 
-    /** Holds the transactions' numbers against what their commits left in the trees of free pages. */
+    /** Checks each meta page's transaction ID against the IDs in its free list. */
     private void verifyNumbers(FileChannel channel) throws IOException {
         Meta newer = newer();
         Meta older = older();
@@ -208,7 +210,7 @@ public final class MetaPages {
         }
     }
 
-    /** The last commit that the tree of free pages knows; 0 for none. */
+    /** Returns the highest transaction ID in a meta page's free list, or 0 if the list is empty. */
     private long recorded(Meta meta, FileChannel channel) throws IOException {
         return meta.freeRoot() == NO_PAGE
                 ? 0

@@ -11,25 +11,28 @@ import java.util.BitSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Walks a tree of LMDB's in the file, without LMDB, and checks all that LMDB takes for granted: each page's number, kind and
- * layout, that it is met once, the order of the keys, and the counts. LMDB follows such numbers wherever they point, which may
- * end the process; this reads by calls, not from a mapping, so nothing in the file can do that here.
+ * Walks an LMDB tree directly in the file and checks everything that LMDB assumes: each page's number, type and layout,
+ * that no page is referenced twice, the key order, and the counts. LMDB follows corrupt offsets and page numbers
+ * without checking them, which can crash the process. This class uses read calls instead of a memory map, so a corrupt
+ * file cannot crash it.
  *
  * <pre>
- * tree, in a meta page
+ * tree descriptor, in a meta page
  *   0     4       6       8                16             24                32        40
  *   +-----+-------+-------+----------------+--------------+-----------------+---------+------+
  *   | pad | flags | depth | branches       | leaves       | overflow pages  | entries | root |
  *   +-----+-------+-------+----------------+--------------+-----------------+---------+------+
- * leaf's node: as {@link FreePages} draws it, but low and mid are the value's size and high flags; with flag 1 the data
- *   is the number of an overflow page, which holds the value behind its header, in as many pages as that says at byte 12: at
- *   least as many as it needs, since a value that becomes smaller within a transaction keeps those that it has.
  * </pre>
  *
- * <p>Owned by one thread.
+ * <p>A leaf node has the layout shown in {@link FreePages}, except that low and mid form the value's size and high
+ * holds flags. With flag 1, the node's data is the number of an overflow page, where the value follows the page header.
+ * That header has the page count at byte 12. The count may be larger than necessary, because a value that shrinks
+ * within a transaction keeps its pages.
+ *
+ * <p>Not thread-safe.
  */
 public final class TreeWalk {
-    /** Sees every record, in the order of the keys; both buffers are valid only during the call. */
+    /** Receives every record in key order. Both buffers are valid only during the call. */
     public interface Visitor {
         void record(ByteBuffer key, ByteBuffer value);
     }
@@ -37,7 +40,7 @@ public final class TreeWalk {
     /** How keys are compared. */
     public enum Order {
         BYTES,
-        /** Of 8 bytes, in the machine's own order, without a sign. */
+        /** Unsigned 8-byte integers in native byte order. */
         INTEGERS
     }
 
@@ -49,7 +52,7 @@ public final class TreeWalk {
     private static final int OVERFLOW = 4;
     private static final int BIG_VALUE = 1;
     private static final int KEY_BYTES_MAX = 511;
-    private static final int DEPTH_MAX = 32; // LMDB's own.
+    private static final int DEPTH_MAX = 32; // LMDB's limit.
     private static final long NO_PAGE = -1;
 
     private final Path file;
@@ -60,7 +63,7 @@ public final class TreeWalk {
     private final @Nullable ByteBuffer[] pages = new ByteBuffer[DEPTH_MAX];
     private ByteBuffer overflow;
 
-    // Of the walk under way.
+    // The state of the current walk.
     private Order order = Order.BYTES;
     private Visitor visitor = (key, value) -> {};
     private final byte[] lastKey = new byte[KEY_BYTES_MAX];
@@ -72,7 +75,12 @@ public final class TreeWalk {
     private long overflows;
     private long entries;
 
-    /** @param filePages which the file has; a damaged {@code lastPage} must not cost memory */
+    /**
+     * Creates a walker for one file.
+     *
+     * @param filePages the actual number of pages in the file, which limits the initial allocation if {@code lastPage}
+     *     is corrupt
+     */
     public TreeWalk(Path file, FileChannel channel, int pageBytes, long lastPage, long filePages) {
         this.file = file;
         this.channel = channel;
@@ -86,7 +94,7 @@ public final class TreeWalk {
         return ByteBuffer.allocateDirect(bytes).order(ByteOrder.nativeOrder());
     }
 
-    /** The pages of all trees that were walked. */
+    /** Returns the pages visited by all walks so far. */
     public BitSet met() {
         return met;
     }
@@ -206,7 +214,7 @@ public final class TreeWalk {
         return node;
     }
 
-    /** Returns what the node takes. */
+    /** Checks a node's key size and that the node fits in its page, and returns the node's size. */
     private int checkEnd(long number, int node, int keyBytes, long dataBytes) {
         long end = node + NODE_HEADER_BYTES + keyBytes + dataBytes;
         if (end > pageBytes || keyBytes > KEY_BYTES_MAX || (order == Order.INTEGERS && keyBytes % Long.BYTES != 0)) {
@@ -223,7 +231,7 @@ public final class TreeWalk {
         return page.getShort(at) & 0xffffL;
     }
 
-    /** Checks that a key comes after the last one; what is below a branch's key may also begin with the very key. */
+    /** Checks that a key is greater than the previous one. The first record under a branch key may equal that key. */
     private void checkFollows(ByteBuffer page, long number, int node, int keyBytes, boolean isBound) {
         int at = node + NODE_HEADER_BYTES;
         boolean follows = lastKeyBytes < 0;
