@@ -3,7 +3,7 @@ package io.balsa.benchmarks;
 import io.balsa.benchmarks.load.Acks;
 import java.util.Arrays;
 
-/** When writes were acknowledged, in the order in which that was noticed. Thread-safe; keeps a bounded number. */
+/** Records when writes were acknowledged, up to a fixed number of them. Thread-safe. */
 final class AckTimes implements Acks {
     private static final int KEPT_MAX = 4_000_000;
     private static final int INITIAL = 1 << 16;
@@ -39,14 +39,14 @@ final class AckTimes implements Acks {
     }
 
     /**
-     * The longest time between two successive acknowledgements, of whichever clients, that ends between {@code from} and
-     * {@code until}. One that has not ended by then is counted as far as it has come.
+     * Returns the longest gap between successive acknowledgements, across all clients, that ends after {@code from}. A
+     * gap that is still open at {@code until} is counted up to that time.
      */
     synchronized double longestGapMillis(long from, long until) {
         return longest(Arrays.copyOf(times, count), from, until) / 1e6;
     }
 
-    /** The same for each client by itself: the longest of all. */
+    /** Returns the longest gap between successive acknowledgements of any single client. */
     synchronized double slowestClientGapMillis(long from, long until) {
         long longest = 0;
         for (int client = 0; client < clients; client++) {

@@ -291,7 +291,7 @@ public final class Compare implements Callable<Integer> {
                 System.nanoTime() + TimeUnit.MINUTES.toNanos(minutesMax));
     }
 
-    /** Those of the named systems that can run here; the others are said aloud and noted. */
+    /** Returns the requested systems that can run on this machine. Prints and records a note for each other one. */
     private List<MeasuredSystem> available(Results results) {
         List<MeasuredSystem> systems = new ArrayList<>();
         for (String name : systemNames) {

@@ -19,18 +19,18 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * Breaks leaders under a small load of puts and measures what the clients see: the longest time without an acknowledged
- * write. The clients give an operation up after half a second and try again, through any server. Once the cluster has
- * healed, all writes that it acknowledged are read back: those that are gone are counted as lost.
+ * Measures failovers: injects a fault into the leader under a light load of puts, and records the longest time without
+ * an acknowledged write. Clients abandon an operation after half a second and continue through any server. Once the
+ * cluster has recovered, all acknowledged writes are read back, and missing ones are counted as lost.
  */
 final class FailOvers {
-    /** How a leader is broken. */
+    /** The fault injected into the leader. */
     enum Fault {
-        /** kill -9: its sockets close at once. */
+        /** SIGKILL: its connections close immediately. */
         KILL,
-        /** SIGSTOP: it falls silent, and nobody is told. */
+        /** SIGSTOP: it stops responding, but its connections stay open. */
         STOP,
-        /** It is asked to hand over, as before a restart. */
+        /** A leadership transfer, as before a planned restart. */
         TRANSFER
     }
 
@@ -56,7 +56,7 @@ final class FailOvers {
         this.out = out;
     }
 
-    /** Breaks the leader {@code times} times. An attempt that never recovers ends the series, and is noted. */
+    /** Measures {@code times} failovers. Throws {@link IOException} if the cluster does not recover from one. */
     void run(MeasuredSystem system, Tuning tuning, Fault fault, int times) throws IOException, InterruptedException {
         String setting = tuning.name().toLowerCase(Locale.ROOT);
         String faultName = fault.name().toLowerCase(Locale.ROOT);
@@ -105,14 +105,14 @@ final class FailOvers {
         }
     }
 
-    /** What the values of one round begin with: its keys are those of the round before. */
+    /** Returns the prefix of this round's values. It identifies the round, because all rounds use the same keys. */
     private static String roundName(int attempt) {
         return String.format(Locale.ROOT, "round-%04d-", attempt);
     }
 
     private record Gap(double millis, double slowestClientMillis) {}
 
-    /** The load goes on for a while after the fault has ended: a leader that wakes may still take writes. */
+    /** Measures one failover. The load continues after the repair, because a resumed leader may still accept writes. */
     private Gap breakUnderLoad(MeasuredSystem system, Fault fault, Cluster cluster, Ledger ledger)
             throws IOException, InterruptedException {
         AckTimes acks = new AckTimes(CLIENTS);
@@ -162,7 +162,7 @@ final class FailOvers {
         }
     }
 
-    /** Until acknowledgements have come for a while without a pause. */
+    /** Waits until writes have been acknowledged for a while without a gap. */
     private static void awaitSteady(AckTimes acks) throws IOException, InterruptedException {
         long begin = System.nanoTime();
         long steadySince = begin;
@@ -177,7 +177,7 @@ final class FailOvers {
         }
     }
 
-    /** Until some time has passed since the fault and acknowledgements have come again without a pause. */
+    /** Waits until the observation period has passed and writes are acknowledged steadily again. */
     private static void awaitRecovery(MeasuredSystem system, AckTimes acks, long brokenNanos)
             throws IOException, InterruptedException {
         long steadySince = brokenNanos;
@@ -197,7 +197,7 @@ final class FailOvers {
         }
     }
 
-    /** Until all members do their part. */
+    /** Waits until all members are healthy. */
     private static void awaitServing(Cluster cluster) throws IOException, InterruptedException {
         long begin = System.nanoTime();
         for (int member = 0; member < MEMBERS; member++) {

@@ -26,12 +26,13 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Puts at the leader by a load generator written in C, as a check on the one written in Java: wrk for HTTP/1.1 (random
- * keys, by a script), h2load for gRPC (it repeats one put or get, so one key). Both are closed loops without correction. Pipelined,
- * wrk sends as many requests at once as h2load has streams, and the next ones when all of them are answered.
+ * Loads the leader with a generator written in C, as a cross-check of the Java one. wrk puts random keys over HTTP/1.1;
+ * h2load repeats one gRPC put or get, and so uses a single key. Both are closed loops without latency correction. In
+ * pipelined mode, wrk sends as many requests at once as h2load has streams, and waits for all responses before sending
+ * more.
  */
 final class ForeignTool implements LoadGenerator {
-    /** wrk measures whole pipelines, and corrects them as if they were requests; h2load's summary has none. */
+    /** For runs without usable latencies: wrk times whole pipelines, and h2load's summary has no percentiles. */
     private static final Latencies NO_LATENCIES =
             new Latencies(Double.NaN, Double.NaN, Double.NaN, Double.NaN, Double.NaN, Double.NaN, Double.NaN);
 
@@ -47,7 +48,7 @@ final class ForeignTool implements LoadGenerator {
     private final int valueBytes;
     private final Path directory;
 
-    /** @param directory for the script or the request */
+    /** Creates a generator that writes its script or request file to {@code directory}. */
     ForeignTool(Tool tool, String servers, Address leader, Load load, int valueBytes, Path directory) {
         this.tool = tool;
         this.servers = servers;
@@ -110,7 +111,7 @@ final class ForeignTool implements LoadGenerator {
             end
             """;
 
-    /** What wrk asks for once and sends as one; it counts the requests in it. */
+    /** Returns the Lua function that builds one pipeline of requests. wrk counts each request in it. */
     private static String requests(int together) {
         return """
                 request = function()
@@ -130,7 +131,7 @@ final class ForeignTool implements LoadGenerator {
                 + "d\", math.random(0, " + (load.keys() - 1) + ")), nil, value)\nend\n";
     }
 
-    /** Keys are encoded once, before the load: encoding them in Lua would cost more than sending them. */
+    /** Returns a script that encodes all keys in advance, because encoding one in Lua costs more than sending it. */
     private String etcdScript() {
         String value = java.util.Base64.getEncoder().encodeToString(new Values(valueBytes).next());
         return """
@@ -194,7 +195,7 @@ final class ForeignTool implements LoadGenerator {
                         + (isGet() ? "/etcdserverpb.KV/Range" : "/etcdserverpb.KV/Put"));
     }
 
-    /** gRPC is meant to be spoken over few connections with many streams, and pipelines are few and long. */
+    /** gRPC and pipelining are meant for few connections with many requests in flight on each. */
     private static final int CONNECTIONS_MAX = 16;
 
     /** The gRPC frame of a put or get: no compression, length, then field 1 (key) and, for a put, field 2 (value). */

@@ -9,7 +9,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 
-/** Fills one cluster step by step and puts the same loads on it at each size. */
+/** Fills one cluster step by step, and runs the same workloads at each size. */
 final class Growth {
     private static final List<Workload> WORKLOADS = List.of(Workload.named("put"), Workload.named("get"));
 
@@ -23,7 +23,7 @@ final class Growth {
         this.out = out;
     }
 
-    /** @param sizes numbers of keys, ascending */
+    /** Measures the system at each of the {@code sizes}, which are key counts in ascending order. */
     void run(MeasuredSystem system, List<Long> sizes) throws IOException, InterruptedException {
         try (Cluster cluster = Cluster.start(system.servers(), 3, Tuning.DEFAULT, settings.work())) {
             long held = 0;

@@ -14,8 +14,8 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * Stands between clients and their driver. It gives each put a key of its own and remembers which were acknowledged, so
- * that a lost one shows: had the clients written over each other's keys, a later write would hide it. Thread-safe.
+ * Wraps a driver to detect lost writes. It gives each put a unique key, because overwriting a key could hide a loss,
+ * and remembers which puts were acknowledged. Thread-safe.
  */
 final class Ledger implements Driver {
     /** Far more than one client writes in a round. */
@@ -28,7 +28,7 @@ final class Ledger implements Driver {
     private final Driver driver;
     private final Page[] pages;
 
-    /** What one client has written: its n-th put went to the n-th of its keys. */
+    /** The puts of one client. Its n-th put writes its n-th key. */
     private static final class Page {
         private final BitSet acknowledged = new BitSet();
         private int count;
@@ -59,14 +59,14 @@ final class Ledger implements Driver {
         }
     }
 
-    /** Begins again with the first keys. Nothing may be under way. */
+    /** Starts again from the first keys. No operation may be in flight. */
     void clear() {
         for (Page page : pages) {
             page.clear();
         }
     }
 
-    /** The keys of all acknowledged puts. */
+    /** Returns the keys of all acknowledged puts. */
     List<Long> acknowledged() {
         List<Long> keys = new ArrayList<>();
         for (int client = 0; client < pages.length; client++) {
@@ -82,13 +82,13 @@ final class Ledger implements Driver {
         return kind == Kind.PUT && driver.supports(kind);
     }
 
-    /** The key is the ledger's own choice. */
+    /** Starts a put of the client's next unique key, ignoring {@code key}. */
     @Override
     public void start(int client, Kind kind, long key, Completion completion) {
         Page page = pages[client];
         int number = page.next();
         driver.start(client, kind, client * KEYS_PER_CLIENT + number, new Completion() {
-            /** Whether or not the client still waits: an acknowledgement is a promise. */
+            /** Records the acknowledgement even if the client has timed out, since the write must still survive. */
             @Override
             public void done() {
                 page.acknowledged(number);
@@ -113,8 +113,9 @@ final class Ledger implements Driver {
     }
 
     /**
-     * How many of these keys do not have a value that begins as it should. A read that fails is repeated; throws IOException
-     * when some fail for half a minute.
+     * Counts the keys whose value does not start with {@code beginning}. Failed reads are retried.
+     *
+     * @throws IOException if reads still fail after at least half a minute
      */
     static int lost(List<Long> keys, Reader reader, String beginning) throws IOException, InterruptedException {
         AtomicInteger lost = new AtomicInteger();
@@ -132,7 +133,7 @@ final class Ledger implements Driver {
     }
 
     /** Returns the keys whose reads failed. */
-    @SuppressWarnings("FutureReturnValueIgnored") // The permits say when all have ended.
+    @SuppressWarnings("FutureReturnValueIgnored") // The semaphore tracks completion.
     private static List<Long> read(List<Long> keys, Reader reader, String beginning, AtomicInteger lost)
             throws InterruptedException {
         Semaphore permits = new Semaphore(READS_AT_ONCE);

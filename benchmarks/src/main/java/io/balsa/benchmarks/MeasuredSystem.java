@@ -5,10 +5,10 @@ import io.balsa.benchmarks.driver.DriverKind;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Servers, and one way to speak to them.
+ * A kind of server, combined with one way of accessing it.
  *
- * @param name as on the command line and in every table
- * @param tool a load generator of another make that takes the driver's place; null: the one of this harness
+ * @param name the name on the command line and in the tables
+ * @param tool an external load generator to use instead of the driver, or null
  */
 record MeasuredSystem(
         String name,
@@ -16,8 +16,9 @@ record MeasuredSystem(
         DriverKind driver,
         @Nullable Tool tool) {
     /**
-     * Whether it is measured with {@code --fail-over} alone. As a store of keys, Redis would be compared without its disk,
-     * Kafka's controllers with what they are not for, and MongoDB through a driver whose calls need a thread each.
+     * Returns whether the system is measured only with {@code --fail-over}. A throughput comparison would be unfair:
+     * Redis does not flush writes, Kafka's controllers are not meant as a key-value store, and MongoDB's driver needs a
+     * thread per call.
      */
     boolean failOverOnly() {
         return switch (driver) {
@@ -35,14 +36,14 @@ record MeasuredSystem(
         };
     }
 
-    /** Load generators written in C, for raw puts at the leader. */
+    /** Load generators written in C, which send requests directly to the leader. */
     enum Tool {
         WRK("wrk", "wrk"),
-        /** wrk with few connections and many requests under way on each. */
+        /** wrk with few connections and many requests in flight on each. */
         WRK_PIPELINED("wrk", "wrk"),
-        /** With few connections and many streams on each, as gRPC is meant to be spoken. */
+        /** h2load with few connections and many streams on each, as gRPC is normally used. */
         H2LOAD("h2load", "nghttp2-client"),
-        /** With a connection for each request under way, as {@link #WRK} has. */
+        /** h2load with one connection per request in flight, like {@link #WRK}. */
         H2LOAD_APART("h2load", "nghttp2-client");
 
         final String command;

@@ -7,7 +7,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import org.jspecify.annotations.Nullable;
 
-/** Looks at what servers and load generator have used, at both ends of what is recorded. Used once. */
+/** Measures the resource usage of the servers and the load generator during one measurement window. */
 final class Probe implements Window {
     private final Cluster cluster;
     private @Nullable Usage serversBefore;

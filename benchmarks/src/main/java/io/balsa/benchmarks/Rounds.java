@@ -25,8 +25,8 @@ import java.util.Locale;
 import java.util.Set;
 
 /**
- * The loads on all systems, one system at a time, each on a fresh cluster, round after round. The order turns from round
- * to round, so that what the machine does meanwhile does not always meet the same system.
+ * Runs the workloads in rounds, on one system at a time and each time on a fresh cluster. The order of the systems
+ * rotates between rounds, so that background activity does not always affect the same one.
  */
 final class Rounds {
     private static final long PRELOAD_SECONDS_MAX = 1_800;
@@ -42,7 +42,7 @@ final class Rounds {
         this.out = out;
     }
 
-    /** @param afterEach runs when a system's round is over, to save what there is */
+    /** Runs all rounds. Calls {@code afterEach} after each system's round, to save the results so far. */
     void run(Step afterEach) throws IOException, InterruptedException {
         List<MeasuredSystem> systems = settings.systems();
         for (int round = 1; round <= settings.rounds(); round++) {
@@ -65,8 +65,8 @@ final class Rounds {
     }
 
     /**
-     * All clusters at once, and each load on one after the other, round after round: what is compared lies seconds apart, so that a
-     * machine that becomes slower meanwhile does so for all. The others are idle, but there.
+     * Starts all clusters at once, and runs each workload on them in turn while the others idle. The compared runs are
+     * then only seconds apart, so a change in the machine's speed affects all systems alike.
      */
     void runTogether(Step afterEach) throws IOException, InterruptedException {
         for (int nodes : settings.nodes()) {
@@ -112,7 +112,7 @@ final class Rounds {
         }
     }
 
-    /** Something that may fail as files do. */
+    /** An action that may throw {@link IOException}. */
     interface Step {
         void run() throws IOException;
     }
@@ -126,7 +126,7 @@ final class Rounds {
         return String.valueOf(e.getMessage()).lines().findFirst().orElse("");
     }
 
-    /** With the keys of the loads in it. */
+    /** Starts a cluster and preloads its keys. */
     private Cluster start(MeasuredSystem system, int nodes) throws IOException, InterruptedException {
         Cluster cluster = Cluster.start(system.servers(), nodes, Tuning.DEFAULT, settings.work());
         try {
@@ -159,7 +159,7 @@ final class Rounds {
         }
     }
 
-    /** Writes the keys that are not there yet. */
+    /** Writes the keys from {@code from} up to, but excluding, {@code end}. */
     void preload(MeasuredSystem system, Cluster cluster, long from, long end) throws IOException, InterruptedException {
         Route route = Route.toLeader(cluster.addresses(), cluster.awaitLeader());
         try (Driver driver = system.driver().open(route, PRELOAD_CLIENTS, new Values(settings.valueBytes()))) {
@@ -168,9 +168,10 @@ final class Rounds {
     }
 
     /**
-     * One load on a running cluster; its result is printed and kept. Skips what the system cannot do; whether it ran.
+     * Runs one workload on a running cluster, and prints and records the result.
      *
-     * @param settle on top of the warm-up
+     * @param settle additional warm-up time
+     * @return false if the run was skipped because it is unsupported or the time limit has passed
      */
     boolean one(
             MeasuredSystem system,

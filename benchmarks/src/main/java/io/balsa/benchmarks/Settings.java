@@ -6,13 +6,13 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * What one comparison is to do, read from the command line.
+ * The command-line settings of one comparison.
  *
- * @param rates of open loops with the greatest number of clients; none: no open loop
- * @param everyCount whether workloads other than {@code put} too run with every number of clients, not the greatest only
- * @param settle before the first load of a cluster, on top of its warm-up: what runs on a JVM is compiled meanwhile
- * @param work where clusters keep their data: on the disk that is to be measured
- * @param deadlineNanos {@link System#nanoTime} after which nothing new is begun
+ * @param rates the rates of additional open-loop runs, which use the largest client count
+ * @param everyCount whether workloads other than {@code put} run with every client count, or only the largest
+ * @param settle additional warm-up before a cluster's first workload, for JIT compilation
+ * @param work the directory for cluster data, on the disk to be measured
+ * @param deadlineNanos the {@link System#nanoTime} after which no new run starts
  */
 record Settings(
         List<MeasuredSystem> systems,
@@ -29,7 +29,7 @@ record Settings(
         int rounds,
         Path work,
         long deadlineNanos) {
-    /** An operation that takes longer than this has failed. */
+    /** An operation that takes longer than this counts as failed. */
     static final Duration OPERATION_TIMEOUT = Duration.ofSeconds(10);
 
     int mostClients() {

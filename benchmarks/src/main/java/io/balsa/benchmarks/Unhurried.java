@@ -8,8 +8,8 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Has each client wait a little before each operation. So all systems bear the same load, and leave processors free: the
- * time until another one leads is not that of a busy machine. Thread-safe.
+ * Wraps a driver to delay each operation briefly. All systems then get a similar load and leave CPU time free, so that
+ * failovers are not measured on a saturated machine. Thread-safe.
  */
 final class Unhurried implements Driver {
     private final Driver driver;
@@ -31,7 +31,7 @@ final class Unhurried implements Driver {
     }
 
     @Override
-    @SuppressWarnings("FutureReturnValueIgnored") // The completion tells how it ended.
+    @SuppressWarnings("FutureReturnValueIgnored") // The completion reports the outcome.
     public void start(int client, Kind kind, long key, Completion completion) {
         timer.schedule(() -> driver.start(client, kind, key, completion), pauseMillis, TimeUnit.MILLISECONDS);
     }
