@@ -9,11 +9,11 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Where one member of a cluster lives.
+ * The directory and ports of one cluster member.
  *
- * @param number from 1
- * @param directory for its data, its configuration and its log
- * @param electionPort a second port for its peers, for systems that want one
+ * @param number the member's number, counted from 1
+ * @param directory the directory for its data, configuration and log
+ * @param electionPort an additional port, for systems that need one
  */
 public record Address(int number, Path directory, int clientPort, int peerPort, int electionPort) {
     static final String HOST = "127.0.0.1";
@@ -38,7 +38,7 @@ public record Address(int number, Path directory, int clientPort, int peerPort, 
         return HOST + ":" + electionPort;
     }
 
-    /** As many addresses with ports that are free now. */
+    /** Creates an address for each member, with ports that are currently free. */
     public static List<Address> allocate(int members, Path directory) throws IOException {
         List<Address> addresses = new ArrayList<>();
         List<ServerSocket> held = new ArrayList<>();

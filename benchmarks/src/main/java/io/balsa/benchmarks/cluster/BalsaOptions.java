@@ -5,7 +5,7 @@ import java.util.Arrays;
 import java.util.List;
 import picocli.CommandLine.Option;
 
-/** How Balsa's servers are run, for each command that measures something on clusters that it starts. */
+/** The options for running Balsa's servers, shared by the benchmarks that start their own clusters. */
 public final class BalsaOptions {
     @Option(names = "--balsa-java-opts", defaultValue = "", description = "JVM flags for the servers.")
     private String javaOptions = "";
@@ -13,7 +13,7 @@ public final class BalsaOptions {
     @Option(names = "--jar", defaultValue = "kv-server/target/kv-server.jar", description = "Server jar.")
     private Path jar = Path.of("kv-server/target/kv-server.jar");
 
-    /** Servers with these arguments. */
+    /** Returns the configuration for servers with these additional arguments. */
     public BalsaServers servers(List<String> arguments) {
         List<String> flags = Arrays.stream(javaOptions.split("\\s+"))
                 .filter(flag -> !flag.isEmpty())

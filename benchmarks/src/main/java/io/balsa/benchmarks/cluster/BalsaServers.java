@@ -9,7 +9,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** Balsa from its runnable jar. */
+/** Runs Balsa from its executable jar. */
 public final class BalsaServers implements ServerKind {
     private static final Pattern LEADS = Pattern.compile("\"role\"\\s*:\\s*\"leader\"", Pattern.CASE_INSENSITIVE);
     private static final Pattern VERSION = Pattern.compile("-?\\d[-.\\w]*");
@@ -23,7 +23,7 @@ public final class BalsaServers implements ServerKind {
     private final List<String> arguments;
     private final Set<Feature> features;
 
-    /** What is off by default. */
+    /** Features that are off by default. */
     public enum Feature {
         /** TLS on both ports. Status requests may still use plain text. */
         TLS,
@@ -34,10 +34,12 @@ public final class BalsaServers implements ServerKind {
     }
 
     /**
-     * @param name one version of several has its own
-     * @param java the command that runs the servers' JVM
-     * @param javaOptions flags for it, those of the launcher
-     * @param arguments for the server, behind those that every member needs
+     * Configures the servers.
+     *
+     * @param name distinguishes several Balsa builds in one comparison
+     * @param java the Java executable
+     * @param javaOptions the JVM flags, normally those of the launcher
+     * @param arguments additional arguments for every server
      */
     public BalsaServers(String name, Path jar, String java, List<String> javaOptions, List<String> arguments) {
         this(name, jar, java, javaOptions, arguments, Set.of());
@@ -58,12 +60,12 @@ public final class BalsaServers implements ServerKind {
         this.features = features;
     }
 
-    /** The same servers with this one feature on. */
+    /** Returns a copy with only this feature enabled. */
     public BalsaServers with(Feature feature) {
         return new BalsaServers(name, jar, java, javaOptions, arguments, Set.of(feature));
     }
 
-    /** Where etcd's clients find a server that has {@link Feature#ETCD_PORT}. */
+    /** Returns the etcd API URL of a server that has {@link Feature#ETCD_PORT}. */
     public static String etcdUrl(Address member) {
         return "http://" + member.electionHostAndPort();
     }

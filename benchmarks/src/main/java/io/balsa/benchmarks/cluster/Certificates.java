@@ -5,16 +5,16 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Certificates for the servers of one cluster, made by {@code balsa cert} when the first of them is prepared. */
+/** The server certificates of one cluster, created by {@code balsa cert} when its first server is prepared. */
 public final class Certificates {
     private final List<String> balsa;
 
-    /** @param balsa how to call the command line */
+    /** Creates an issuer that runs Balsa with the command {@code balsa}. */
     Certificates(List<String> balsa) {
         this.balsa = List.copyOf(balsa);
     }
 
-    /** Who has issued those of {@code member}'s cluster; PEM. */
+    /** Returns the PEM file with the CA certificate of the member's cluster. */
     public static Path authority(Address member) {
         return directory(member).resolve("ca.pem");
     }
@@ -23,7 +23,7 @@ public final class Certificates {
         return member.directory().resolveSibling("certs");
     }
 
-    /** @param hosts what each server is reached at, separated by commas */
+    /** Issues a certificate for the comma-separated {@code hosts} to each server, unless that was already done. */
     void issue(List<Address> all, String hosts) {
         Path files = directory(all.get(0));
         if (!Files.exists(files)) {

@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
-/** A cluster of one kind of server, fresh, in a directory of its own that {@link #close} deletes. Of one thread. */
+/** A fresh cluster of one kind of server, in a temporary directory that {@link #close} deletes. Not thread-safe. */
 public final class Cluster implements AutoCloseable {
     private static final Duration START_MAX = Duration.ofMinutes(2);
     private static final long ASK_INTERVAL_NANOS = 5_000_000;
@@ -72,7 +72,7 @@ public final class Cluster implements AutoCloseable {
         coldStart = Duration.ofNanos(System.nanoTime() - begin);
     }
 
-    /** Throws when there is no point in another one. */
+    /** Pauses before the next attempt. Throws if a member has exited or the startup has timed out. */
     private void awaitNextTry(long begin) throws IOException {
         for (Member member : members) {
             if (!member.isAlive()) {
@@ -91,7 +91,7 @@ public final class Cluster implements AutoCloseable {
         return String.join("\n", lines.subList(Math.max(0, lines.size() - LOG_TAIL_LINES), lines.size()));
     }
 
-    /** From the start of the first process, with empty directories, to the first acknowledged write. */
+    /** Returns the time from starting the first process, with empty directories, to the first acknowledged write. */
     public Duration coldStart() {
         return coldStart;
     }
@@ -104,7 +104,7 @@ public final class Cluster implements AutoCloseable {
         return directory;
     }
 
-    /** The member that leads, from 0; waits for one. Throws when there is none for a minute. */
+    /** Waits for a leader and returns its index, counted from 0. Throws if there is none within two minutes. */
     public int awaitLeader() throws IOException {
         long giveUp = System.nanoTime() + START_MAX.toNanos();
         while (System.nanoTime() - giveUp < 0) {
@@ -118,7 +118,7 @@ public final class Cluster implements AutoCloseable {
         throw new IOException(kind.name() + " has had no leader for " + START_MAX);
     }
 
-    /** What all members together have used. */
+    /** Returns the total resource usage of all members and their companion processes. */
     public Usage usage() throws IOException {
         Usage sum = Usage.NONE;
         for (Member member : members) {
@@ -134,17 +134,16 @@ public final class Cluster implements AutoCloseable {
         return members.get(member).usage();
     }
 
-    /** Of the member's process. */
     public long pid(int member) {
         return members.get(member).pid();
     }
 
-    /** Whether this member does its part, as it must before the next fault. */
+    /** Returns whether this member is healthy, as it must be before the next fault. */
     public boolean serves(int member) {
         return kind.serves(members.get(member).address, addresses());
     }
 
-    /** Has the leader hand over to the member after it. */
+    /** Transfers leadership to the next member. */
     public void transfer(int leader) throws IOException {
         Address from = members.get(leader).address;
         Address to = members.get((leader + 1) % members.size()).address;
@@ -157,7 +156,7 @@ public final class Cluster implements AutoCloseable {
         members.get(member).kill();
     }
 
-    /** Starts a killed member again, on the data that it left. */
+    /** Restarts a killed member with its existing data. */
     public void restart(int member) throws IOException {
         members.get(member).start();
     }

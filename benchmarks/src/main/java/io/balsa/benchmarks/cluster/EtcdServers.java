@@ -7,7 +7,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** etcd from the system's packages. */
+/** Runs the etcd executable on the PATH. */
 public final class EtcdServers implements ServerKind {
     private static final Pattern LEADER = Pattern.compile("\"leader\"\\s*:\\s*\"(\\d+)\"");
     private static final Pattern MEMBER = Pattern.compile("\"member_id\"\\s*:\\s*\"(\\d+)\"");
@@ -15,13 +15,13 @@ public final class EtcdServers implements ServerKind {
     private static final String FIRST_WRITE = "{\"key\":\"Zmlyc3Q=\",\"value\":\"MQ==\"}";
     private static final List<String> TIGHT = List.of("--heartbeat-interval=50", "--election-timeout=250");
 
-    /** Where encrypted ones serve TLS, at the same port: here they may be asked in plain text how they are. */
+    /** The address on which servers offer TLS. The same port on the usual address stays plain, for status requests. */
     private static final String ENCRYPTED_HOST = "127.0.0.2";
 
     private final long quotaBytes;
     private final @Nullable Certificates certificates;
 
-    /** @param quotaBytes for the database; 0: etcd's default, 2 GB, which a run with millions of keys does not fit */
+    /** Configures the database quota. 0 selects etcd's default of 2 GB, which is too small for millions of keys. */
     public EtcdServers(long quotaBytes) {
         this(quotaBytes, null);
     }
@@ -31,12 +31,12 @@ public final class EtcdServers implements ServerKind {
         this.certificates = certificates;
     }
 
-    /** The same with TLS for clients and between the servers; {@code balsa} issues the certificates. */
+    /** Returns a copy that uses TLS for clients and peers, with certificates issued by {@code balsa}. */
     public EtcdServers encrypted(BalsaServers balsa) {
         return new EtcdServers(quotaBytes, balsa.certificates());
     }
 
-    /** Where clients find an encrypted server. */
+    /** Returns the TLS client URL of a server. */
     public static String encryptedUrl(Address member) {
         return "https://" + ENCRYPTED_HOST + ":" + member.client().getPort();
     }

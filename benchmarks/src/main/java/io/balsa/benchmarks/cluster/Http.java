@@ -10,7 +10,7 @@ import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.time.Duration;
 
-/** Small questions to servers that may not be there. */
+/** Sends small HTTP requests to servers that may be down. */
 final class Http {
     private static final Duration TIMEOUT = Duration.ofMillis(500);
     private static final HttpClient CLIENT = HttpClient.newBuilder()
@@ -21,7 +21,7 @@ final class Http {
 
     private Http() {}
 
-    /** The body of a 2xx answer; "" for anything else. */
+    /** Returns the body of a 2xx response, or an empty string on any failure. */
     static String get(String url) {
         return send(request(url).GET());
     }
@@ -43,7 +43,7 @@ final class Http {
             HttpResponse<String> answer = CLIENT.send(request.build(), BodyHandlers.ofString());
             return answer.statusCode() / 100 == 2 ? answer.body() : "";
         } catch (IOException e) {
-            // Not up, or not any more: the caller asks because it does not know.
+            // Expected: callers poll servers that may be down.
             return "";
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

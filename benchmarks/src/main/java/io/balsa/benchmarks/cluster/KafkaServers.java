@@ -22,8 +22,8 @@ import org.apache.kafka.common.config.ConfigResource;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Kafka's controllers (KRaft) from Maven Central's jars, with the JVM flags of their own start script: the quorum that
- * keeps the metadata, without brokers. Clients speak to it directly.
+ * Runs Kafka's controllers (KRaft), the quorum that stores its metadata, without brokers. Clients connect to them
+ * directly. The jars are from Maven Central, and the JVM flags are those of Kafka's start script.
  */
 public final class KafkaServers implements ServerKind {
     private static final int ASK_TIMEOUT_MILLIS = 1_000;
@@ -44,7 +44,7 @@ public final class KafkaServers implements ServerKind {
     private final Path jars;
     private final String java;
 
-    /** @param jars a directory with Kafka's jars and those that they need */
+    /** Configures the servers. The directory {@code jars} contains Kafka and its dependencies. */
     public KafkaServers(Path jars, String java) {
         this.jars = jars.toAbsolutePath();
         this.java = java;
@@ -102,7 +102,7 @@ public final class KafkaServers implements ServerKind {
         return command;
     }
 
-    /** A controller starts on a directory only that its own tool has prepared. */
+    /** Formats the data directory with Kafka's storage tool, without which a controller does not start. */
     private void format(Address self, List<Address> all, Path config) throws IOException {
         String cluster = new Uuid(1, all.get(0).clientPort()).toString();
         String said = Shell.output(List.of(
@@ -120,8 +120,8 @@ public final class KafkaServers implements ServerKind {
     }
 
     /**
-     * A client of the controllers, which gives an operation up after {@code timeoutMillis}, and asks as often who leads. With
-     * the default, five minutes, it would go on trying a leader that is stopped until that one wakes.
+     * Creates a client of the controllers, with {@code timeoutMillis} as both its operation timeout and its metadata
+     * refresh interval. With the default interval of five minutes, it would keep retrying a stopped leader.
      */
     public static Admin connect(List<Address> controllers, int timeoutMillis) {
         Properties properties = new Properties();
@@ -135,8 +135,8 @@ public final class KafkaServers implements ServerKind {
     }
 
     /**
-     * Puts a key through the controllers' quorum. A subscription to clients' metrics is what they keep most like a key: it
-     * may have any name, it holds a string, and no broker is needed to make one.
+     * Writes a key through the controller quorum, as a client metrics subscription. That is the closest thing to a key
+     * that controllers store: it can have any name, holds a string, and needs no broker.
      */
     public static KafkaFuture<Void> put(Admin admin, String key, String value) {
         AlterConfigOp set = new AlterConfigOp(new ConfigEntry(VALUE, value), AlterConfigOp.OpType.SET);
@@ -144,7 +144,7 @@ public final class KafkaServers implements ServerKind {
                 .all();
     }
 
-    /** What was put last; "" when nothing was. */
+    /** Reads the value of a key, or an empty string if it has none. */
     public static KafkaFuture<String> get(Admin admin, String key) {
         return admin.describeConfigs(List.of(resource(key)))
                 .all()
@@ -165,7 +165,7 @@ public final class KafkaServers implements ServerKind {
             Node leader = admin.describeCluster().controller().get();
             return leader != null && leader.id() == member.number();
         } catch (ExecutionException e) {
-            // Not up, or not any more: the caller asks because it does not know.
+            // Expected: callers poll servers that may be down.
             return false;
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

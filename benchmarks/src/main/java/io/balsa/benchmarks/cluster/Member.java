@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** One server process. Of one thread, besides the hook that ends it with this JVM. */
+/** One server process. Used by one thread, and by the shutdown hook that kills it. */
 final class Member {
     private static final long EXIT_SECONDS = 10;
 
@@ -46,7 +46,7 @@ final class Member {
         return running == null || !running.isAlive() ? Usage.NONE : Usage.of(running.pid());
     }
 
-    /** kill -9, and waits until the process is gone. Works on a paused process too. */
+    /** Sends SIGKILL and waits for the process to exit. This also works on a paused process. */
     void kill() throws InterruptedException {
         Process running = process;
         if (running != null) {

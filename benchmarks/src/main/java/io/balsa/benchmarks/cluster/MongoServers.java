@@ -22,7 +22,7 @@ import java.util.stream.Stream;
 import org.bson.Document;
 import org.jspecify.annotations.Nullable;
 
-/** MongoDB as a replica set whose members all hold data and vote. */
+/** Runs MongoDB as a replica set whose members all hold data and vote. */
 public final class MongoServers implements ServerKind {
     private static final String SET = "bench";
     private static final String ID = "_id";
@@ -32,17 +32,17 @@ public final class MongoServers implements ServerKind {
     private static final int COMMAND_TIMEOUT_MILLIS = 20_000;
     private static final int ALREADY_INITIALIZED = 23;
 
-    /** In seconds: it waits up to 2 until another one has all writes, and stands for no election in the next 5. */
+    /** The primary waits up to 2 s for a secondary to catch up, and stays out of elections for 5 s. */
     private static final Document STEP_DOWN =
             new Document("replSetStepDown", 5).append("secondaryCatchUpPeriodSecs", 2);
 
-    /** Of the replica set's configuration. */
+    /** Tight timeouts for the replica set's configuration. */
     private static final Map<String, Integer> TIGHT =
             new TreeMap<>(Map.of("electionTimeoutMillis", 500, "heartbeatIntervalMillis", 100));
 
     /**
-     * A secondary gives a stopped primary up only when reading its log has failed twice, which takes some ten seconds by
-     * default. Until then it copies nothing from the new one, and no write has a majority.
+     * A secondary abandons a stopped primary only after fetching its log has failed twice, which takes about ten
+     * seconds by default. Until then it does not replicate from the new primary, so no write reaches a majority.
      */
     private static final List<String> TIGHT_ARGUMENTS = List.of(
             "--setParameter=oplogNetworkTimeoutBufferSeconds=1",
@@ -80,7 +80,7 @@ public final class MongoServers implements ServerKind {
         return tuning == Tuning.TIGHT ? TIGHT_ARGUMENTS : List.of();
     }
 
-    /** Without the socket in /tmp, which a killed server would leave there. */
+    /** Returns the command line. It disables the Unix socket, which a killed server would leave behind in /tmp. */
     @Override
     public List<String> prepare(Address self, List<Address> all, Tuning tuning) throws IOException {
         Path data = Files.createDirectories(self.directory().resolve("data"));
@@ -95,7 +95,7 @@ public final class MongoServers implements ServerKind {
         return command;
     }
 
-    /** The first member is told who the members are, and tells the others. */
+    /** Initiates the replica set on the first member, which passes the configuration to the others. */
     @Override
     public boolean unite(List<Address> all, Tuning tuning) {
         Document config = new Document(ID, SET)
@@ -110,14 +110,14 @@ public final class MongoServers implements ServerKind {
             command(first, new Document("replSetInitiate", config));
             return true;
         } catch (MongoException e) {
-            // An earlier try may have succeeded after its time was up.
+            // An earlier attempt may have succeeded after it timed out.
             return e.getCode() == ALREADY_INITIALIZED;
         }
     }
 
     /**
-     * A client of the whole replica set, or of one member whatever its role. It gives an operation up after
-     * {@code timeoutMillis}, its own retries included.
+     * Creates a client of the whole replica set, or of a single member regardless of its role. The timeout covers an
+     * operation including its retries.
      */
     public static MongoClient connect(List<Address> members, int timeoutMillis) {
         List<ServerAddress> hosts = members.stream()
@@ -130,7 +130,7 @@ public final class MongoServers implements ServerKind {
                 .build());
     }
 
-    /** The one that all keys are in. */
+    /** Returns the collection that holds all keys. */
     public static MongoCollection<Document> collection(MongoClient client) {
         return client.getDatabase(SET).getCollection("values");
     }
@@ -139,7 +139,7 @@ public final class MongoServers implements ServerKind {
         collection.replaceOne(Filters.eq(ID, key), new Document(VALUE, value), new ReplaceOptions().upsert(true));
     }
 
-    /** What was put last; "" when nothing was. */
+    /** Reads the value of a key, or an empty string if it has none. */
     public static String get(MongoCollection<Document> collection, String key) {
         Document found = collection.find(Filters.eq(ID, key)).first();
         return found == null ? "" : found.get(VALUE, "");
@@ -158,12 +158,12 @@ public final class MongoServers implements ServerKind {
         try (MongoClient client = connect(List.of(member), ASK_TIMEOUT_MILLIS)) {
             return command(client, new Document("hello", 1)).getBoolean(role, false);
         } catch (MongoException e) {
-            // Not up, or not any more: the caller asks because it does not know.
+            // Expected: callers poll servers that may be down.
             return false;
         }
     }
 
-    /** Whether it is primary or secondary, and every member, itself too, has a copy of what was just written. */
+    /** Returns whether the member is a primary or secondary, and a new write reaches every member. */
     @Override
     public boolean serves(Address member, List<Address> all) {
         try (MongoClient client = connect(all, COPY_TIMEOUT_MILLIS)) {
@@ -179,7 +179,7 @@ public final class MongoServers implements ServerKind {
         return true;
     }
 
-    /** To a secondary that the primary chooses. */
+    /** Makes the primary step down. MongoDB chooses the new primary, so {@code successor} is ignored. */
     @Override
     public boolean transfer(Address leader, Address successor) {
         try (MongoClient client = connect(List.of(leader), COMMAND_TIMEOUT_MILLIS)) {

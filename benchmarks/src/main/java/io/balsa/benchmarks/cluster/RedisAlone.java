@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 import redis.clients.jedis.Jedis;
 import redis.clients.jedis.exceptions.JedisException;
 
-/** One Redis without any copy, which flushes each write to its disk before it acknowledges it: what one server can do. */
+/** Runs one unreplicated Redis server that flushes each write before acknowledging it, as a single-server baseline. */
 public final class RedisAlone implements ServerKind {
     private final RedisServers servers = new RedisServers();
 

@@ -16,20 +16,20 @@ import redis.clients.jedis.JedisClientConfig;
 import redis.clients.jedis.exceptions.JedisException;
 
 /**
- * Redis from the system's packages: a primary that the others copy, and a sentinel beside each server. The sentinels agree
- * on who is primary, so they are asked; a server that was away thinks that it still is until they tell it.
+ * Runs a Redis primary with replicas, and a sentinel next to each server. The sentinels decide which server is the
+ * primary, so they are queried for it: a returning former primary claims that role until they reconfigure it.
  */
 public final class RedisServers implements ServerKind {
-    /** How sentinels and clients call the primary, whichever server it is. */
+    /** The name under which sentinels and clients refer to the current primary. */
     public static final String PRIMARY = "bench";
 
     private static final JedisClientConfig QUICK =
             DefaultJedisClientConfig.builder().timeoutMillis(500).build();
     private static final Pattern VERSION = Pattern.compile("v=([.\\d]+)");
-    /** A replica without an offset is complete, but gets no writes yet. */
+    /** Matches a replica that receives writes. One with offset 0 has synchronized, but receives none yet. */
     private static final Pattern SENT_TO = Pattern.compile("slave\\d+:.*state=online,offset=[1-9]");
 
-    /** The second one says how soon a fail-over that came to nothing is tried again. */
+    /** Tight timeouts. The second one determines how soon a failed failover is retried. */
     private static final List<String> TIGHT = List.of(
             "sentinel down-after-milliseconds " + PRIMARY + " 500", "sentinel failover-timeout " + PRIMARY + " 5000");
 
@@ -64,7 +64,7 @@ public final class RedisServers implements ServerKind {
         return tuning == Tuning.TIGHT ? TIGHT : List.of();
     }
 
-    /** In files and not as arguments: both programs write into theirs what a fail-over has changed. */
+    /** Writes a configuration file, because servers and sentinels record the result of a failover in theirs. */
     @Override
     public List<String> prepare(Address self, List<Address> all, Tuning tuning) throws IOException {
         Address first = all.get(0);
@@ -98,12 +98,12 @@ public final class RedisServers implements ServerKind {
             return primaryPort(sentinel.sentinelMaster(PRIMARY)) == member.clientPort()
                     && server.info("replication").contains("role:master");
         } catch (JedisException e) {
-            // Not up, or not any more: the caller asks because it does not know.
+            // Expected: callers poll servers that may be down.
             return false;
         }
     }
 
-    /** Whether it has a copy that is kept up to date, or keeps all others so, and its sentinel could replace the primary. */
+    /** Returns whether the member's replication is up and its sentinel is ready for a failover. */
     @Override
     public boolean serves(Address member, List<Address> all) {
         int others = all.size() - 1;
@@ -135,7 +135,7 @@ public final class RedisServers implements ServerKind {
         return true;
     }
 
-    /** To a replica that the sentinel chooses. */
+    /** Forces a failover. The sentinel chooses the new primary, so {@code successor} is ignored. */
     @Override
     public boolean transfer(Address leader, Address successor) {
         try (Jedis sentinel = connect(leader.electionPort())) {

@@ -4,21 +4,21 @@ import java.io.IOException;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** One system's servers: how they are started and asked. Stateless; callable from any thread. */
+/** Starts and queries the servers of one system. Implementations are stateless and thread-safe. */
 public interface ServerKind {
-    /** Lower case, one word. */
+    /** Returns the system's name, as one lowercase word. */
     String name();
 
-    /** Why this system cannot run here, with what to install; null when it can. */
+    /** Returns why this system cannot run here and what to install, or null if it can run. */
     @Nullable
     String missing();
 
     String version();
 
-    /** Options beside the defaults, for the report; "" when there are none. */
+    /** Returns the non-default options for the report, or an empty string if there are none. */
     String options(Tuning tuning);
 
-    /** How many servers there are where {@code nodes} are asked for; always one for what knows no copies. */
+    /** Returns the number of servers to start for a requested cluster size. It is 1 for an unreplicated system. */
     default int members(int nodes) {
         return nodes;
     }
@@ -26,36 +26,36 @@ public interface ServerKind {
     /** Writes what the member needs into its directory, which exists, and returns its command line. */
     List<String> prepare(Address self, List<Address> all, Tuning tuning) throws IOException;
 
-    /** The command line of a second process beside each member's server, which no fault concerns; empty: there is none. */
+    /** Returns the command line of a companion process for the member, or an empty list. Faults do not affect it. */
     default List<String> prepareCompanion(Address self, List<Address> all, Tuning tuning) throws IOException {
         return List.of();
     }
 
     /**
-     * Makes one cluster of servers that were started on empty directories, where that takes a command. Whether they are
-     * one now; it is tried again until they are.
+     * Forms a cluster from newly started servers, for systems where that takes a command. Returns whether it succeeded;
+     * the caller retries until it does.
      */
     default boolean unite(List<Address> all, Tuning tuning) {
         return true;
     }
 
-    /** Whether this member says that it leads; false when it does not answer quickly. */
+    /** Returns whether this member reports that it is the leader, or false if it does not respond quickly. */
     boolean leads(Address member);
 
-    /** Whether these servers hand leadership over when they are told to. */
+    /** Returns whether the system supports leadership transfer. */
     default boolean canTransfer() {
         return false;
     }
 
-    /** Has {@code leader} hand over to {@code successor}; whether it did, or began to. Only where {@link #canTransfer}. */
+    /** Transfers leadership, and returns whether the request was accepted. Requires {@link #canTransfer}. */
     default boolean transfer(Address leader, Address successor) {
         throw new UnsupportedOperationException(name());
     }
 
-    /** Tries one small write through this member; whether it was acknowledged. Waits a second at most. */
+    /** Tries one small write through this member, with a short timeout, and returns whether it was acknowledged. */
     boolean write(Address member);
 
-    /** Whether this member does its part, for the first time or again, so that the leader may be broken. */
+    /** Returns whether this member is healthy, so that the next fault can be injected. */
     default boolean serves(Address member, List<Address> all) {
         return write(member);
     }

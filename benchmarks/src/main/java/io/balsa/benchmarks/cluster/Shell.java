@@ -7,13 +7,13 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
-/** Short commands whose output is wanted. */
+/** Runs short commands and captures their output. */
 public final class Shell {
     private static final long TIMEOUT_SECONDS = 20;
 
     private Shell() {}
 
-    /** Whether a command of this name is on the PATH. */
+    /** Returns whether a command of this name is on the PATH. */
     public static boolean has(String command) {
         for (String directory : System.getenv().getOrDefault("PATH", "").split(":", -1)) {
             if (Files.isExecutable(Path.of(directory, command))) {
@@ -23,12 +23,12 @@ public final class Shell {
         return false;
     }
 
-    /** The first line that the command prints; "" when there is none, or no such command. */
+    /** Returns the command's first line of output, or an empty string if there is none or it cannot be run. */
     public static String firstLine(List<String> command) {
         return output(command).lines().findFirst().orElse("").trim();
     }
 
-    /** All that the command prints, errors too; "" when there is no such command. */
+    /** Returns the command's standard output and error, or an empty string if it cannot be run. */
     public static String output(List<String> command) {
         try {
             Process process =

@@ -1,9 +1,9 @@
 package io.balsa.benchmarks.cluster;
 
-/** How quickly members are to suspect each other. */
+/** The timeouts with which members detect failures. */
 public enum Tuning {
-    /** As the system comes. */
+    /** The system's defaults. */
     DEFAULT,
-    /** The tightest timeouts that stayed stable here, with two cores and a load. */
+    /** The shortest timeouts that were stable under load on two cores. */
     TIGHT
 }

@@ -5,11 +5,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 
 /**
- * What processes have used, from {@code /proc}.
+ * The resource usage of processes, read from {@code /proc}.
  *
- * @param cpuSeconds in user and kernel mode, since the start
- * @param residentBytes now
- * @param writtenBytes caused to be sent to storage, since the start
+ * @param cpuSeconds the total user and kernel time
+ * @param residentBytes the current resident memory
+ * @param writtenBytes the total bytes written to storage
  */
 public record Usage(double cpuSeconds, long residentBytes, long writtenBytes) {
     /** The kernel counts in hundredths of a second on every Linux that Java runs on. */
@@ -29,12 +29,12 @@ public record Usage(double cpuSeconds, long residentBytes, long writtenBytes) {
                 field(Files.readString(proc.resolve("io")), "write_bytes:"));
     }
 
-    /** Of this JVM: the load generator's own share. */
+    /** Reads the usage of this JVM, which runs the load generator. */
     public static Usage ofThisProcess() throws IOException {
         return of(ProcessHandle.current().pid());
     }
 
-    /** The name of the process may hold blanks and brackets, so fields are counted from behind its last bracket. */
+    /** Parses the CPU time. The process name may contain spaces and parentheses, so fields are counted after it. */
     static double cpuSeconds(String stat) {
         String[] fields = stat.substring(stat.lastIndexOf(')') + 2).split(" ", -1);
         return (Long.parseLong(fields[UTIME_BEHIND_NAME]) + Long.parseLong(fields[UTIME_BEHIND_NAME + 1]))
@@ -55,7 +55,7 @@ public record Usage(double cpuSeconds, long residentBytes, long writtenBytes) {
                 cpuSeconds + other.cpuSeconds, residentBytes + other.residentBytes, writtenBytes + other.writtenBytes);
     }
 
-    /** What was used between an earlier look and this one; memory as it is now. */
+    /** Returns the usage since an earlier sample. Memory is the current value, not a difference. */
     public Usage since(Usage earlier) {
         return new Usage(cpuSeconds - earlier.cpuSeconds, residentBytes, writtenBytes - earlier.writtenBytes);
     }

@@ -18,7 +18,7 @@ import org.apache.zookeeper.ZooDefs.Ids;
 import org.apache.zookeeper.ZooKeeper;
 import org.jspecify.annotations.Nullable;
 
-/** ZooKeeper from Maven Central's jars, with the heap that its own start script gives it. */
+/** Runs ZooKeeper from Maven Central's jars, by default with the heap size of its own start script. */
 public final class ZooKeeperServers implements ServerKind {
     private static final int SESSION_TIMEOUT_MILLIS = 10_000;
     private static final int ASK_TIMEOUT_MILLIS = 500;
@@ -32,7 +32,7 @@ public final class ZooKeeperServers implements ServerKind {
     private final String java;
     private final String heap;
 
-    /** @param jars a directory with ZooKeeper's jars and those that they need */
+    /** Configures the servers. The directory {@code jars} contains ZooKeeper and its dependencies. */
     public ZooKeeperServers(Path jars, String java, String heap) {
         this.jars = jars.toAbsolutePath();
         this.java = java;
@@ -113,12 +113,12 @@ public final class ZooKeeperServers implements ServerKind {
             InputStream in = socket.getInputStream();
             return new String(in.readAllBytes(), StandardCharsets.US_ASCII);
         } catch (IOException e) {
-            // Not up, or not any more: the caller asks because it does not know.
+            // Expected: callers poll servers that may be down.
             return "";
         }
     }
 
-    /** Opens a session only with a server that serves: the client's pauses between its tries would be counted in. */
+    /** Tries a write, but only once the server is serving, so that the client's reconnect delays are not measured. */
     @Override
     public boolean write(Address member) {
         if (!ask(member).contains("Mode: ")) {
