@@ -23,7 +23,7 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
-/** Balsa through its Java client's asynchronous calls: one client object, whose event loop runs what is attached to them. */
+/** Drives Balsa through the asynchronous calls of one Java client, with callbacks on its event loop. */
 final class BalsaDriver implements Driver, Reader {
     private static final CallOption LEASE = CallOption.consistency(Consistency.LEASE);
     private static final CallOption STALE = CallOption.consistency(Consistency.STALE);
@@ -34,10 +34,10 @@ final class BalsaDriver implements Driver, Reader {
     private final AtomicLong hotRevision = new AtomicLong();
 
     /**
-     * What is attached to a call's future starts the next one and never blocks, so the client's event loop may run it.
+     * Creates the client. Callbacks only start the next operation and never block, so its event loop may run them.
      *
-     * @param endpoints like {@code http://127.0.0.1:8081}
-     * @param authority of servers with https; null: they have none
+     * @param endpoints URLs such as {@code http://127.0.0.1:8081}
+     * @param authority the CA certificate for https endpoints, or null
      */
     BalsaDriver(List<String> endpoints, @Nullable Path authority, Duration deadline, Values values) {
         this(BalsaClient.builder().endpoints(endpoints), authority, deadline, values);
@@ -72,7 +72,7 @@ final class BalsaDriver implements Driver, Reader {
         }
     }
 
-    @SuppressWarnings("FutureReturnValueIgnored") // The completion is told.
+    @SuppressWarnings("FutureReturnValueIgnored") // The completion reports the outcome.
     private void compareAndSet(Completion completion) {
         long known = hotRevision.get();
         CompletableFuture<PutResult> call =
@@ -90,7 +90,7 @@ final class BalsaDriver implements Driver, Reader {
         });
     }
 
-    @SuppressWarnings("FutureReturnValueIgnored") // The completion is told.
+    @SuppressWarnings("FutureReturnValueIgnored") // The completion reports the outcome.
     private void transact(Key first, Key second, Completion completion) {
         Txn txn = Txn.when(Txn.present(first)).then(Txn.put(first, values.next()), Txn.put(second, values.next()));
         client.commitAsync(txn).whenComplete((answer, failure) -> {

@@ -4,7 +4,7 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
-/** Bytes that grow: a request under construction, or an answer that is being read. Of one thread. */
+/** A growable byte buffer for building a request or reading a response. Not thread-safe. */
 final class Bytes {
     private byte[] array;
     private int size;
@@ -29,7 +29,7 @@ final class Bytes {
         size = 0;
     }
 
-    /** Makes room for {@code count} more bytes, counts them in, and returns where they begin. */
+    /** Increases the size by {@code count} bytes, and returns the offset of the first new one. */
     int extend(int count) {
         int at = size;
         if (array.length - size < count) {
@@ -55,7 +55,7 @@ final class Bytes {
         source.get(array, at, count);
     }
 
-    /** Where {@code needle} first begins between {@code from} and {@code end}, or -1. */
+    /** Returns the first offset of {@code needle} between {@code from} and {@code end}, or -1. */
     int find(byte[] needle, int from, int end) {
         int last = Math.min(end, size) - needle.length;
         for (int i = from; i <= last; i++) {
@@ -75,7 +75,7 @@ final class Bytes {
         return true;
     }
 
-    /** The decimal number at {@code at}, past quotes and blanks; -1 when there is none. */
+    /** Parses the decimal number at {@code at}, skipping quotes and spaces. Returns -1 if there is none. */
     long decimal(int at) {
         int i = at;
         while (i < size && (array[i] == '"' || array[i] == ' ')) {

@@ -16,7 +16,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import redis.clients.jedis.HostAndPort;
 
-/** The ways to speak to the measured systems. */
+/** The client libraries and protocols through which the measured systems are accessed. */
 public enum DriverKind {
     BALSA_CLIENT {
         @Override
@@ -172,20 +172,20 @@ public enum DriverKind {
     private static final Values NOTHING = new Values(0);
     private static final int READERS = 4;
 
-    /** Connects for so many clients. Throws IOException when it cannot. */
+    /** Opens a driver for this number of concurrent clients. */
     public abstract Driver open(Route route, int clients, Values values) throws IOException, InterruptedException;
 
-    /** Connects to read what a driver of this kind has written. Throws IOException when it cannot. */
+    /** Opens a reader for the keys that a driver of this kind has written. */
     public abstract Reader openReader(Route route) throws IOException, InterruptedException;
 
     /**
-     * Which servers to speak to.
+     * The servers that a driver connects to, and its timeouts.
      *
      * @param all the whole cluster
-     * @param preferred where to send operations: the leader alone when they all concern it, else every server
-     * @param failOver whether servers are going to fail: clients that stick to one server must know the others
-     * @param sessionTimeoutMillis for systems whose clients have sessions
-     * @param operationTimeoutMillis after which an operation is given up, for systems whose clients have such a limit
+     * @param preferred where to send operations: only the leader if it must handle them all, otherwise every server
+     * @param failOver whether servers will fail, so that a client tied to one server must also know the others
+     * @param sessionTimeoutMillis the session timeout, for clients that have sessions
+     * @param operationTimeoutMillis the operation timeout, for clients that support one
      */
     public record Route(
             List<Address> all,
@@ -241,7 +241,7 @@ public enum DriverKind {
         return new ZooKeeperDriver(connect, route.sessionTimeoutMillis(), values);
     }
 
-    /** With a connection to spare for each client: one whose call was given up may still hold the other. */
+    /** Opens a driver with two connections per client, because a timed-out call may still occupy one. */
     private static RedisDriver redis(Route route, int clients, Values values) {
         Set<HostAndPort> sentinels = route.all().stream()
                 .map(Address::electionHostAndPort)

@@ -24,7 +24,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 
-/** etcd through jetcd's asynchronous API: one client, one HTTP/2 connection for each server that it is given. */
+/** Drives etcd through jetcd's asynchronous API, with one client and one HTTP/2 connection per endpoint. */
 final class EtcdDriver implements Driver, Reader {
     private static final GetOption LINEARIZABLE = GetOption.DEFAULT;
     private static final GetOption STALE =
@@ -41,10 +41,10 @@ final class EtcdDriver implements Driver, Reader {
     private final AtomicLong hotRevision = new AtomicLong();
 
     /**
-     * Connects when it is used.
+     * Creates the client, which connects on first use.
      *
-     * @param endpoints like {@code http://127.0.0.1:2379}; with several, operations go round them
-     * @param authority who has issued the servers' certificates, PEM; null: they speak plain text
+     * @param endpoints URLs such as {@code http://127.0.0.1:2379}, used round-robin
+     * @param authority the PEM file of the servers' CA, or null for plain text
      */
     EtcdDriver(List<String> endpoints, @Nullable Path authority, Values values) {
         ClientBuilder builder =
@@ -79,7 +79,7 @@ final class EtcdDriver implements Driver, Reader {
         }
     }
 
-    @SuppressWarnings("FutureReturnValueIgnored") // The completion is told.
+    @SuppressWarnings("FutureReturnValueIgnored") // The completion reports the outcome.
     private void compareAndSet(Completion completion) {
         kv.txn()
                 .If(new Cmp(HOT, Cmp.Op.EQUAL, CmpTarget.modRevision(hotRevision.get())))
@@ -99,7 +99,7 @@ final class EtcdDriver implements Driver, Reader {
                 });
     }
 
-    @SuppressWarnings("FutureReturnValueIgnored") // The completion is told.
+    @SuppressWarnings("FutureReturnValueIgnored") // The completion reports the outcome.
     private void transact(ByteSequence first, ByteSequence second, Completion completion) {
         kv.txn()
                 .If(new Cmp(first, Cmp.Op.GREATER, CmpTarget.createRevision(0)))

@@ -134,7 +134,7 @@ final class EtcdGatewayDialect implements HttpDialect {
         return new String(ascii, java.nio.charset.StandardCharsets.US_ASCII);
     }
 
-    /** Writes head and room for the length; returns where the body begins. */
+    /** Writes the request headers, reserving space for the content length. Returns the offset of the body. */
     private static int begin(Bytes into, byte[] head) {
         into.put(head);
         into.extend(LENGTH_DIGITS + 4);

@@ -3,8 +3,8 @@ package io.balsa.benchmarks.driver;
 import java.util.Locale;
 
 /**
- * One HTTP/1.1 answer as it arrives: status line and headers first, then a body by {@code Content-Length} or in chunks.
- * Understands what the measured servers send and no more. Of one thread; used for one answer after the other.
+ * Incrementally parses an HTTP/1.1 response with a {@code Content-Length} or a chunked body. It supports only what the
+ * measured servers send. One instance is reused for successive responses. Not thread-safe.
  */
 final class HttpAnswer {
     private static final byte[] HEAD_END = Bytes.ascii("\r\n\r\n");
@@ -30,7 +30,7 @@ final class HttpAnswer {
         scanned = 0;
     }
 
-    /** Where arriving bytes are to be appended. */
+    /** Returns the buffer to which received bytes are appended. */
     Bytes bytes() {
         return bytes;
     }
@@ -39,7 +39,7 @@ final class HttpAnswer {
         return bytes.size() == 0;
     }
 
-    /** Whether the answer is whole. Throws IllegalStateException for what is not HTTP as expected here. */
+    /** Returns whether the response is complete. Throws {@link IllegalStateException} if it has no length. */
     boolean isComplete() {
         if (headEnd == UNKNOWN && !readHead()) {
             return false;
@@ -52,7 +52,7 @@ final class HttpAnswer {
         return (array[STATUS_AT] - '0') * 100 + (array[STATUS_AT + 1] - '0') * 10 + array[STATUS_AT + 2] - '0';
     }
 
-    /** The decimal number behind {@code needle}, a name with its colon, in the body; -1 when absent. */
+    /** Returns the number that follows {@code needle}, a field name with its colon, in the body, or -1 if absent. */
     long numberAfter(byte[] needle) {
         int at = bytes.find(needle, headEnd, bytes.size());
         return at < 0 ? -1 : bytes.decimal(at + needle.length);
@@ -62,7 +62,7 @@ final class HttpAnswer {
         return bytes.find(needle, headEnd, bytes.size()) >= 0;
     }
 
-    /** The value of a header, or "" when absent. For rare answers: it makes Strings. */
+    /** Returns a header's value, or an empty string if absent. It allocates, so use it only for rare responses. */
     String header(String name) {
         for (String line : bytes.text(0, headEnd).split("\r\n", -1)) {
             int colon = line.indexOf(':');

@@ -13,7 +13,7 @@ import java.nio.channels.SocketChannel;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** One client's connection: connects when it has something to send, and again after a failure. Of the driver's thread. */
+/** One client's connection. It connects on demand, also after a failure. Used only by the driver's thread. */
 final class HttpConnection {
     private static final int REQUEST_BYTES = 1024;
 
@@ -38,7 +38,7 @@ final class HttpConnection {
 
     void start(Kind nextKind, long key, Completion completion) {
         if (waiting != null) {
-            // The client gave the last operation up: its answer must not be taken for this one's.
+            // The previous operation timed out. Reconnect, so that its response is not mistaken for this one's.
             disconnect();
             server = nextServer();
         }
@@ -86,7 +86,7 @@ final class HttpConnection {
             try {
                 open.close();
             } catch (IOException e) {
-                // It was being given up anyway, and nothing else hangs on it.
+                // The connection is being discarded anyway.
                 assert !open.isOpen();
             }
         }

@@ -2,16 +2,16 @@ package io.balsa.benchmarks.driver;
 
 import io.balsa.benchmarks.load.Kind;
 
-/** What goes into a request and what an answer means, for one HTTP API. Used by the one thread of an {@link HttpDriver}. */
+/** Builds the requests and interprets the responses of one HTTP API. Used only by an {@link HttpDriver}'s thread. */
 interface HttpDialect {
     boolean supports(Kind kind);
 
-    /** Writes a whole request. */
+    /** Writes a complete request. */
     void request(Bytes into, Kind kind, long key);
 
     Verdict judge(HttpAnswer answer, Kind kind);
 
-    /** What an answer means to the load. */
+    /** The outcome that a response indicates. */
     enum Verdict {
         DONE,
         CONFLICT,

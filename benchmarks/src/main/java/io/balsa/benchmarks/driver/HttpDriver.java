@@ -12,7 +12,7 @@ import java.nio.channels.Selector;
 import java.util.List;
 import java.util.concurrent.ConcurrentLinkedQueue;
 
-/** Raw HTTP/1.1, one operation a request, a connection for each client, all on one thread. */
+/** Drives a system over raw HTTP/1.1 from a single thread, with one connection per client and no batching. */
 final class HttpDriver implements Driver {
     private static final int READ_BUFFER_BYTES = 1 << 18;
     private static final long CLOSE_WAIT_MILLIS = 2_000;
@@ -26,8 +26,10 @@ final class HttpDriver implements Driver {
     private volatile boolean closing;
 
     /**
-     * @param servers the client's number modulo their count says where its connection goes first
-     * @param all where connections may go when their server fails or points elsewhere
+     * Starts the driver's thread.
+     *
+     * @param servers the initial servers, assigned to the clients round-robin
+     * @param all the servers that a connection may move to after a failure
      */
     HttpDriver(HttpDialect dialect, List<InetSocketAddress> servers, List<InetSocketAddress> all, int clients) {
         this.dialect = dialect;

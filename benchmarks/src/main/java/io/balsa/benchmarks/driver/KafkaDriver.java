@@ -14,8 +14,8 @@ import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.Admin;
 
 /**
- * Kafka's controllers through its {@link Admin} client. Such a client has one request under way to each server, so every
- * client of the load has one for itself.
+ * Drives Kafka's controllers through its {@link Admin} client. That client allows only one request in flight per
+ * server, so each simulated client has its own.
  */
 final class KafkaDriver implements Driver, Reader {
     private final List<Admin> clients;

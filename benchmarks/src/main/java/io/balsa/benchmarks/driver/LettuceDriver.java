@@ -14,7 +14,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/** One Redis through Lettuce: all clients share a connection, on which their commands follow each other without waiting. */
+/** Drives one Redis server through Lettuce. All clients pipeline their commands on one shared connection. */
 final class LettuceDriver implements Driver, Reader {
     private final RedisClient client;
     private final StatefulRedisConnection<byte[], byte[]> connection;

@@ -20,8 +20,8 @@ import java.util.concurrent.TimeUnit;
 import org.bson.Document;
 
 /**
- * MongoDB through its own driver, which all members tell who is primary. Its calls block, so each has a thread and a
- * connection while it lasts.
+ * Drives MongoDB through its official driver, which learns the primary from the members. Calls block, so each one
+ * occupies a thread and a connection.
  */
 final class MongoDriver implements Driver, Reader {
     private final MongoClient client;
@@ -36,7 +36,7 @@ final class MongoDriver implements Driver, Reader {
 
     MongoDriver(List<Address> members, int timeoutMillis, Values values) {
         this.client = MongoServers.connect(members, timeoutMillis);
-        // A primary that does not know yet that it was replaced would answer other reads.
+        // With a weaker read concern, a deposed primary could return stale values.
         this.collection = MongoServers.collection(client).withReadConcern(ReadConcern.LINEARIZABLE);
         this.timeoutMillis = timeoutMillis;
         this.values = values;
@@ -54,7 +54,7 @@ final class MongoDriver implements Driver, Reader {
             try {
                 MongoServers.put(collection, Keys.text(key), value);
             } catch (MongoException e) {
-                // Its message has times and addresses in it.
+                // The message contains times and addresses, so it is unsuitable for grouping failures.
                 completion.failed(e.getClass().getSimpleName() + " " + e.getCode());
                 return;
             }
@@ -67,7 +67,7 @@ final class MongoDriver implements Driver, Reader {
         return CompletableFuture.supplyAsync(() -> MongoServers.get(collection, Keys.text(key)), threads);
     }
 
-    /** Lets calls end first: they would find a closed client to be a mistake of their caller. */
+    /** Waits for running calls before closing the client, because they would treat a closed client as a usage error. */
     @Override
     public void close() {
         threads.shutdown();

@@ -5,9 +5,9 @@ import java.util.concurrent.CompletableFuture;
 /** Reads what a {@link io.balsa.benchmarks.load.Driver} has written. Callable from any thread. */
 public interface Reader extends AutoCloseable {
     /**
-     * The value of a key, with every write that was acknowledged before; "" when there is none.
+     * Reads a key linearizably. The result is an empty string if the key does not exist.
      *
-     * @param key its number, see {@link io.balsa.benchmarks.load.Keys}
+     * @param key the key's number; see {@link io.balsa.benchmarks.load.Keys}
      */
     CompletableFuture<String> read(long key);
 

@@ -20,8 +20,8 @@ import redis.clients.jedis.RedisSentinelClient;
 import redis.clients.jedis.exceptions.JedisException;
 
 /**
- * Redis through Jedis, which asks the sentinels for the primary, and hears from them when it is another one. Its calls
- * block, so each has a thread and a connection while it lasts.
+ * Drives Redis through Jedis, which learns the current primary from the sentinels. Calls block, so each one occupies a
+ * thread and a connection.
  */
 final class RedisDriver implements Driver, Reader {
     private final RedisSentinelClient client;
@@ -32,7 +32,7 @@ final class RedisDriver implements Driver, Reader {
         return thread;
     });
 
-    /** @param connections that may be open at once */
+    /** Creates a client with a pool of up to {@code connections} connections. */
     RedisDriver(Set<HostAndPort> sentinels, int timeoutMillis, int connections, Values values) {
         JedisClientConfig config =
                 DefaultJedisClientConfig.builder().timeoutMillis(timeoutMillis).build();

@@ -24,9 +24,10 @@ import org.apache.zookeeper.ZooKeeper;
 import org.apache.zookeeper.data.Stat;
 
 /**
- * ZooKeeper through its asynchronous API, a few sessions that all clients share. Keys are children of one node. A
- * linearizable read is {@code sync} with {@code getData} right behind it: a session's requests are served in order. There
- * is no page of keys with values, so {@link Kind#RANGE} is missing. Where a session expires, another takes its place.
+ * Drives ZooKeeper through its asynchronous API, with a few sessions that all clients share. An expired session is
+ * replaced. Keys are children of one node. A linearizable read is {@code sync} immediately followed by {@code getData},
+ * since a session's requests are served in order. ZooKeeper cannot list keys with their values, so {@link Kind#RANGE}
+ * is not supported.
  */
 final class ZooKeeperDriver implements Driver, Reader {
     private static final String PARENT = "/bench";
@@ -99,7 +100,7 @@ final class ZooKeeperDriver implements Driver, Reader {
                 Ids.OPEN_ACL_UNSAFE,
                 CreateMode.PERSISTENT,
                 (code, at, context, name) -> {
-                    // Another client created it a moment earlier: its put and this one are simultaneous.
+                    // Another client has just created it. The two puts are concurrent, so count this one as done.
                     end(code == Code.NODEEXISTS.intValue() ? Code.OK.intValue() : code, completion);
                 },
                 null);
@@ -160,7 +161,7 @@ final class ZooKeeperDriver implements Driver, Reader {
                 null);
     }
 
-    /** Setting a node would fail by itself if it did not exist; the check is there since others pay for theirs. */
+    /** Runs the transaction. The existence check is redundant here, but the other systems also pay for one. */
     private void transact(ZooKeeper session, String first, String second, Completion completion) {
         session.multi(
                 List.of(

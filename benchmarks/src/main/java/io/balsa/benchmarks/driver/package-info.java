@@ -1,12 +1,12 @@
 /**
- * The drivers: each system through its own best client, and raw HTTP/1.1 for those that speak it.
+ * The drivers: each system's best client library, and raw HTTP/1.1 for the systems that support it.
  *
- * <p>{@link io.balsa.benchmarks.driver.HttpDriver} is one thread with one selector: a connection for each client, requests
- * made of prepared bytes, answers read only as far as needed. The load generator shares its cores with the servers, so
- * what it costs is part of what it measures. What goes into a request, and what an answer means, is an
- * {@link io.balsa.benchmarks.driver.HttpDialect}: Balsa's own, or that of etcd's JSON gateway.
+ * <p>The load generator shares its cores with the servers, so its own cost affects the results.
+ * {@link io.balsa.benchmarks.driver.HttpDriver} therefore uses one thread and one selector, builds requests from
+ * prepared bytes, and parses responses only as far as needed. An {@link io.balsa.benchmarks.driver.HttpDialect} adapts
+ * it to Balsa's API or to etcd's JSON gateway.
  *
- * <p>A {@link io.balsa.benchmarks.driver.Reader} looks up later what a driver has written.
+ * <p>A {@link io.balsa.benchmarks.driver.Reader} reads back what a driver has written.
  */
 @NullMarked
 package io.balsa.benchmarks.driver;
