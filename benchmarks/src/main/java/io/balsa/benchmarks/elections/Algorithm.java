@@ -6,7 +6,7 @@ import java.util.Locale;
 import java.util.Set;
 import java.util.function.Supplier;
 
-/** The ways to elect a leader that are compared. */
+/** The leader election algorithms that are compared. */
 enum Algorithm {
     BULLY("Bully, as published in 1982"),
     BULLY_AS_TAUGHT("Bully, textbook version"),
@@ -26,17 +26,17 @@ enum Algorithm {
         this.story = story;
     }
 
-    /** In a few words. */
+    /** Returns a short description. */
     String story() {
         return story;
     }
 
-    /** Whether its leaders have a number that those who take their orders can compare. */
+    /** Returns whether the algorithm gives its leaders fencing tokens. */
     boolean hasFence() {
         return this != BULLY && this != BULLY_AS_TAUGHT && this != RING;
     }
 
-    /** Puts it on a machine; what comes back starts it, at each boot anew. */
+    /** Installs the algorithm on a machine. The returned factory creates a new process at each boot. */
     Supplier<Elector> install(Machine machine) {
         return switch (this) {
             case BULLY -> () -> new Bully(machine);
@@ -67,7 +67,7 @@ enum Algorithm {
         return () -> new StoreElector(machine, disk, candidate);
     }
 
-    /** As on the command line. */
+    /** Returns the name used on the command line. */
     @Override
     public String toString() {
         return name().toLowerCase(Locale.ROOT).replace('_', '-');

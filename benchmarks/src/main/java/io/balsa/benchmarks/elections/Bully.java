@@ -5,21 +5,22 @@ import java.util.Iterator;
 import java.util.List;
 
 /**
- * The Bully algorithm of H. Garcia-Molina, "Elections in a Distributed Computing System" (IEEE Transactions on Computers, 1982), by the names
- * of its appendix: the node with the greatest number that is up makes all others submit.
+ * The Bully algorithm of H. Garcia-Molina, "Elections in a Distributed Computing System" (IEEE Transactions on
+ * Computers, 1982), using the names of its appendix. The live node with the highest number becomes the coordinator.
  *
- * <p>It is right where a node that does not answer within T is dead (assumptions 8 and 9 of the paper): no message is lost or late, no link
- * fails, no node pauses. Nothing in it tells two coordinators of each other, since under these assumptions there are never two.
+ * <p>It is correct only if a node that does not respond within T is dead (assumptions 8 and 9 of the paper): no message
+ * is lost or late, no link fails, and no node pauses. It has no mechanism for detecting a second coordinator, since
+ * under these assumptions there never is one.
  */
 final class Bully implements Elector {
-    /** Of a node: S(i).s. The paper's DOWN is a machine without a process here. */
+    /** A node's status, S(i).s. The paper's DOWN corresponds to a machine without a process. */
     private enum Status {
         ELECTION,
         REORGANIZATION,
         NORMAL
     }
 
-    /** What one node calls at another: the immediate procedures, with their answers. */
+    /** The paper's immediate procedures, which nodes call on each other, and their responses. */
     enum Procedure implements Payload {
         ARE_YOU_THERE("AreYouThere"),
         ARE_YOU_NORMAL("AreYouNormal"),
@@ -36,7 +37,7 @@ final class Bully implements Elector {
             this.label = label;
         }
 
-        /** The coordinator asks it all the time; that is also how the others hear that it lives. */
+        /** The coordinator's periodic check is routine. It also serves as its heartbeat. */
         @Override
         public boolean isRoutine() {
             return this == ARE_YOU_NORMAL || this == YES;
@@ -59,7 +60,7 @@ final class Bully implements Elector {
     private int h;
     private List<Integer> up = List.of();
 
-    /** Check(i) is at work. */
+    /** Whether Check(i) is in progress. */
     private boolean checks;
 
     Bully(Machine machine) {
@@ -78,7 +79,7 @@ final class Bully implements Elector {
         election();
     }
 
-    /** Election(i): first see whether a node of higher priority is up, and leave it to that one then. */
+    /** Election(i): first checks whether a node of higher priority is up, and if so leaves the election to it. */
     private void election() {
         machine.callsElection();
         askAbove(i + 1);
@@ -96,7 +97,7 @@ final class Bully implements Elector {
         haltBelow(i - 1);
     }
 
-    /** Next, all nodes of lower priority are halted. */
+    /** Halts all nodes of lower priority, starting with {@code j}. */
     private void haltBelow(int j) {
         if (j >= 1) {
             call(
@@ -109,7 +110,7 @@ final class Bully implements Elector {
                     () -> haltBelow(j - 1));
             return;
         }
-        // The election point is reached: nobody else can win any more.
+        // This is the paper's election point: no other node can win any more.
         c = i;
         s = Status.REORGANIZATION;
         tell(
@@ -121,7 +122,7 @@ final class Bully implements Elector {
                 }));
     }
 
-    /** Whoever is up must agree; if one fails meanwhile, the simplest thing is to start again. */
+    /** Calls a procedure on each remaining live node, and restarts the election if one does not respond. */
     private void tell(Procedure what, Iterator<Integer> rest, Runnable then) {
         if (rest.hasNext()) {
             call(rest.next(), what, () -> tell(what, rest, then), this::election);
@@ -130,7 +131,7 @@ final class Bully implements Elector {
         }
     }
 
-    /** Check(i), called periodically: the coordinator looks whether all others are normal. */
+    /** Check(i), called periodically: the coordinator checks that all other nodes are in the normal state. */
     private void check() {
         machine.after(Timing.HEARTBEAT, this::check);
         if (s == Status.NORMAL && c == i && !checks) {
@@ -159,13 +160,13 @@ final class Bully implements Elector {
         }
     }
 
-    /** CALL STOP: whatever goes on at this node ends. */
+    /** CALL STOP: cancels the calls that this node is waiting for. */
     private void stop() {
         calls.stop();
         checks = false;
     }
 
-    /** Timeout(i): nothing was heard of the coordinator for long. */
+    /** Timeout(i): the coordinator has not been heard from for too long. */
     private void timeout() {
         if (s == Status.ELECTION) {
             election();
@@ -188,7 +189,7 @@ final class Bully implements Elector {
         }
     }
 
-    /** The immediate procedures. */
+    /** Runs an immediate procedure called by node {@code j}. */
     private Procedure answer(int j, Procedure called) {
         if (j == c || called == Procedure.HALT) {
             silence.heard();
@@ -213,7 +214,7 @@ final class Bully implements Elector {
                     s = Status.NORMAL;
                 }
             }
-            default -> {} // ARE_YOU_THERE: that it answers is the answer.
+            default -> {} // ARE_YOU_THERE: any response will do.
         }
         return Procedure.DONE;
     }

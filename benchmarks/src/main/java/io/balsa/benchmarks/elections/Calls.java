@@ -6,9 +6,9 @@ import java.util.Objects;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 
-/** Questions that wait for an answer, each for its time: the {@code CALL … ONTIMEOUT(T)} of Garcia-Molina's appendix. */
+/** Remote calls with timeouts: the {@code CALL … ONTIMEOUT(T)} of Garcia-Molina's appendix. */
 final class Calls {
-    /** A question on its way. */
+    /** A request. */
     record Question(long number, Payload what) implements Payload {
         @Override
         public boolean isRoutine() {
@@ -21,7 +21,7 @@ final class Calls {
         }
     }
 
-    /** The answer to the question of that number. */
+    /** The response to the request with the same number. */
     record Answer(long number, Payload what) implements Payload {
         @Override
         public boolean isRoutine() {
@@ -42,11 +42,11 @@ final class Calls {
 
     Calls(Machine machine) {
         this.machine = machine;
-        // An answer to the process before a crash must not be taken for one to this.
+        // Numbers must not repeat after a crash, or a response to the previous process could match a new call.
         this.number = machine.nowMicros() << 8;
     }
 
-    /** Either {@code then} runs, or {@code onTimeout}, unless {@link #stop} comes first. */
+    /** Sends a request. Either {@code then} or {@code onTimeout} runs later, unless {@link #stop} is called first. */
     void call(int to, Payload question, long timeoutMillis, Consumer<Payload> then, Runnable onTimeout) {
         long asked = ++number;
         waiting.put(asked, new Call(to, then, onTimeout));
@@ -61,7 +61,7 @@ final class Calls {
         }
     }
 
-    /** This node will not answer, as far as known: the time of all that wait for it is over. */
+    /** Immediately times out all pending calls to a node that is presumed dead. */
     void giveUp(int dead) {
         List<Long> over = waiting.keySet().stream()
                 .filter(asked -> Objects.requireNonNull(waiting.get(asked)).to() == dead)
@@ -76,7 +76,7 @@ final class Calls {
         }
     }
 
-    /** Ends whatever waits for an answer: nothing of it happens any more. */
+    /** Cancels all pending calls without running their callbacks. */
     void stop() {
         waiting.clear();
     }

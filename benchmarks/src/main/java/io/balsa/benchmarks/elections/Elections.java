@@ -17,7 +17,7 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 import picocli.CommandLine.TypeConversionException;
 
-/** The command line of the comparison of ways to elect a leader. */
+/** The command line of the comparison of leader election algorithms. */
 @Command(
         name = "benchmarks/elections",
         mixinStandardHelpOptions = true,
@@ -100,7 +100,7 @@ public final class Elections implements Callable<Integer> {
         System.exit(run(arguments));
     }
 
-    /** Returns the exit code: 2 for a wrong command line. */
+    /** Runs the command and returns its exit code, which is 2 for a usage error. */
     static int run(String... arguments) {
         return commandLine().execute(arguments);
     }

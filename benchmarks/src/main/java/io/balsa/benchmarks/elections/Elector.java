@@ -1,22 +1,22 @@
 package io.balsa.benchmarks.elections;
 
 /**
- * One node's part in an election algorithm: a process, as its {@link Machine} runs it. Between two calls nothing changes, and time and
- * the other nodes are reached through the machine alone.
+ * One node's process in an election algorithm, run by its {@link Machine}. It has no thread, and accesses time and the
+ * other nodes only through the machine.
  */
 interface Elector {
-    /** The process begins: the first of its machine, or one after a crash. */
+    /** Starts the process, at the first boot or after a crash. */
     void start();
 
     void receive(int from, Payload payload);
 
-    /** Whether this node would act as the leader now, as far as it knows. */
+    /** Returns whether this node currently considers itself the leader. */
     boolean leads();
 
-    /** The node whose orders this one takes, itself included; 0: nobody's. */
+    /** Returns the node that this one regards as the leader, possibly itself, or 0 if there is none. */
     int leader();
 
-    /** A number that each new leader has greater than all before, for whoever takes its orders; 0: the algorithm has none. */
+    /** Returns the fencing token, which increases with each new leader, or 0 if the algorithm has none. */
     default long fence() {
         return 0;
     }

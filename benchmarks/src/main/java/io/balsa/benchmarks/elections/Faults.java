@@ -4,7 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
 
-/** What a {@link Scenario} may do to a world, and whom it may do it to. */
+/** The faults that a {@link Scenario} can inject, and the nodes that it can target. */
 final class Faults {
     private final World world;
     private final SplittableRandom random;
@@ -22,22 +22,22 @@ final class Faults {
         }
     }
 
-    /** Who leads when the scenario begins. */
+    /** Returns the machine that was the leader when the scenario began. */
     Machine leader() {
         return world.machine(leader);
     }
 
-    /** All but the leader, in any order. */
+    /** Returns all nodes except the leader, in random order. */
     List<Integer> others() {
         return others;
     }
 
-    /** The one with the greatest id, which Bully and Ring prefer. */
+    /** Returns the machine with the highest id, which Bully and Ring prefer. */
     Machine strongest() {
         return world.machine(world.nodes());
     }
 
-    /** What the one sends does not reach the other any more. */
+    /** Cuts a link in one direction. */
     void cut(int from, int to) {
         world.network().cut(from, to);
         world.referee().linksChanged();
@@ -48,7 +48,7 @@ final class Faults {
         world.network().disturb(percentLost, percentLate);
     }
 
-    /** A time between the two, in milliseconds; in microseconds. */
+    /** Returns a random duration in microseconds. The bounds are in milliseconds. */
     long between(int millisMin, int millisMax) {
         return 1_000L * random.nextInt(millisMin, millisMax);
     }
@@ -57,7 +57,7 @@ final class Faults {
         world.scheduler().in(micros, fault);
     }
 
-    /** All links work again after three to five seconds: long enough for any election, and for what follows it. */
+    /** Restores all links after three to five seconds, which is long enough for an election and its aftermath. */
     void healLater() {
         later(between(3_000, 5_000), () -> {
             world.network().heal();
@@ -66,7 +66,7 @@ final class Faults {
         });
     }
 
-    /** Nobody of the one side reaches anybody of the other. */
+    /** Partitions the two sides from each other. */
     void part(List<Integer> side, List<Integer> otherSide) {
         for (int one : side) {
             for (int other : otherSide) {

@@ -1,17 +1,17 @@
 package io.balsa.benchmarks.elections;
 
 /**
- * What one world has shown, from its first fault to its end.
+ * The measurements of one simulation, from its first fault to its end.
  *
- * @param waitMicros the longest time without exactly one leader that a majority obeys
- * @param withoutLeaderMicros in all, without a leader that a majority obeys
- * @param splitMicros in all, with two nodes or more that took themselves for the leader
- * @param unfenced orders of an earlier leader that were done after those of a later one, where nobody looks at fences
- * @param refused orders that came with a fence that was too old
- * @param throughFence orders of two leaders that were done though fences were looked at
- * @param messages sent for elections, signs of life not counted
- * @param idleMessages all that were sent in the last second before the first fault
- * @param vainCalls how many more asked to be the leader than became it
+ * @param waitMicros the longest period without exactly one leader that a majority follows
+ * @param withoutLeaderMicros the total time without a leader that a majority follows
+ * @param splitMicros the total time in which several nodes considered themselves the leader
+ * @param unfenced the orders of an earlier leader that, without fencing, were executed after those of a later one
+ * @param refused the orders rejected because of an outdated fencing token
+ * @param throughFence the orders of a competing leader that were executed despite fencing
+ * @param messages the number of election messages, excluding heartbeats
+ * @param idleMessages the number of all messages in the last second before the first fault
+ * @param vainCalls the number of candidacies minus the number of new leaders
  */
 record Findings(
         long waitMicros,

@@ -11,11 +11,12 @@ import java.nio.ByteBuffer;
 import java.util.function.Consumer;
 
 /**
- * The lease of Kubernetes' client-go (package leaderelection): a record in a store says who leads, and the leader writes it anew again and
- * again. The others read it, and who has seen no change for the lease's duration, by his own clock, puts himself in. The store compares and sets,
- * and knows nothing of time.
+ * The lease of Kubernetes' client-go (package leaderelection). A record in a store names the leader, which rewrites it
+ * periodically. The other candidates poll it, and one that sees no change for the lease duration, by its own clock,
+ * takes over. The store provides only compare-and-set, and has no notion of time.
  *
- * <p>The names and the proportions of the three times are client-go's. It has no fence; the count of {@code leaderTransitions} can serve as one.
+ * <p>The names and the ratios of the three durations are client-go's. It has no fencing token, but
+ * {@code leaderTransitions} can serve as one.
  */
 final class LeaseRecipe implements Recipe {
     private static final int LEASE_DURATION = Timing.SILENCE;
@@ -24,7 +25,7 @@ final class LeaseRecipe implements Recipe {
 
     private static final Key LOCK = Key.of("lease");
 
-    /** What the store holds; a new {@code renewTime} shows that the holder lives, and nobody reads it as a time. */
+    /** The stored record. A changed {@code renewTime} shows that the holder is alive; it is never read as a time. */
     private record LeaderElectionRecord(int holderIdentity, long leaderTransitions, long renewTime) {
         static final LeaderElectionRecord NONE = new LeaderElectionRecord(0, 0, 0);
 
@@ -50,7 +51,7 @@ final class LeaseRecipe implements Recipe {
     private boolean leads;
     private long fence;
 
-    /** Counts the times that this candidate began to renew. */
+    /** Identifies the current renewal, so that callbacks of earlier ones are ignored. */
     private long round;
 
     LeaseRecipe(Machine machine, StoreClient store) {
@@ -71,7 +72,7 @@ final class LeaseRecipe implements Recipe {
                 machine.note("holds the lease");
                 machine.after(RETRY_PERIOD, this::renew);
             } else {
-                // Not all at the same moment: up to a JitterFactor of 1.2 more.
+                // Retry with a JitterFactor of 1.2, so that the candidates do not all poll at once.
                 machine.after(RETRY_PERIOD + machine.random().nextInt(RETRY_PERIOD * 12 / 10), this::acquire);
             }
         });
@@ -109,7 +110,7 @@ final class LeaseRecipe implements Recipe {
 
     private void tryAcquireOrRenew(Consumer<Boolean> then) {
         if (isLeader() && isLeaseValid()) {
-            // The fast path: the record is most likely as it was.
+            // Fast path: skip the read, because the record is most likely unchanged.
             update(observedRecord.leaderTransitions(), then, () -> obtain(then));
         } else {
             obtain(then);

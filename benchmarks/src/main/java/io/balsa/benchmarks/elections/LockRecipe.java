@@ -10,10 +10,10 @@ import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Who holds a lock of Balsa's leads, as long as its session lives. The lock's id is the fence.
+ * Elects the holder of a Balsa lock, for as long as its session is alive. The lease id is the fencing token.
  *
- * <p>With a queue this is ZooKeeper's recipe: each candidate takes a place behind the others, and only the next one hears that the leader is
- * gone. Without it all watch the leader, and all that hear of its end try to take the lock at once: a herd.
+ * <p>With a queue, this is ZooKeeper's recipe: candidates wait in line, and only the next one is notified when the
+ * leader is gone. Without a queue, all candidates watch the lock and then compete for it at once, as a thundering herd.
  */
 final class LockRecipe implements Recipe {
     private static final Key LOCK = Key.of("leader");
@@ -26,7 +26,7 @@ final class LockRecipe implements Recipe {
     private @Nullable Session session;
     private boolean holds;
 
-    /** Counts how often it began; what still comes of an earlier time is nothing to it. */
+    /** Identifies the current attempt, so that callbacks of earlier ones are ignored. */
     private long beginnings;
 
     LockRecipe(Machine machine, StoreServer server, StoreClient store, boolean queues) {
@@ -46,9 +46,9 @@ final class LockRecipe implements Recipe {
         }
         long askedAtMicros = machine.nowMicros();
         ByteBuffer self = ByteBuffer.wrap(new byte[] {(byte) machine.id()});
-        // One more millisecond than none: it waits, and its place is kept by its renewals.
+        // Any wait above zero joins the queue, and renewals then keep the queue entry alive.
         Command acquire = new LeaseCommand.Acquire(LOCK, Session.TTL_MILLIS, queues ? 1 : 0, self);
-        // Asked twice, it must not stand in the queue behind itself.
+        // A retried request must not queue the candidate behind itself.
         IdempotencyKey once = new IdempotencyKey(machine.id() + "-" + askedAtMicros + "-" + beginning);
         store.ask(
                 StoreClient.write(queues ? "join the queue" : "take the lock", false, new Command.Once(once, acquire)),
@@ -61,7 +61,7 @@ final class LockRecipe implements Recipe {
                 this::startLater);
     }
 
-    /** Whatever is left of the last session would stand in the way of others, and of this candidate itself. */
+    /** Revokes the previous session's lease, which would otherwise block other candidates and this one. */
     private void leave() {
         if (session != null) {
             session.drop();
@@ -112,7 +112,7 @@ final class LockRecipe implements Recipe {
         holds = false;
     }
 
-    /** The queue: this candidate alone hears when the one before it is gone. */
+    /** Waits in the queue. Only this candidate is notified when its predecessor is gone. */
     private void awaitTurn(Session place) {
         if (place != session) {
             return;
@@ -123,7 +123,7 @@ final class LockRecipe implements Recipe {
                 found -> {
                     QueryResult.Place now = (QueryResult.Place) found;
                     if (place != session || !place.isAlive()) {
-                        return; // It has begun anew, or is about to.
+                        return; // The candidate has restarted, or is about to.
                     }
                     if (now.holds()) {
                         machine.callsElection();
@@ -137,7 +137,7 @@ final class LockRecipe implements Recipe {
                 () -> awaitTurn(place));
     }
 
-    /** The herd: every candidate hears when the leader is gone. */
+    /** Waits without a queue. Every candidate is notified when the lock is free. */
     private void awaitFree() {
         store.ask(
                 store.awaitFree(LOCK),

@@ -6,8 +6,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What one node runs on: a clock, a network card and the process of the moment. It may crash, stand still and go on, and its clock may
- * be wrong. What was due while it stood still happens when it wakes, in the same order.
+ * The simulated machine of one node: its clock, network access and current process. It can crash, pause and resume, and
+ * its clock can drift. Events that were due during a pause run in their original order when it resumes.
  */
 final class Machine {
     private static final int RIGHT_PERCENT = 100;
@@ -25,7 +25,7 @@ final class Machine {
     private long clockMicros;
     private long clockReadAtMicros;
 
-    /** @param installed makes the program that starts at each boot, with the disk that outlives it */
+    /** Creates a machine. {@code installed} returns its process factory, which keeps any disk across crashes. */
     Machine(World world, int id, SplittableRandom random, Function<Machine, Supplier<Elector>> installed) {
         this.world = world;
         this.id = id;
@@ -37,12 +37,12 @@ final class Machine {
         return id;
     }
 
-    /** How many nodes there are; they are called 1, 2, 3 and so on. */
+    /** Returns the number of nodes. Their ids start at 1. */
     int nodes() {
         return world.nodes();
     }
 
-    /** This machine's own: what others draw does not change it. */
+    /** Returns this machine's random number generator, which is independent of the others. */
     SplittableRandom random() {
         return random;
     }
@@ -63,7 +63,7 @@ final class Machine {
         }
     }
 
-    /** Nothing runs here for so long. */
+    /** Suspends the process for this long. */
     void pause(long micros) {
         pausedUntilMicros = world.scheduler().nowMicros() + micros;
         world.note(id, "paused");
@@ -78,19 +78,19 @@ final class Machine {
         return process != null && world.scheduler().nowMicros() >= pausedUntilMicros;
     }
 
-    /** From now on the clock shows so many seconds while a hundred pass. */
+    /** Sets the clock's speed from now on, as a percentage of real time. */
     void clockRuns(int percent) {
         clockMicros = nowMicros();
         clockReadAtMicros = world.scheduler().nowMicros();
         clockPercent = percent;
     }
 
-    /** By this machine's clock. */
+    /** Returns the time on this machine's clock. */
     long nowMicros() {
         return clockMicros + (world.scheduler().nowMicros() - clockReadAtMicros) * clockPercent / RIGHT_PERCENT;
     }
 
-    /** Does this later, by this machine's clock, unless the process has ended by then. */
+    /** Runs an action after a delay on this machine's clock, unless the process has crashed by then. */
     void after(long millis, Runnable action) {
         afterMicros(millis * 1_000, action);
     }
@@ -116,7 +116,7 @@ final class Machine {
         world.send(id, to, payload);
     }
 
-    /** A message has come in. */
+    /** Delivers a message to the process, if there is one. */
     void deliver(int from, Payload payload) {
         Elector receiver = process;
         if (receiver != null) {
@@ -124,12 +124,12 @@ final class Machine {
         }
     }
 
-    /** This node asks to be the leader, which others may hear of. */
+    /** Records that this node has become a candidate. */
     void callsElection() {
         world.referee().called();
     }
 
-    /** For the picture. */
+    /** Records an event in the trace. */
     void note(String what) {
         world.note(id, what);
     }
@@ -151,7 +151,10 @@ final class Machine {
         return running != null && isAwake() ? running.leader() : 0;
     }
 
-    /** Begins to work as the leader, for as long as it takes itself for one: looks, works, sends what came of it, and looks again. */
+    /**
+     * Starts the leader's work loop: while the process considers itself the leader, it works for a while and then sends
+     * an order to the resource. Leadership is checked only before the work, so an order can be stale.
+     */
     void reign(long number) {
         reign = number;
         work(number);

@@ -2,7 +2,7 @@ package io.balsa.benchmarks.elections;
 
 import java.util.Locale;
 
-/** What is compared, each of it worse where it is greater. */
+/** The metrics that are compared. Lower is better for all of them. */
 enum Measure {
     WAIT_MICROS,
     WITHOUT_LEADER_MICROS,
@@ -28,7 +28,7 @@ enum Measure {
         };
     }
 
-    /** As the header of a column. */
+    /** Returns the name used as a column heading. */
     @Override
     public String toString() {
         return name().toLowerCase(Locale.ROOT);

@@ -3,7 +3,7 @@ package io.balsa.benchmarks.elections;
 import java.util.Arrays;
 import java.util.SplittableRandom;
 
-/** How long each message takes, and whether it arrives. Links are cut in each direction by itself. */
+/** Decides how long each message takes and whether it arrives. Each direction of a link can be cut separately. */
 final class Network {
     static final long NEVER = -1;
 
@@ -22,12 +22,12 @@ final class Network {
         this.random = random;
     }
 
-    /** For a message that is sent now, in microseconds; {@link #NEVER}: it is lost. */
+    /** Returns the delay of a message that is sent now, or {@link #NEVER} if it is lost. */
     long delayMicros(int from, int to) {
         if (from == to) {
             return WITHIN_A_MACHINE_MICROS;
         }
-        // Always the same draws, so that a cut link changes nothing for the messages on others.
+        // Use the same random numbers even on a cut link, so that a cut does not affect messages on other links.
         long delay = random.nextInt(DELAY_MICROS_MIN, DELAY_MICROS_MAX);
         int chance = random.nextInt(100);
         if (cut[from][to] || chance < lostPercent) {
@@ -36,7 +36,7 @@ final class Network {
         return chance < lostPercent + latePercent ? delay + random.nextInt(LATE_MICROS_MAX) : delay;
     }
 
-    /** To what a leader works on, which is no node and always reached. */
+    /** Returns the delay of an order to the shared resource, which is always reachable. */
     long delayToResourceMicros() {
         return random.nextInt(DELAY_MICROS_MIN, DELAY_MICROS_MAX);
     }
@@ -49,7 +49,7 @@ final class Network {
         return cut[from][to];
     }
 
-    /** From now on so many of a hundred messages are lost, and so many come up to half a second late. */
+    /** Sets the percentages of messages that are lost, and that are delayed by up to half a second. */
     void disturb(int percentLost, int percentLate) {
         lostPercent = percentLost;
         latePercent = percentLate;

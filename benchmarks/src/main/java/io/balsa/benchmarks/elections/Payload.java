@@ -1,8 +1,8 @@
 package io.balsa.benchmarks.elections;
 
-/** What a message says; its {@code toString} labels the arrow in a {@link Picture}. Immutable. */
+/** The immutable content of a message. Its {@code toString} labels the arrow in a {@link Picture}. */
 interface Payload {
-    /** It is sent all the time, whether there is an election or not, and is not counted as one's cost. */
+    /** Returns whether this is periodic traffic, such as a heartbeat, which does not count as an election message. */
     default boolean isRoutine() {
         return false;
     }

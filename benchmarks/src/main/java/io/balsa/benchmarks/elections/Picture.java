@@ -7,8 +7,8 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * One election as an SVG picture, without a script or a font of its own, and readable on white and on dark grounds. Each node is a column and time
- * runs down: slowly where something happens, and with a leap where nothing does.
+ * Draws one election as an SVG sequence diagram that needs no scripts or embedded fonts, and is readable on light and
+ * dark backgrounds. Each node is a column, and time runs downwards, with idle periods compressed.
  */
 final class Picture {
     private static final int ARROWS_MAX = 48;
@@ -38,7 +38,7 @@ final class Picture {
     private final long endMicros;
     private final boolean isCutOff;
 
-    /** Where each moment at which something happens is drawn. */
+    /** The y coordinate of each event time. */
     private final TreeMap<Long, Integer> heights = new TreeMap<>();
 
     private final StringBuilder svg = new StringBuilder();
@@ -124,7 +124,7 @@ final class Picture {
         return heights.floorEntry(micros).getValue();
     }
 
-    /** One line for each node, by what it is. */
+    /** Draws a vertical line for each node, styled by its state. */
     private void lanes() {
         for (int node = 1; node <= nodes; node++) {
             label(x(node), TOP - 14, "middle", INK, "<tspan font-weight=\"bold\">node " + node + "</tspan>");
@@ -156,7 +156,7 @@ final class Picture {
         }
     }
 
-    /** Since the fault, at the begin and behind each leap. */
+    /** Labels the time since the fault, at the start and after each compressed period. */
     private void times() {
         long before = recording.beginMicros();
         for (long moment : new ArrayList<>(heights.keySet())) {
@@ -198,7 +198,7 @@ final class Picture {
         return standing == Standing.DOWN;
     }
 
-    /** What is told to several at once is written once. */
+    /** Labels the arrows. A message sent to several nodes at once is labelled only once. */
     private void labels(List<Recording.Arrow> arrows) {
         TreeSet<String> written = new TreeSet<>();
         for (Recording.Arrow arrow : arrows) {

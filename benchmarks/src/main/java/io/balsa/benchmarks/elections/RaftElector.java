@@ -15,15 +15,15 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * Raft, by Balsa's own core, which is the same here as in its servers. The core has no switch for a {@link RaftHabit}; where one is missing,
- * this class changes the messages on their way in and out so that the core behaves as if it had never had it.
+ * Runs the same Raft core as Balsa's servers. The core has no switch for disabling a {@link RaftHabit}, so this class
+ * emulates the absence of one by altering incoming and outgoing messages.
  */
 final class RaftElector implements Elector {
     private static final int TICK_MILLIS = 20;
     private static final RaftConfig CONFIG = RaftConfig.ofTicks(
             Timing.SILENCE / TICK_MILLIS, 2 * Timing.SILENCE / TICK_MILLIS, Timing.HEARTBEAT / TICK_MILLIS);
 
-    /** Of Raft, on its way. */
+    /** A Raft message in transit. */
     record Rpc(Message message, boolean isRoutine) implements Payload {
         @Override
         public String toString() {
@@ -50,16 +50,16 @@ final class RaftElector implements Elector {
     private final List<NodeId> others;
     private final Raft raft;
 
-    /** The message that is being answered is a heartbeat, and so its answer is routine, too. */
+    /** Whether the message being handled is a heartbeat, which makes its response routine too. */
     private boolean answersHeartbeat;
 
-    /** The core has asked for pre-votes, which nobody but this class hears of. */
+    /** Whether the core has requested pre-votes that this class intercepted. */
     private boolean polls;
 
-    /** Who has not been told yet that this node leads. */
+    /** The nodes that this node has not yet informed of its leadership. */
     private final TreeSet<NodeId> unaware = new TreeSet<>();
 
-    /** @param disk with what an earlier process has written */
+    /** Creates a process that recovers its state from {@code disk}. */
     RaftElector(Machine machine, MemoryStorage disk, Set<RaftHabit> habits) {
         this.machine = machine;
         this.disk = disk;
@@ -88,7 +88,7 @@ final class RaftElector implements Elector {
         machine.after(TICK_MILLIS, this::tick);
     }
 
-    /** Without check-quorum: the leader hears of all others at every tick, and nothing but that they are there. */
+    /** Disables check-quorum by faking a response from every follower that has no effect other than showing contact. */
     private void pretendContact() {
         for (NodeId other : others) {
             raft.step(new Envelope(other, self, new Message.InstallSnapshotReply(raft.currentTerm(), 0, false, 0, 0)));
@@ -105,7 +105,7 @@ final class RaftElector implements Elector {
                 return;
             }
             if (message instanceof Message.RequestVote request) {
-                // The core heeds no live leader where that leader itself has asked for the election.
+                // Mark it as part of a leadership transfer, for which the core votes despite a live leader.
                 message = new Message.RequestVote(request.term(), request.lastLog(), true);
             }
         }
@@ -115,14 +115,14 @@ final class RaftElector implements Elector {
         answersHeartbeat = false;
     }
 
-    /** Without stickiness: the answer to a pre-vote depends on term and log alone. */
+    /** Responds to a pre-vote by term and log alone, as a node without leader stickiness would. */
     private Message answerToLogAlone(Message.PreVote request) {
         boolean granted =
                 request.term() > raft.currentTerm() && request.lastLog().isAtLeastAsUpToDateAs(raft.lastLog());
         return new Message.PreVoteReply(granted ? request.term() : raft.currentTerm(), granted);
     }
 
-    /** Does what the core asks for, until there is nothing more. */
+    /** Processes the core's output until none is left. */
     private void turn() {
         while (raft.hasReady(true)) {
             Ready ready = raft.takeReady(Long.MAX_VALUE);
@@ -163,14 +163,14 @@ final class RaftElector implements Elector {
         }
     }
 
-    /** Without pre-vote: nobody is asked, and all would vote for this node, so that it calls an election at once. */
+    /** Disables pre-vote by faking a grant from every other node, so that the election starts immediately. */
     private void winPoll() {
         for (NodeId other : others) {
             raft.step(new Envelope(other, self, new Message.PreVoteReply(raft.currentTerm() + 1, true)));
         }
     }
 
-    /** A new leader's first AppendEntries tells a node who leads; those that follow are signs of life. */
+    /** Returns whether a message is a heartbeat or its response. A new leader's first AppendEntries is not one. */
     private boolean isRoutine(NodeId to, Message message) {
         return message instanceof Message.AppendEntries
                 ? !unaware.remove(to)

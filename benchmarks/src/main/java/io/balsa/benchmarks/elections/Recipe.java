@@ -1,6 +1,6 @@
 package io.balsa.benchmarks.elections;
 
-/** How a candidate becomes the leader by a store; see {@link Elector} for the rest. */
+/** An election algorithm that uses a store. The methods are those of {@link Elector}. */
 interface Recipe {
     void start();
 

@@ -7,9 +7,9 @@ import java.util.Locale;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** What happened in one world from its first fault on, without the signs of life that are sent all the time. */
+/** The events of one simulation from its first fault on, excluding routine messages. */
 final class Recording implements Trace {
-    /** @param arrivesMicros {@link Network#NEVER}: it was lost */
+    /** One message. {@code arrivesMicros} is {@link Network#NEVER} if it was lost. */
     record Arrow(long sentMicros, long arrivesMicros, int from, int to, String label) {}
 
     record Note(long atMicros, int node, String what) {}
@@ -44,7 +44,7 @@ final class Recording implements Trace {
         if (hasBegun()) {
             notes.add(note);
         } else if (what.equals(StoreServer.LEADS)) {
-            storeLeader = note; // Or nobody would know who tells the candidates what.
+            storeLeader = note; // Kept so that the output shows which server leads the store.
         }
     }
 
@@ -72,7 +72,7 @@ final class Recording implements Trace {
         }
     }
 
-    /** In the order in which they were sent. */
+    /** Returns the messages in the order in which they were sent. */
     List<Arrow> arrows() {
         return arrows;
     }
@@ -81,24 +81,24 @@ final class Recording implements Trace {
         return notes;
     }
 
-    /** The first ones, a moment before the fault, are what the machines were by then. */
+    /** Returns the state changes. The first ones, dated just before the fault, are the machines' initial states. */
     List<Change> changes() {
         return changes;
     }
 
-    /** When the first fault happened. */
+    /** Returns the time of the first fault. */
     long beginMicros() {
         return beginMicros;
     }
 
-    /** When one leader was obeyed for the first time after that had ceased; -1: never. */
+    /** Returns when a single leader was first re-established after being lost, or -1 if that never happened. */
     long mendedMicros() {
         return mendedMicros;
     }
 
     private record Line(long atMicros, String text) {}
 
-    /** All of it, a line each. */
+    /** Returns the notes and messages in time order, one per line. */
     @Override
     public String toString() {
         List<Line> lines = new ArrayList<>();

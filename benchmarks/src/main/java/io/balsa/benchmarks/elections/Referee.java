@@ -1,8 +1,9 @@
 package io.balsa.benchmarks.elections;
 
 /**
- * Sees at every moment who takes itself for the leader and whom each node obeys, and adds up the times. All is well while exactly one node
- * takes itself for the leader and more than half of all nodes obey it. A node obeys whom it takes for the leader, if it can hear that one.
+ * Tracks which nodes consider themselves the leader and whom each node follows, and sums the time in each state. The
+ * cluster is healthy while exactly one node considers itself the leader and a majority follows it. A node follows the
+ * node that it regards as the leader, provided that it can receive that node's messages.
  */
 final class Referee {
     private final Scheduler scheduler;
@@ -31,7 +32,7 @@ final class Referee {
         this.leaderOf = new int[nodes + 1];
     }
 
-    /** Something happened on this machine. */
+    /** Updates the state after an event on this machine. */
     void look(Machine machine) {
         trace.looked(scheduler.nowMicros(), machine);
         int id = machine.id();
@@ -51,7 +52,7 @@ final class Referee {
         }
     }
 
-    /** Other nodes can hear each other now. */
+    /** Updates the state after links were cut or restored. */
     void linksChanged() {
         addUp();
         judge();
@@ -105,12 +106,12 @@ final class Referee {
         return leaders == 1 && obeyed != 0;
     }
 
-    /** A node has asked to be the leader. */
+    /** Counts a candidacy. */
     void called() {
         called++;
     }
 
-    /** The one that a majority obeys; 0: there is none. */
+    /** Returns the leader that a majority follows, or 0 if there is none. */
     int leader() {
         return obeyed;
     }
@@ -119,12 +120,12 @@ final class Referee {
         return leads[node];
     }
 
-    /** For how long all has been well; 0: it is not. */
+    /** Returns how long the cluster has been healthy, or 0 if it is not. */
     long wellForMicros() {
         return isWell() ? scheduler.nowMicros() - wellSinceMicros : 0;
     }
 
-    /** Counts from here on. */
+    /** Resets the measurements. */
     void begin() {
         addUp();
         notWellSinceMicros = scheduler.nowMicros();
@@ -135,7 +136,7 @@ final class Referee {
         reignsBefore = reigns;
     }
 
-    /** What was seen since {@link #begin}. */
+    /** Returns the measurements since {@link #begin}. */
     Findings findings(Resource resource, long messages, long idleMessages) {
         addUp();
         long wait = isWell() ? 0 : scheduler.nowMicros() - notWellSinceMicros;

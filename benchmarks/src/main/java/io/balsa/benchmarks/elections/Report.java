@@ -7,16 +7,16 @@ import java.util.Locale;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
-/** Tables of what was counted, for a page and for a program. */
+/** Formats the results as Markdown tables or CSV. */
 final class Report {
     private final List<Tally> tallies;
 
-    /** @param tallies one for each algorithm, scenario and number of nodes */
+    /** Creates a report from one tally per algorithm, scenario and cluster size. */
     Report(List<Tally> tallies) {
         this.tallies = tallies;
     }
 
-    /** Tables in Markdown: by scenarios where there is one number of nodes, else by these. */
+    /** Returns Markdown tables with a column per cluster size if there are several, and otherwise per scenario. */
     String tables() {
         return has(Tally::nodes) > 1 ? byNodes() : byScenario();
     }
@@ -58,7 +58,7 @@ final class Report {
                 Locale.ROOT, "%,d seeds each", tallies.get(0).findings().size());
     }
 
-    /** An algorithm a row. */
+    /** Returns a table with one row per algorithm. */
     private String table(Function<Tally, String> column, Function<Tally, String> cell) {
         Stream<String> columns = tallies.stream().map(column).distinct();
         Markdown table =
@@ -122,12 +122,12 @@ final class Report {
         return seconds(tally.median(measure)) + " / " + seconds(tally.worst(measure));
     }
 
-    /** Something that took less than half a tenth is 0.0, and what never happened is 0. */
+    /** Formats a duration. "0" means that it never happened, and "0.0" that it was too short to show. */
     private static String seconds(long micros) {
         return micros == 0 ? "0" : String.format(Locale.ROOT, "%.1f", (double) micros / World.SECOND);
     }
 
-    /** A line for each algorithm, scenario and number of nodes, with the seed of each worst. */
+    /** Returns one line per algorithm, scenario and cluster size, including the seed of each worst case. */
     String csv() {
         StringBuilder csv = new StringBuilder("algorithm,scenario,nodes,seeds,first_seed");
         for (Measure measure : Measure.values()) {

@@ -1,8 +1,9 @@
 package io.balsa.benchmarks.elections;
 
 /**
- * What a leader works on: a database, a disk, a printer. Every node reaches it, also one that is cut off from all others. It is kept twice,
- * by one that does whatever it is told, and by one that refuses a fence smaller than the greatest it has seen.
+ * The shared resource, such as a database, to which leaders send orders. Every node can reach it, even during a
+ * partition. It models two variants at once: one executes every order, and the other rejects a fencing token smaller
+ * than the greatest that it has seen.
  */
 final class Resource {
     private long latestReign;
@@ -12,7 +13,7 @@ final class Resource {
     private long refused;
     private long throughFence;
 
-    /** @param reign counts those who began to lead, in the order of time */
+    /** Receives an order. {@code reign} numbers the periods of leadership in the order in which they began. */
     void order(int node, long reign, long fence) {
         if (reign < latestReign) {
             unfenced++;
@@ -28,24 +29,24 @@ final class Resource {
         }
     }
 
-    /** Counts from here on; what it has seen stays. */
+    /** Resets the counters, but remembers the latest leader and fencing token. */
     void begin() {
         unfenced = 0;
         refused = 0;
         throughFence = 0;
     }
 
-    /** Orders of an earlier leader that were done after those of a later one, where nobody looked at fences. */
+    /** Returns how many orders of an earlier leader were executed after those of a later one, without fencing. */
     long unfenced() {
         return unfenced;
     }
 
-    /** Orders that the fence has stopped. */
+    /** Returns how many orders fencing rejected. */
     long refused() {
         return refused;
     }
 
-    /** Orders of two leaders that the fence did not tell apart. */
+    /** Returns how many orders passed fencing because two leaders had the same token. */
     long throughFence() {
         return throughFence;
     }

@@ -1,20 +1,21 @@
 package io.balsa.benchmarks.elections;
 
 /**
- * The election in a ring of E. Chang and R. Roberts, "An Improved Algorithm for Decentralized Extrema-Finding in Circular Configurations of
- * Processes" (Communications of the ACM, 1979). Each process sends its number to the next one. A greater number than one's own is passed on, a
- * smaller one is not, and whoever gets his own back has the greatest of all.
+ * The ring election of E. Chang and R. Roberts, "An Improved Algorithm for Decentralized Extrema-Finding in Circular
+ * Configurations of Processes" (Communications of the ACM, 1979). Each process sends its number to the next one, and
+ * forwards only numbers greater than its own. The process that receives its own number has the greatest, and wins.
  *
- * <p>The paper knows no failures: the ring is whole and all that is sent arrives. For a ring whose nodes die there is here in addition:
+ * <p>The paper assumes that nothing fails. To tolerate failures, this implementation adds the following:
+ *
  * <ul>
- *   <li>Who gets no receipt within T sends to the one after the next, or a single dead node would end all elections.
- *   <li>The leader tells all others that it lives. Silence is what calls an election, and a lost message calls another one.
- *   <li>A message ends after two rounds: the process that would have ended it may be dead.
- *   <li>Of two leaders that hear each other the greater one stays, since two halves of a ring have elected one each.
+ *   <li>A node that gets no acknowledgement within T skips its successor, or one dead node would block all elections.
+ *   <li>The leader sends heartbeats. Their absence starts an election, or another one if a message was lost.
+ *   <li>A message is dropped after two laps, because the process that would have removed it may be dead.
+ *   <li>If two leaders hear each other, the greater one stays. Each half of a partitioned ring elects its own.
  * </ul>
  */
 final class Ring implements Elector {
-    /** A number on its way round the ring, and how many have passed it on. */
+    /** A candidate's number travelling around the ring, and how often it has been forwarded. */
     record Candidate(int number, int passes) implements Payload {
         @Override
         public String toString() {
@@ -22,7 +23,7 @@ final class Ring implements Elector {
         }
     }
 
-    /** The result on its way round the ring. */
+    /** The election result travelling around the ring. */
     record Elected(int number, int passes) implements Payload {
         @Override
         public String toString() {
@@ -30,7 +31,7 @@ final class Ring implements Elector {
         }
     }
 
-    /** What is no part of the paper's algorithm. */
+    /** The messages that are not part of the paper's algorithm. */
     enum Sign implements Payload {
         RECEIPT("ack"),
         ALIVE("heartbeat");
@@ -58,7 +59,7 @@ final class Ring implements Elector {
     private final int self;
     private int leader;
 
-    /** Its own number, or a greater one, is on its way. */
+    /** Whether this node has sent its own number, or forwarded a greater one, in the current election. */
     private boolean takesPart;
 
     Ring(Machine machine) {
@@ -97,7 +98,7 @@ final class Ring implements Elector {
 
     private void pass(Payload message, int next) {
         if (next == self) {
-            take(message); // All others are dead, as far as known: the ring is this node alone.
+            take(message); // All other nodes seem dead, so this one is its own successor.
         } else {
             calls.call(next, message, Timing.ANSWER, receipt -> {}, () -> pass(message, next % machine.nodes() + 1));
         }
@@ -133,7 +134,7 @@ final class Ring implements Elector {
             follow(self);
             pass(new Elected(self, 0));
         } else if (candidate.number() < self) {
-            stand(); // The smaller number goes no further; this one's own does, once.
+            stand(); // Drop the smaller number and send this node's own, at most once.
         } else if (candidate.passes() < 2 * machine.nodes()) {
             takesPart = true;
             pass(new Candidate(candidate.number(), candidate.passes() + 1));

@@ -4,7 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 
-/** What happens to a cluster that has a leader. */
+/** The faults injected into a cluster once it has a leader. */
 enum Scenario {
     CRASH("the leader crashes") {
         @Override
@@ -49,7 +49,7 @@ enum Scenario {
         @Override
         void strike(Faults faults) {
             List<Integer> all = new ArrayList<>(faults.others());
-            // The leader is the bridge, or in a half, as it comes.
+            // Insert the leader at a random position, so that it is the bridge or on either side.
             all.add(
                     (int) (faults.between(0, all.size() + 1) / 1_000),
                     faults.leader().id());
@@ -92,14 +92,14 @@ enum Scenario {
         this.story = story;
     }
 
-    /** In a sentence. */
+    /** Returns a short description. */
     String story() {
         return story;
     }
 
     abstract void strike(Faults faults);
 
-    /** As on the command line. */
+    /** Returns the name used on the command line. */
     @Override
     public String toString() {
         return name().toLowerCase(Locale.ROOT);

@@ -2,7 +2,7 @@ package io.balsa.benchmarks.elections;
 
 import java.util.PriorityQueue;
 
-/** Virtual time, in microseconds: runs what is due in the order of time, and of scheduling where times are equal. */
+/** Runs events in virtual time, in microseconds. Events at the same time run in the order they were scheduled. */
 final class Scheduler {
     private record Event(long atMicros, long sequence, Runnable action) implements Comparable<Event> {
         @Override
@@ -28,7 +28,7 @@ final class Scheduler {
         at(nowMicros + delayMicros, action);
     }
 
-    /** Runs everything up to {@code untilMicros}, and stays there. */
+    /** Runs all events up to {@code untilMicros}, and advances the clock to that time. */
     void runUntil(long untilMicros) {
         while (!events.isEmpty() && events.peek().atMicros() <= untilMicros) {
             Event event = events.remove();

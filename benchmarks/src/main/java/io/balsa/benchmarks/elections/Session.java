@@ -4,8 +4,8 @@ import io.balsa.kv.LeaseCommand;
 import io.balsa.kv.Outcome;
 
 /**
- * A lease in the store by which a candidate is known to be alive. As Balsa's Java client does, it renews each quarter of the ttl, and takes the
- * lease for lost when two thirds have passed since it sent the last renewal that was answered.
+ * A candidate's lease in the store. Like Balsa's Java client, it renews the lease every quarter of the TTL, and
+ * considers it lost two thirds of the TTL after sending the last successful renewal.
  */
 final class Session {
     static final long TTL_MILLIS = Timing.SILENCE;
@@ -18,7 +18,7 @@ final class Session {
     private long renewedAtMicros;
     private boolean isLost;
 
-    /** @param askedAtMicros when the lease was asked for: its ttl began later */
+    /** Creates a session. It counts from {@code askedAtMicros}, the time of the request, since the TTL began later. */
     Session(Machine machine, StoreClient store, long lease, long askedAtMicros, Runnable onLost) {
         this.machine = machine;
         this.store = store;
@@ -66,7 +66,7 @@ final class Session {
         }
     }
 
-    /** Nothing more is done for it. */
+    /** Stops renewing the lease, without reporting it as lost. */
     void drop() {
         isLost = true;
     }

@@ -1,6 +1,6 @@
 package io.balsa.benchmarks.elections;
 
-/** Tells when nothing was heard of the leader for {@link Timing#SILENCE}, and again after each further such time. */
+/** A failure detector that fires whenever the leader has not been heard from for another {@link Timing#SILENCE}. */
 final class Silence {
     private final Machine machine;
     private final Runnable onSilence;

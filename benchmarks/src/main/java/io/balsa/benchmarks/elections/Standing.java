@@ -1,10 +1,10 @@
 package io.balsa.benchmarks.elections;
 
-/** What a machine is at some moment. */
+/** The state of a machine. */
 enum Standing {
     DOWN,
     PAUSED,
     FOLLOWS,
-    /** It takes itself for the leader; others may think otherwise. */
+    /** It considers itself the leader, although others may disagree. */
     LEADS
 }

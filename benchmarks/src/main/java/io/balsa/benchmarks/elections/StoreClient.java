@@ -5,27 +5,27 @@ import io.balsa.kv.Key;
 import io.balsa.kv.Query;
 import java.util.function.Consumer;
 
-/** Asks the store for something until a server has done it: first the one that leads, as far as known, then all others in turn. */
+/** A client of the store. It sends a request to the presumed leader, and retries on the other servers in turn. */
 final class StoreClient {
-    /** The lock is nobody's. */
+    /** The response that the lock is free. */
     static final Object FREE = "free";
 
     static final Object STILL_HELD = "still held";
 
-    /** Not done: this server does not lead, or no longer. */
+    /** The response of a server that could not serve the request, normally because it is not the leader. */
     static final Object REFUSED = "refused";
 
-    /** How long a server holds back its answer to a client that waits. */
+    /** How long a server holds a long poll before it responds. */
     static final int WAIT_MILLIS = 400;
 
     private static final int PAUSE_MILLIS = 20;
 
-    /** What a server shall do for a client. */
+    /** The operation that a request runs on the server. */
     interface Work {
         void at(StoreServer server, Consumer<Object> reply);
     }
 
-    /** @param label for the picture */
+    /** A request. Its {@code label} appears in the diagram. */
     record Request(String label, boolean isRoutine, Work work) implements Payload {
         @Override
         public String toString() {
@@ -34,9 +34,9 @@ final class StoreClient {
     }
 
     /**
-     * The answer.
+     * A response.
      *
-     * @param leader of the store, as far as the server knows; 0: it knows none
+     * @param leader the store's leader as known to the server, or 0 if it knows none
      */
     record Reply(Object result, boolean isRoutine, int leader) implements Payload {
         @Override
@@ -72,7 +72,7 @@ final class StoreClient {
         return new Request("watch", true, (server, reply) -> server.awaitFree(self, lock, WAIT_MILLIS, reply));
     }
 
-    /** Either {@code then} is told what was done, or {@code inVain} runs when the time is over. */
+    /** Sends a request, and passes the result to {@code then}. Runs {@code inVain} instead if it times out. */
     void ask(Request request, long withinMillis, Consumer<Object> then, Runnable inVain) {
         askUntil(machine.nowMicros() + withinMillis * 1_000, request, then, inVain);
     }
@@ -105,11 +105,11 @@ final class StoreClient {
                 () -> {
                     leave(asked);
                     again.run();
-                    calls.giveUp(asked); // As if its connection had been closed.
+                    calls.giveUp(asked); // As if the connection to that server had closed.
                 });
     }
 
-    /** Unless another call has found a better one meanwhile. */
+    /** Switches to the next server, unless another call has already switched. */
     private void leave(int useless) {
         if (server == useless) {
             server = useless % machine.nodes() + 1;

@@ -3,7 +3,7 @@ package io.balsa.benchmarks.elections;
 import io.balsa.benchmarks.jmh.MemoryStorage;
 import io.balsa.benchmarks.jmh.TreeState;
 
-/** What a server of the store finds again when it starts anew. */
+/** The state of a store server that survives a crash. */
 record StoreDisk(MemoryStorage log, TreeState state) {
     StoreDisk() {
         this(new MemoryStorage(), new TreeState());

@@ -1,10 +1,8 @@
 package io.balsa.benchmarks.elections;
 
-/**
- * A node with a server of the store and a candidate that uses the store to elect a leader, as two processes that live and die together.
- */
+/** A node with a store server and a candidate that uses the store for its election. Both crash together. */
 final class StoreElector implements Elector {
-    /** Makes the candidate; it may ask its own server what it has applied, without a message. */
+    /** Creates the candidate, which may read its local server's applied state without sending a message. */
     interface Candidate {
         Recipe with(StoreServer server, StoreClient store);
     }
@@ -26,7 +24,7 @@ final class StoreElector implements Elector {
     @Override
     public void start() {
         server.start();
-        // Else the one beside the store's leader, whose messages are the fastest, would always win.
+        // Start at a random time, or the candidate next to the store's leader would always be fastest and win.
         machine.after(machine.random().nextInt(CANDIDATES_START_WITHIN_MILLIS), recipe::start);
     }
 

@@ -3,11 +3,11 @@ package io.balsa.benchmarks.elections;
 import io.balsa.kv.Outcome;
 import io.balsa.kv.QueryResult;
 
-/** What the store has answered, in a word or two for a picture. */
+/** Short labels for the store's responses in a diagram. */
 final class StoreLabels {
     private StoreLabels() {}
 
-    /** Somebody who waited hears that the leader is gone. */
+    /** Returns whether a result notifies a waiting candidate that the leader is gone. */
     static boolean isNews(Object result) {
         return result == StoreClient.FREE || (result instanceof QueryResult.Place place && place.holds());
     }

@@ -31,11 +31,11 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A server of Balsa, with its own Raft, state machine and rules of leases and locks, on a simulated machine. Its clients are the candidates of
- * the same machines, which elect a leader by it.
+ * A Balsa server on a simulated machine, with the real Raft core, state machine, leases and locks. Its clients are the
+ * candidates on the same machines, which use it to elect a leader.
  */
 final class StoreServer {
-    /** What servers say to each other; it serves all that use the store, and is not counted as an election's cost. */
+    /** A message between servers. It serves all users of the store, so it does not count as an election message. */
     record Traffic(Envelope envelope) implements Payload {
         @Override
         public boolean isRoutine() {
@@ -46,18 +46,18 @@ final class StoreServer {
     /** A client that waits for a lock to be free. */
     private record Watch(int node, Consumer<Object> reply) {}
 
-    /** A note in a {@link Trace}. */
+    /** The text of the {@link Trace} note for becoming the store's leader. */
     static final String LEADS = "leads the store";
 
     private static final Compaction.Limits KEEP_ALL =
             new Compaction.Limits(Long.MAX_VALUE, Long.MAX_VALUE, Long.MAX_VALUE, Long.MAX_VALUE, 0, Long.MAX_VALUE);
 
-    /** Twice as long as a server's: so these have a heartbeat of 100 ms, and call an election after 300 to 600 ms. */
+    /** Twice a real server's tick, which gives a heartbeat of 100 ms and an election timeout of 300 to 600 ms. */
     private static final int TICK_MILLIS = 2 * Timeouts.TICK_MILLIS;
 
     private static final Timeouts TIMEOUTS = Timeouts.LAN;
 
-    /** More than any call waits here. */
+    /** Longer than any client waits in this simulation. */
     private static final int TIMEOUT_TICKS = 10 * Timing.SILENCE / TICK_MILLIS;
 
     private final Machine machine;
@@ -146,13 +146,13 @@ final class StoreServer {
         isFree = false;
     }
 
-    /** The server that leads the store, as far as this one knows; 0: none. */
+    /** Returns the store's leader as known to this server, or 0 if it knows none. */
     int leader() {
         NodeId leader = raft.leader();
         return leader == null ? 0 : leader.value();
     }
 
-    /** Who holds the lock, as far as this server has applied the log; 0: nobody. */
+    /** Returns the lock's holder according to this server's applied state, or 0 if it is free. */
     int holder(Key lock) {
         if (state.revision() != holderRevision) {
             holderRevision = state.revision();
@@ -162,7 +162,7 @@ final class StoreServer {
         return holder;
     }
 
-    // What clients ask for. Each is answered once: with an outcome, a result, or StoreClient.REFUSED.
+    // Client requests. Each gets exactly one response: an outcome, a result, or StoreClient.REFUSED.
 
     void write(Command command, Consumer<Object> reply) {
         turn(serving -> serving.write(
@@ -176,7 +176,7 @@ final class StoreServer {
         turn(serving -> serving.read(query, Consistency.LINEARIZABLE, TIMEOUT_TICKS, result -> answer(result, reply)));
     }
 
-    /** Answers when the place is the first in its lock's queue, or gone, or when the time is over. */
+    /** Responds when the queue entry acquires its lock or is removed, or after the timeout. */
     void awaitLock(long place, int millis, Consumer<Object> reply) {
         int ticks = millis / TICK_MILLIS;
         turn(serving -> serving.awaitLock(place, false, ticks, result -> answer(result, reply)));
@@ -186,7 +186,7 @@ final class StoreServer {
         reply.accept(result instanceof ReadResult.Served served ? served.result() : StoreClient.REFUSED);
     }
 
-    /** Answers when nobody holds the lock, or when the time is over. */
+    /** Responds when the lock is free, or after the timeout. */
     void awaitFree(int node, Key lock, int millis, Consumer<Object> reply) {
         Watch watch = new Watch(node, reply);
         watches.add(watch);

@@ -3,16 +3,16 @@ package io.balsa.benchmarks.elections;
 import java.util.Arrays;
 import java.util.List;
 
-/** What all seeds of one algorithm, one scenario and one number of nodes have shown. */
+/** The results of all seeds for one algorithm, scenario and cluster size. */
 record Tally(Algorithm algorithm, Scenario scenario, int nodes, long firstSeed, List<Findings> findings) {
-    /** Runs the worlds of the seeds from {@code firstSeed} on, on as many threads as there are processors. */
+    /** Runs the simulations for consecutive seeds from {@code firstSeed}, in parallel. */
     static Tally of(Algorithm algorithm, Scenario scenario, int nodes, long firstSeed, int seeds) {
         Findings[] findings = new Findings[seeds];
         Arrays.parallelSetAll(findings, i -> new World(algorithm, scenario, nodes, firstSeed + i, Trace.NONE).run());
         return new Tally(algorithm, scenario, nodes, firstSeed, List.of(findings));
     }
 
-    /** With an even number the upper one of the middle two. */
+    /** Returns the median, or the upper of the two middle values if their number is even. */
     long median(Measure measure) {
         long[] sorted = findings.stream().mapToLong(measure::of).sorted().toArray();
         return sorted[sorted.length / 2];
@@ -26,7 +26,7 @@ record Tally(Algorithm algorithm, Scenario scenario, int nodes, long firstSeed, 
         return measure.of(findings.get(indexOfWorst(measure)));
     }
 
-    /** The first of them, where several are as bad. */
+    /** Returns the first seed with the worst value. */
     long seedOfWorst(Measure measure) {
         return firstSeed + indexOfWorst(measure);
     }
@@ -41,7 +41,7 @@ record Tally(Algorithm algorithm, Scenario scenario, int nodes, long firstSeed, 
         return worst;
     }
 
-    /** In how many of a hundred worlds it happened at all, rounded up: 0 is never. */
+    /** Returns the percentage of runs with a nonzero value. It is rounded up, so that 0 means never. */
     long percentWith(Measure measure) {
         long with = findings.stream().filter(seen -> measure.of(seen) > 0).count();
         return (100 * with + findings.size() - 1) / findings.size();

@@ -1,15 +1,14 @@
 package io.balsa.benchmarks.elections;
 
 /**
- * The Bully algorithm as most textbooks teach it and most programs have it. A node that misses the leader asks all above it at once; each that
- * lives answers, and asks those above itself. Who gets no answer within T tells all that he leads. That takes one T instead of one for each dead
- * node, and n² messages instead of n.
+ * The Bully algorithm as most textbooks teach it. A node that suspects the leader contacts all higher nodes at once.
+ * Each live one responds and starts its own election. A node that gets no response within T announces itself as the
+ * leader. This takes one T instead of one per dead node, and n² messages instead of n.
  *
- * <p>A leader tells all the time that he lives. Whoever hears that of a smaller node calls an election: so two leaders do not last once they
- * hear each other, and a strong node that comes back always takes over.
+ * <p>The leader sends heartbeats, and a node that receives one from a lower node starts an election. Two leaders
+ * therefore do not last once they hear each other, and a higher node that returns always takes over.
  */
 final class TaughtBully implements Elector {
-    /** What nodes tell each other. */
     enum Message implements Payload {
         ELECTION("election"),
         ANSWER("alive"),
@@ -38,13 +37,13 @@ final class TaughtBully implements Elector {
     private final int self;
     private int leader;
 
-    /** It has called an election of which it does not know the leader yet: it calls no other one meanwhile. */
+    /** Whether this node's election is still undecided. It starts no other one meanwhile. */
     private boolean takesPart;
 
-    /** Nobody greater has answered. */
+    /** Whether no higher node has responded yet. */
     private boolean mayWin;
 
-    /** Counts this node's elections. */
+    /** Identifies this node's current election, so that timeouts of earlier ones are ignored. */
     private long election;
 
     TaughtBully(Machine machine) {
@@ -80,9 +79,9 @@ final class TaughtBully implements Elector {
         for (int above = self + 1; above <= machine.nodes(); above++) {
             machine.send(above, Message.ELECTION);
         }
-        // The greatest waits, too, though nobody can answer. If it led at once, those who hear so would call the next
-        // election when a message of
-        // this one still reaches them, and so on: with 25 nodes these are hundreds of thousands of messages.
+        // The highest node waits too, although no node can respond. If it won immediately, the others would start a new
+        // election whenever a late message of this one reached them, and so on. With 25 nodes, that causes hundreds of
+        // thousands of messages.
         machine.after(Timing.ANSWER, () -> {
             if (takesPart && mayWin && asked == election) {
                 lead();
@@ -120,7 +119,7 @@ final class TaughtBully implements Elector {
                 election();
             }
             case ANSWER ->
-                mayWin = false; // Someone greater lives, and will lead; or silence will call the next election.
+                mayWin = false; // A higher node is alive and will lead, or else a timeout starts a new election.
             case COORDINATOR, ALIVE -> {
                 if (from < self) {
                     election();

@@ -1,17 +1,17 @@
 package io.balsa.benchmarks.elections;
 
-/** What all algorithms are given alike, in milliseconds. Each has its own names for it. */
+/** The durations that all algorithms share, in milliseconds. Each algorithm has its own names for them. */
 final class Timing {
-    /** Who was not heard of for this long is taken for dead. */
+    /** A node that has not been heard from for this long is presumed dead. */
     static final int SILENCE = 1_000;
 
-    /** Between two signs of life of a leader. */
+    /** The interval between a leader's heartbeats. */
     static final int HEARTBEAT = 200;
 
-    /** An answer that has not come by then does not come: Garcia-Molina's T. */
+    /** The timeout for a response: Garcia-Molina's T. */
     static final int ANSWER = 200;
 
-    /** What a leader does takes this long: it looks whether it leads, works, and sends the result. */
+    /** The time between a leader's check that it leads and the sending of the resulting order. */
     static final int WORK = 25;
 
     private Timing() {}

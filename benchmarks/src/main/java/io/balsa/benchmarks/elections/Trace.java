@@ -1,25 +1,25 @@
 package io.balsa.benchmarks.elections;
 
-/** Sees what happens in a world, to tell or to draw it. All times are virtual, in microseconds. */
+/** Observes a simulation, for printing or drawing it. All times are virtual, in microseconds. */
 interface Trace {
     Trace NONE = new Trace() {};
 
-    /** The first fault is about to happen. */
+    /** Called just before the first fault. */
     default void strikes(long atMicros) {}
 
-    /** Something that a node did, or that was done to it. */
+    /** Called for a notable event on a node. */
     default void note(long atMicros, int node, String what) {}
 
     /**
-     * A message was sent.
+     * Called when a message is sent.
      *
-     * @param arrivesAtMicros {@link Network#NEVER}: it is lost
+     * @param arrivesAtMicros its arrival time, or {@link Network#NEVER} if it is lost
      */
     default void sent(long atMicros, int from, int to, Payload payload, long arrivesAtMicros) {}
 
-    /** Something happened on this machine: it may be down, or lead, since. */
+    /** Called after each event on a machine, since its state may have changed. */
     default void looked(long atMicros, Machine machine) {}
 
-    /** Exactly one node leads from now on, and a majority obeys it, or that is over. */
+    /** Called when the cluster gains or loses a single leader that a majority follows. */
     default void turned(long atMicros, boolean isWell) {}
 }

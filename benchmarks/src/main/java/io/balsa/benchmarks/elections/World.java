@@ -5,13 +5,14 @@ import java.util.List;
 import java.util.SplittableRandom;
 
 /**
- * Some nodes, a network, and what becomes of them: one seed is one world, on one thread and the same on every JDK. The faults are drawn apart
- * from all else, so a seed brings the same ones upon every algorithm: the leader and the others are whoever they are by then.
+ * One simulation of some nodes and their network. It runs on one thread, and a seed gives the same result on every JDK.
+ * Faults have their own random number generator, so a seed injects the same ones for every algorithm, relative to
+ * whichever node is the leader at that time.
  */
 final class World {
     static final long SECOND = 1_000_000;
 
-    /** How long a world is watched from its first fault on. */
+    /** How long the simulation runs after its first fault. */
     static final long WATCHED_MICROS = 8 * SECOND;
 
     private static final long CALM_MICROS = SECOND;
@@ -46,7 +47,7 @@ final class World {
         }
     }
 
-    /** Waits for a leader, lets the scenario strike, and watches. */
+    /** Waits for a stable leader, injects the scenario's faults, and returns the measurements. */
     Findings run() {
         while (referee.wellForMicros() < CALM_MICROS) {
             if (scheduler.nowMicros() > FIRST_LEADER_MICROS_MAX) {
@@ -111,7 +112,7 @@ final class World {
         }
     }
 
-    /** A leader has done something; it reaches what it works on whatever the links between the nodes do. */
+    /** Sends a leader's order to the resource, regardless of the links between the nodes. */
     void order(int from, long reign, long fence) {
         scheduler.in(network.delayToResourceMicros(), () -> resource.order(from, reign, fence));
     }
