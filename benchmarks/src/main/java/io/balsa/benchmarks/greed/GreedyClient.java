@@ -20,7 +20,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** The command line of the measurement. */
+/** The command line of the measurement of a greedy client's effect on another client. */
 @Command(
         name = "benchmarks/greedy",
         mixinStandardHelpOptions = true,
@@ -30,7 +30,7 @@ import picocli.CommandLine.Option;
 public final class GreedyClient implements Callable<Integer> {
     private static final String MODEST = "127.0.0.1";
     private static final String GREEDY = "127.0.0.2";
-    /** Between two of its puts. */
+    /** The interval between the low-rate client's puts. */
     private static final long MODEST_NANOS = 10_000_000;
 
     private static final long HIGHEST_MICROS = 60_000_000;
@@ -99,7 +99,7 @@ public final class GreedyClient implements Callable<Integer> {
         }
     }
 
-    /** In microseconds, from when each was due. */
+    /** Runs the low-rate client, and returns its latencies in microseconds from each put's scheduled time. */
     private Histogram modest(InetSocketAddress leader) throws IOException {
         Histogram latencies = new Histogram(HIGHEST_MICROS, 3);
         long end = System.nanoTime() + seconds * 1_000_000_000L;

@@ -7,7 +7,7 @@ import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 
-/** Puts on one connection from an address of its own, one after the other. */
+/** Sends puts one at a time on one connection, from a chosen source address. */
 final class Requests implements AutoCloseable {
     private static final byte[] STATUS = "HTTP/1.1 ".getBytes(StandardCharsets.US_ASCII);
 
@@ -16,7 +16,7 @@ final class Requests implements AutoCloseable {
     private final byte[] request;
     private final byte[] answer = new byte[8192];
 
-    /** @param from one of this machine's loopback addresses, which is what the server knows the client by */
+    /** Connects from the loopback address {@code from}, by which the server identifies the client. */
     Requests(String from, InetSocketAddress server, String key) throws IOException {
         socket.bind(new InetSocketAddress(InetAddress.getByName(from), 0));
         socket.setTcpNoDelay(true);
@@ -28,7 +28,7 @@ final class Requests implements AutoCloseable {
                 .getBytes(StandardCharsets.US_ASCII);
     }
 
-    /** Returns the status of the answer, which comes in one piece. */
+    /** Sends one put and returns its status. It assumes that the response arrives in a single read. */
     int put() throws IOException {
         socket.getOutputStream().write(request);
         int length = in.read(answer);

@@ -1,4 +1,4 @@
-/** One client that takes all it can get, and what is left for the others. */
+/** Measures how a client that sends as fast as it can affects the latency of another client. */
 @NullMarked
 package io.balsa.benchmarks.greed;
 
