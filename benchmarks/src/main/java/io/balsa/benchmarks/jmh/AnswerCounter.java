@@ -4,14 +4,14 @@ import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
 
-/** Reads HTTP answers that all have a {@code content-length} and a status of 2xx, and throws for any other. */
+/** Reads HTTP responses. Throws unless each has a {@code content-length} and a 2xx status. */
 final class AnswerCounter {
     private static final byte[] LENGTH = "content-length: ".getBytes(java.nio.charset.StandardCharsets.US_ASCII);
     private static final int STATUS_AT = "HTTP/1.1 ".length();
 
     private AnswerCounter() {}
 
-    /** Reads {@code count} whole answers into {@code buffer}, which must hold them; returns their bytes. */
+    /** Reads {@code count} complete responses into {@code buffer}, which must fit them, and returns their size. */
     static int read(InputStream in, byte[] buffer, int count) throws IOException {
         int size = 0;
         int begin = 0;
@@ -31,7 +31,7 @@ final class AnswerCounter {
         return begin;
     }
 
-    /** Where the answer that begins at {@code begin} ends, or -1 when it is not whole yet. */
+    /** Returns the end of the response that starts at {@code begin}, or -1 if it is incomplete. */
     private static int end(byte[] buffer, int begin, int size) throws IOException {
         for (int i = begin + 3; i < size; i++) {
             if (buffer[i] == '\n' && buffer[i - 1] == '\r' && buffer[i - 2] == '\n' && buffer[i - 3] == '\r') {

@@ -27,9 +27,9 @@ import org.openjdk.jmh.annotations.State;
 import org.openjdk.jmh.annotations.TearDown;
 
 /**
- * One synchronous commit of a batch to the log, and beside it the yardstick: as many bytes to a plain file that does not
- * grow, with one {@code fdatasync}. Set {@code balsa.benchmarks.dir} to a directory on the disk that is to be measured; the
- * default is the current one.
+ * Measures one synchronous commit of a batch to the log. The baseline writes as many bytes to a preallocated file, with
+ * one {@code fdatasync}. Set {@code balsa.benchmarks.dir} to a directory on the disk to be measured; the default is the
+ * current directory.
  */
 @State(Scope.Thread)
 @BenchmarkMode(Mode.AverageTime)

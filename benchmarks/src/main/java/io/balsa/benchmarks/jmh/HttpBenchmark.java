@@ -44,8 +44,8 @@ import org.openjdk.jmh.annotations.State;
 import org.openjdk.jmh.annotations.TearDown;
 
 /**
- * HTTP requests to responses within one process: a real socket and the real API, in front of a node that applies at once.
- * One operation is a burst of {@code pipelined} requests on one connection and all of their answers.
+ * Measures HTTP handling within one process, using a real socket and the real API in front of a node that applies
+ * writes immediately. One operation sends {@code pipelined} requests on one connection and reads all responses.
  */
 @State(Scope.Thread)
 @BenchmarkMode(Mode.AverageTime)

@@ -18,7 +18,7 @@ import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** A server of one that applies at once on the caller's thread: what is left is the way there and back. */
+/** A single node that applies writes immediately on the caller's thread, so that only request handling is measured. */
 final class InstantNode implements Node {
     private static final NodeId SELF = new NodeId(1);
     private static final long TERM = 1;
@@ -43,7 +43,7 @@ final class InstantNode implements Node {
         reply.accept(new ReadResult.Served(machine.query(query), consistency, SELF, TERM));
     }
 
-    /** Nobody waits: there is one caller. */
+    /** Responds immediately, since with a single caller there is nothing to wait for. */
     @Override
     public synchronized void awaitLock(long lease, boolean keepsPlace, long timeoutMillis, Consumer<ReadResult> reply) {
         read(new Query.Place(lease), Consistency.LINEARIZABLE, timeoutMillis, reply);

@@ -21,8 +21,8 @@ import java.util.List;
 import java.util.SplittableRandom;
 
 /**
- * Servers without disk, network and threads: their turns are run one after the other until nothing is left to do. What
- * remains is what the core, the loop and the state machine cost. n1 leads. Of one thread.
+ * A cluster without disk, network or threads, for measuring the Raft core, the loop and the state machine. It runs the
+ * servers' turns one after another until no work is left. n1 is the leader. Not thread-safe.
  */
 final class MemoryCluster {
     private static final int TICKS_UNTIL_ELECTED_MAX = 1_000;
@@ -86,7 +86,7 @@ final class MemoryCluster {
         }
     }
 
-    /** Proposes so many puts at once and runs turns until all are applied and answered; returns how many turns. */
+    /** Proposes the commands together and runs turns until all are acknowledged. Returns the number of turns. */
     int write(List<ByteBuffer> commands) {
         answered = 0;
         List<Input> inputs = new ArrayList<>(commands.size());
@@ -107,7 +107,7 @@ final class MemoryCluster {
         }
     }
 
-    /** Runs turns until no message is on its way and no server has more to do. */
+    /** Runs turns until no message is in flight and no server has work left. Returns the number of turns. */
     private int settle() {
         int turns = 0;
         boolean busy = true;

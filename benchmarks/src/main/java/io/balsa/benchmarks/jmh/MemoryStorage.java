@@ -8,7 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** A log in memory that forgets its oldest entries, for benchmarks of what is above it. Of one thread. */
+/** An in-memory log that discards its oldest entries, for benchmarking the layers above it. Not thread-safe. */
 public final class MemoryStorage implements Storage {
     private static final int KEPT_MAX = 1 << 16;
 

@@ -12,9 +12,9 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * Compares two JMH result files ({@code -rf json}). A benchmark has regressed when its new confidence interval (99.9 %)
- * lies wholly on the bad side of the old one and the scores differ by more than the tolerance; whatever two intervals that
- * overlap may say is noise. Ends with 1 when anything has regressed or is missing, with 2 when a file cannot be read.
+ * Compares two JMH result files ({@code -rf json}). A benchmark has regressed if its new 99.9% confidence interval lies
+ * entirely on the worse side of the old one, and the scores differ by more than the tolerance. Exits with 1 if any
+ * benchmark has regressed or is missing, and with 2 if a file cannot be read.
  */
 public final class Regress {
     private static final double TOLERANCE = 0.05;
@@ -39,13 +39,13 @@ public final class Regress {
     }
 
     /**
-     * One number with its confidence interval.
+     * A score with its confidence interval.
      *
-     * @param moreIsBetter throughput, against time or bytes
+     * @param moreIsBetter true for throughput, false for time or bytes
      */
     record Score(double score, double low, double high, boolean moreIsBetter) {}
 
-    /** One line for each benchmark of either file, its verdict first. */
+    /** Returns one line for each benchmark in either file, starting with its verdict. */
     static String compare(Map<String, Score> before, Map<String, Score> after) {
         StringBuilder report = new StringBuilder();
         for (Map.Entry<String, Score> entry : before.entrySet()) {
@@ -79,7 +79,7 @@ public final class Regress {
         return change > 0 == then.moreIsBetter() ? "better" : "REGRESSED";
     }
 
-    /** Scores by benchmark, parameters and metric; of the secondary metrics, allocation an operation. */
+    /** Reads the scores by benchmark, parameters and metric. The only secondary metric is allocation per operation. */
     static Map<String, Score> read(Path file) throws IOException {
         Map<String, Score> scores = new TreeMap<>();
         try (JsonParser json = new JsonFactory().createParser(Files.newInputStream(file))) {
@@ -151,7 +151,7 @@ public final class Regress {
                 json.skipChildren();
             }
         }
-        // A single measurement has no interval: it stands for itself.
+        // A single measurement has no confidence interval, so use the score for both bounds.
         return new Score(
                 score,
                 Double.isNaN(interval[0]) ? score : interval[0],

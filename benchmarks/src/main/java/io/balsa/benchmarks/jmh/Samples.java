@@ -35,7 +35,7 @@ public final class Samples {
         return CommandCodec.encode(put(key));
     }
 
-    /** Puts from {@code firstIndex} on, all of term 1. */
+    /** Returns log entries with puts, starting at {@code firstIndex}, all in term 1. */
     public static List<LogEntry> entries(long firstIndex, int count) {
         List<LogEntry> entries = new ArrayList<>(count);
         for (int i = 0; i < count; i++) {

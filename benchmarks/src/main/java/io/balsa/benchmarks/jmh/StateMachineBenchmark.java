@@ -32,8 +32,8 @@ import org.openjdk.jmh.annotations.State;
 import org.openjdk.jmh.annotations.TearDown;
 
 /**
- * The state machine on its real state: memory table in front of LMDB, checkpoints in the background. Applying waits when
- * too much waits for the disk, as the loop does, so its average contains what checkpoints cost in the long run.
+ * Measures the state machine on its real storage: a memory table in front of LMDB, with background checkpoints. Like
+ * the Raft loop, it pauses while too much data awaits the disk, so the average includes the cost of checkpoints.
  */
 @State(Scope.Thread)
 @BenchmarkMode(Mode.AverageTime)

@@ -7,7 +7,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** Directories for benchmarks, below {@code balsa.benchmarks.dir}: {@code /tmp} may be memory. */
+/** Creates temporary directories under {@code balsa.benchmarks.dir}, because {@code /tmp} may be in memory. */
 final class TemporaryDirectory {
     private TemporaryDirectory() {}
 

@@ -7,7 +7,7 @@ import java.util.NavigableMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** A state in memory, for benchmarks of what is above it. Of one thread. */
+/** An in-memory state, for benchmarking the layers above it. Not thread-safe. */
 public final class TreeState implements State {
     private final TreeMap<byte[], byte[]> map = new TreeMap<>(Arrays::compareUnsigned);
     private long lastApplied;

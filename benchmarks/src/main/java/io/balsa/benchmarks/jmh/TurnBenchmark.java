@@ -15,8 +15,8 @@ import org.openjdk.jmh.annotations.Setup;
 import org.openjdk.jmh.annotations.State;
 
 /**
- * Turns without disk and network, a batch of puts at a time: of a cluster of one, where it is the loop and the state machine
- * alone, and of three, from the proposal to the answer and the followers' commit.
+ * Measures a batch of puts without disk or network. With one server, this covers only the loop and the state machine.
+ * With three, it covers everything from the proposal to the response and the followers' commit.
  */
 @State(Scope.Thread)
 @BenchmarkMode(Mode.AverageTime)

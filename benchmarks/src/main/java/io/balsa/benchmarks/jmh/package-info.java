@@ -1,9 +1,9 @@
 /**
- * The hot path piece by piece, and whole, in one JVM: {@code java -jar benchmarks/target/benchmarks.jar}.
+ * JMH benchmarks of the hot path, in parts and as a whole: {@code java -jar benchmarks/target/benchmarks.jar}.
  *
- * <p>Pieces that are not public have their benchmark in their own package: {@code io.balsa.transport},
- * {@code io.balsa.storage}, {@code io.balsa.http} and {@code io.balsa.client}. {@link io.balsa.benchmarks.jmh.Regress}
- * compares two result files.
+ * <p>Benchmarks of non-public classes are in those classes' packages: {@code io.balsa.transport},
+ * {@code io.balsa.storage.log}, {@code io.balsa.http} and {@code io.balsa.client}.
+ * {@link io.balsa.benchmarks.jmh.Regress} compares two result files.
  */
 @NullMarked
 package io.balsa.benchmarks.jmh;
