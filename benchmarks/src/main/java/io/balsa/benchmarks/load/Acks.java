@@ -1,13 +1,13 @@
 package io.balsa.benchmarks.load;
 
-/** Is told of every success, late ones included, on the driver's threads: to find the gaps between them. */
+/** Receives every success, even after a timeout, on the driver's threads. Used to find gaps between them. */
 public interface Acks {
     Acks IGNORED = (client, nanos) -> {};
 
     /**
-     * An operation of this client succeeded.
+     * Records that an operation of this client succeeded.
      *
-     * @param nanos {@link System#nanoTime}
+     * @param nanos the {@link System#nanoTime} of the response
      */
     void acknowledged(int client, long nanos);
 }

@@ -3,11 +3,11 @@ package io.balsa.benchmarks.load;
 import io.balsa.cli.load.Completion;
 
 /**
- * Speaks one system's protocol. A numbered client has one operation in flight at most; starting another for the same
- * client abandons the earlier one, whose completion is then ignored. Callable from any thread.
+ * Runs operations using one system's protocol. Each numbered client has at most one operation in flight: starting
+ * another abandons the earlier one, whose completion is then ignored. Callable from any thread.
  */
 public interface Driver extends AutoCloseable {
-    /** Whether the system can do this at all; what it cannot is reported as missing, not as slow. */
+    /** Returns whether the system supports this operation. Unsupported workloads are skipped and noted. */
     boolean supports(Kind kind);
 
     /**

@@ -2,17 +2,17 @@ package io.balsa.benchmarks.load;
 
 import java.nio.charset.StandardCharsets;
 
-/** The keys of all workloads: {@code bench-000000000042}, all of one length, so that requests can be prepared. */
+/** The keys of all workloads, such as {@code bench-000000000042}. Their fixed length lets requests be prebuilt. */
 public final class Keys {
-    /** What every key begins with. */
+    /** The prefix of every numbered key. */
     public static final String PREFIX = "bench-";
-    /** The first string behind all keys: the successor of {@link #PREFIX} in byte order. */
+    /** The exclusive upper bound of the numbered keys: the successor of {@link #PREFIX} in byte order. */
     public static final String END = "bench.";
-    /** The key of {@link Kind#CAS}; sorts behind {@link #END}, so no page holds it. */
+    /** The key of {@link Kind#CAS}. It sorts after {@link #END}, so range reads never return it. */
     public static final String HOT = "hot-0000000000000";
-    /** Digits in a key. */
+    /** The number of digits in a key. */
     public static final int DIGITS = 12;
-    /** Keys in one {@link Kind#RANGE}. */
+    /** The number of keys that one {@link Kind#RANGE} reads. */
     public static final int PAGE = 100;
 
     private Keys() {}
@@ -23,19 +23,19 @@ public final class Keys {
         return new String(bytes, StandardCharsets.US_ASCII);
     }
 
-    /** Another key, of those that there are; the second one of {@link Kind#TXN}. */
+    /** Returns an adjacent key, which {@link Kind#TXN} uses as its second key. */
     public static long neighbour(long key) {
         return key == 0 ? 1 : key - 1;
     }
 
     /** Writes the key's {@code PREFIX.length() + DIGITS} bytes at {@code offset}. */
-    @SuppressWarnings("deprecation") // The fast path for ASCII, which all of it is.
+    @SuppressWarnings("deprecation") // This fast getBytes is correct for ASCII.
     public static void write(long key, byte[] into, int offset) {
         PREFIX.getBytes(0, PREFIX.length(), into, offset);
         digits(key, into, offset + PREFIX.length());
     }
 
-    /** Writes the key's digits alone. */
+    /** Writes only the key's digits. */
     public static void digits(long key, byte[] into, int offset) {
         long rest = key;
         for (int i = DIGITS - 1; i >= 0; i--) {

@@ -1,19 +1,19 @@
 package io.balsa.benchmarks.load;
 
-/** One kind of operation that a driver may be asked for. */
+/** The kinds of operation that a driver can run. */
 public enum Kind {
-    /** Set a key, whether or not it exists. */
+    /** Writes a key, whether or not it exists. */
     PUT,
-    /** Read a key; sees every write acknowledged before. */
+    /** Reads a key linearizably. */
     GET,
-    /** The same by the leader's lease, asking nobody. */
+    /** Reads a key under the leader's lease, without contacting other servers. */
     LEASE_GET,
-    /** Read a key from whichever server, however old its copy. */
+    /** Reads a key from any server, possibly returning a stale value. */
     STALE_GET,
-    /** Set the one hot key if it is still as this process saw it last. */
+    /** Writes the single hot key if it is unchanged since this process last saw it. */
     CAS,
-    /** If the key exists, set it and {@link Keys#neighbour}, both or none. */
+    /** Atomically writes a key and its {@link Keys#neighbour}, if the key exists. */
     TXN,
-    /** Read {@link Keys#PAGE} keys with their values, in order, from a given key on. */
+    /** Reads {@link Keys#PAGE} keys with their values, in order, starting at a given key. */
     RANGE
 }

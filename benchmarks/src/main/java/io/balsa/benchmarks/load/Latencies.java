@@ -3,24 +3,22 @@ package io.balsa.benchmarks.load;
 import org.HdrHistogram.Histogram;
 
 /**
- * Percentiles in milliseconds, as recorded and corrected for coordinated omission; NaN where nothing was recorded.
- *
- * @param p50 corrected, as {@code p99}, {@code p999} and {@code max}
- * @param rawP50 as recorded, as {@code rawP99} and {@code rawP999}
+ * Latency percentiles in milliseconds, or NaN if nothing was recorded. The raw ones are as recorded; the others are
+ * corrected for coordinated omission.
  */
 public record Latencies(double p50, double p99, double p999, double max, double rawP50, double rawP99, double rawP999) {
     private static final double NANOS_PER_MILLI = 1e6;
 
     /**
-     * Of a closed loop.
+     * Computes the percentiles of a closed loop.
      *
-     * @param paceNanos how often one client would have sent, had no answer been late: its average interval
+     * @param paceNanos the average interval between one client's operations, used for the correction
      */
     static Latencies ofClosedLoop(Histogram recorded, long paceNanos) {
         return of(recorded, paceNanos > 0 ? recorded.copyCorrectedForCoordinatedOmission(paceNanos) : recorded);
     }
 
-    /** Of an open loop: each was measured from when it was due, so there is nothing to correct. */
+    /** Computes the percentiles of an open loop. They need no correction, being measured from the scheduled times. */
     static Latencies ofOpenLoop(Histogram recorded) {
         return of(recorded, recorded);
     }

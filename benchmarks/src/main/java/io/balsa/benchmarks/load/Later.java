@@ -3,7 +3,7 @@ package io.balsa.benchmarks.load;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
-/** Runs something a little later, on another thread. */
+/** Runs a task on another thread after a delay. */
 final class Later {
     private Later() {}
 

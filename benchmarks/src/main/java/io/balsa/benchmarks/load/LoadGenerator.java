@@ -2,8 +2,8 @@ package io.balsa.benchmarks.load;
 
 import java.io.IOException;
 
-/** Runs one load from warm-up to result; the caller waits. Used once. */
+/** Runs one load, including its warm-up. Each instance is used once. */
 public interface LoadGenerator {
-    /** Throws IOException when a generator outside of this process cannot be run. */
+    /** Runs the load and waits for the result. Throws {@link IOException} if an external generator fails. */
     LoadResult run(Window window) throws IOException, InterruptedException;
 }

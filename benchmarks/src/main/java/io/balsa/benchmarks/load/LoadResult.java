@@ -3,12 +3,12 @@ package io.balsa.benchmarks.load;
 import java.util.Map;
 
 /**
- * What came of one load.
+ * The result of one load.
  *
- * @param seconds how long was recorded
- * @param done operations that succeeded
- * @param conflicts operations whose condition did not hold
- * @param failures how many operations failed, by reason
+ * @param seconds the duration of the recording
+ * @param done the number of successful operations
+ * @param conflicts the number of operations whose condition did not hold
+ * @param failures the number of failed operations, by reason
  */
 public record LoadResult(double seconds, long done, long conflicts, Map<String, Long> failures, Latencies latencies) {
     public LoadResult {
@@ -19,7 +19,7 @@ public record LoadResult(double seconds, long done, long conflicts, Map<String, 
         return done / seconds;
     }
 
-    /** Operations that the system answered, conflicts included. */
+    /** Returns the number of completed operations, including conflicts. */
     public long answered() {
         return done + conflicts;
     }

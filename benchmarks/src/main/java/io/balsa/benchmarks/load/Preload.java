@@ -6,7 +6,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** Writes each of a range of keys once, as fast as the system takes them. */
+/** Writes each key of a range once, as fast as the system allows. */
 public final class Preload {
     private static final int FAILURES_MAX = 10_000;
     private static final long MILLIS_PER_FAILURE = 2;
@@ -27,7 +27,7 @@ public final class Preload {
         this.running = new CountDownLatch(clients);
     }
 
-    /** Writes keys {@code from} (inclusive) to {@code end} (exclusive). Throws when too much fails, or it takes too long. */
+    /** Writes the keys from {@code from} to {@code end}, exclusive. Throws on a timeout or too many failures. */
     public static void run(Driver driver, int clients, long from, long end, long secondsMax)
             throws IOException, InterruptedException {
         new Preload(driver, clients, from, end).run(secondsMax);

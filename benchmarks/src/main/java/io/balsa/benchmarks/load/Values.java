@@ -5,8 +5,8 @@ import java.util.Random;
 import java.util.concurrent.ThreadLocalRandom;
 
 /**
- * Values of one length: printable, so that no system pays for an encoding that others are spared, random, so that they do
- * not compress, and no two alike. Thread-safe.
+ * Generates values of a fixed length. They are printable, so that no system pays for an encoding that others avoid;
+ * random, so that they compress poorly; and different from each other. Thread-safe.
  */
 public final class Values {
     private static final String ALPHABET = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-_";
@@ -28,7 +28,7 @@ public final class Values {
         return base.length;
     }
 
-    /** From now on, all values begin with this, so that they can be told from earlier ones. Of ASCII, and not too long. */
+    /** Sets an ASCII prefix for all later values, to distinguish them from earlier ones. It must fit in a value. */
     public void beginWith(String text) {
         if (text.length() > base.length) {
             throw new IllegalArgumentException("values of " + base.length + " bytes cannot begin with " + text);
@@ -36,7 +36,7 @@ public final class Values {
         beginning = text.getBytes(StandardCharsets.US_ASCII);
     }
 
-    /** A new array that the caller may keep. */
+    /** Returns a value in a new array. */
     public byte[] next() {
         byte[] value = base.clone();
         refresh(value, 0);

@@ -1,8 +1,8 @@
 package io.balsa.benchmarks.load;
 
-/** Is told when the recorded part of a run begins and ends, to sample what the servers have used. */
+/** Is notified when the recorded part of a run begins and ends, so that it can sample resource usage. */
 public interface Window {
-    /** For runs whose cost nobody asks for. */
+    /** For runs whose resource usage is not needed. */
     Window IGNORED = new Window() {
         @Override
         public void begins() {}

@@ -5,16 +5,16 @@ import java.util.Set;
 import java.util.SplittableRandom;
 
 /**
- * What the clients do.
+ * The mix of operations that the clients run.
  *
- * @param name as on the command line and in every table
- * @param kinds one of these is drawn for each operation, all equally likely
- * @param valueBytes the length of values; 0: the one given for the run
+ * @param name the name on the command line and in the tables
+ * @param kinds the kinds of operation, each chosen with equal probability
+ * @param valueBytes the value size, or 0 to use the size configured for the run
  */
 public record Workload(String name, List<Kind> kinds, int valueBytes) {
     private static final int KIB = 1024;
 
-    /** All that there are, in the order in which they are run. */
+    /** All workloads. */
     public static final List<Workload> ALL = List.of(
             new Workload("put", List.of(Kind.PUT), 0),
             new Workload("get", List.of(Kind.GET), 0),
@@ -30,12 +30,12 @@ public record Workload(String name, List<Kind> kinds, int valueBytes) {
             new Workload("put-256k", List.of(Kind.PUT), 256 * KIB),
             new Workload("put-1m", List.of(Kind.PUT), 1024 * KIB));
 
-    /** Of all keys together, so that large values stay within every system's default quota and heap. */
+    /** Limits the total size of all values, so that large ones stay within every system's default quota and heap. */
     private static final long LIVE_BYTES_MAX = 256L * KIB * KIB;
 
     private static final Set<Kind> ANY_SERVER = Set.of(Kind.STALE_GET, Kind.RANGE);
 
-    /** Throws IllegalArgumentException that lists the names there are. */
+    /** Returns the workload with this name, or throws {@link IllegalArgumentException} listing the valid names. */
     public static Workload named(String name) {
         return ALL.stream()
                 .filter(workload -> workload.name.equals(name))
@@ -48,17 +48,17 @@ public record Workload(String name, List<Kind> kinds, int valueBytes) {
         return kinds.size() == 1 ? kinds.get(0) : kinds.get(random.nextInt(kinds.size()));
     }
 
-    /** The length of values when the run's own is {@code given}. */
+    /** Returns this workload's value size, or {@code given} if it has none. */
     public int valueBytesOr(int given) {
         return valueBytes == 0 ? given : valueBytes;
     }
 
-    /** The number of keys when the run's own is {@code given}. */
+    /** Returns the key count {@code given}, reduced if this workload's values would take too much space. */
     public long keysOf(long given) {
         return valueBytes == 0 ? given : Math.min(given, LIVE_BYTES_MAX / valueBytes);
     }
 
-    /** Whether clients should be spread over all servers, since none of the operations concerns the leader. */
+    /** Returns whether clients should be spread over all servers instead of connecting to the leader. */
     public boolean servedByAny() {
         return ANY_SERVER.containsAll(kinds);
     }
