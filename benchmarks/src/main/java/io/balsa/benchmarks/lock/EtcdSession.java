@@ -9,7 +9,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
-/** With a lease for each election, as the others have. */
+/** An etcd client that uses a separate lease for each election. */
 final class EtcdSession implements Session {
     private final Client client;
     private final Duration ttl;
@@ -39,7 +39,7 @@ final class EtcdSession implements Session {
         client.close();
     }
 
-    /** The leases are given up with their client. */
+    /** Ignores renewal responses. Renewals stop when the client is closed. */
     private static final class Unheard implements StreamObserver<LeaseKeepAliveResponse> {
         @Override
         public void onNext(LeaseKeepAliveResponse renewed) {}

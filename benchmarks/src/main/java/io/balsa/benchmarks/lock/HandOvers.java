@@ -15,14 +15,14 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 
-/** From one leader of somebody's service to the next, on one cluster. */
+/** Measures how long an application's leadership takes to pass to the next candidate, on one cluster. */
 final class HandOvers {
     private static final int WARM_UPS = 100;
     private static final int RELEASES_MAX = 100;
-    /** Until all who stand in an election have their places. */
+    /** Time for all candidates to join the queue. */
     private static final long SETTLE_MILLIS = 5_000;
 
-    /** Until one has. etcd tells what a new watch waits for only every 100 ms, until that has caught up. */
+    /** Time for one candidate to join the queue. etcd serves a new watch only every 100 ms until it has caught up. */
     private static final long PLACE_MILLIS = 200;
 
     private static final long PATIENCE_SECONDS = 120;
@@ -50,7 +50,7 @@ final class HandOvers {
         return (System.nanoTime() - nanos) / 1e6;
     }
 
-    /** The process that leads is killed; in so many elections at once, each with clients of its own. */
+    /** Measures the handover after killing a process that leads this many elections, each with separate clients. */
     void crash(int elections) throws Exception {
         List<Session> others = new ArrayList<>();
         Process holder = Holder.start(recipe, ttl, elections, Recipe.servers(cluster.addresses()));
@@ -83,7 +83,7 @@ final class HandOvers {
         }
     }
 
-    /** A leader gives leadership up, and the other one has it. */
+    /** Measures the handover after a voluntary release, alternating between two candidates. */
     void release(int times) throws Exception {
         List<Double> millis = new ArrayList<>();
         try (Session one = open();
@@ -107,7 +107,7 @@ final class HandOvers {
                 spread.median(), times, spread.least(), spread.greatest());
     }
 
-    /** Many wait for one lock, and each who gets it gives it up at once. */
+    /** Measures handovers among many waiters for one lock, each of which releases it immediately. */
     void crowd(int waiters) throws Exception {
         int releases = Math.min(RELEASES_MAX, waiters);
         Executor releasing = Executors.newSingleThreadExecutor(task -> {

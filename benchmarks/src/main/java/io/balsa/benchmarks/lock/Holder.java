@@ -7,13 +7,13 @@ import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.CompletableFuture;
 
-/** A process that leads in some elections, with a client for each, until it is killed. */
+/** A process that leads several elections, with one client for each, until it is killed. */
 public final class Holder {
     static final String LEADS = "leads";
 
     private Holder() {}
 
-    /** Starts one that leads in the elections e0, e1 and so on; returns once it does. */
+    /** Starts the process, and returns once it leads the elections e0, e1 and so on. */
     static Process start(Recipe recipe, Duration ttl, int elections, String servers) throws IOException {
         Process process = new ProcessBuilder(
                         ProcessHandle.current().info().command().orElse("java"),
@@ -35,7 +35,7 @@ public final class Holder {
         throw new IOException("the holder exited before becoming leader");
     }
 
-    /** Recipe, ttl in milliseconds, number of elections, servers. */
+    /** Runs the process. The arguments are the recipe, the TTL in milliseconds, the election count and the servers. */
     public static void main(String[] arguments) throws Exception {
         Recipe recipe = Recipe.valueOf(arguments[0].toUpperCase(Locale.ROOT));
         Duration ttl = Duration.ofMillis(Long.parseLong(arguments[1]));
@@ -43,12 +43,12 @@ public final class Holder {
         List<CompletableFuture<Runnable>> leads = new ArrayList<>();
         for (int i = 0; i < elections; i++) {
             leads.add(recipe.open(List.of(arguments[3].split(",", -1)), ttl).stand("e" + i));
-            // Their renewals are to be spread over the time, as those of different programs are.
+            // Stagger the clients, so that their renewals are spread out like those of independent programs.
             Thread.sleep(ttl.toMillis() / 3 / elections);
         }
         CompletableFuture.allOf(leads.toArray(CompletableFuture<?>[]::new)).join();
         System.out.println(LEADS);
-        // It does not outlive the process that started it.
+        // Exit when the parent process does, which closes standard input.
         while (System.in.read() >= 0) {
             Thread.onSpinWait();
         }

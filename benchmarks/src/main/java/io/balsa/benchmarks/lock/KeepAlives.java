@@ -17,8 +17,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Clients of Balsa that do nothing but stay alive: a connection and a lease for each, renewed four times a ttl, all by one thread, so that
- * they cost the machine little.
+ * Simulates Balsa clients that only renew a lease, four times per TTL. Each has its own connection and lease, but one
+ * thread runs them all, to keep their own CPU cost low.
  */
 final class KeepAlives implements AutoCloseable {
     private static final Pattern LEASE = Pattern.compile("\"lease\":(\\d+)");
@@ -31,7 +31,7 @@ final class KeepAlives implements AutoCloseable {
     private final Duration ttl;
     private final Selector selector = Selector.open();
     private final ByteBuffer answer = ByteBuffer.allocate(ANSWER_BYTES);
-    /** The one first that was renewed longest ago. */
+    /** Ordered by last renewal, oldest first. */
     private final Queue<Client> clients = new ArrayDeque<>();
 
     private long renewed;
@@ -58,14 +58,14 @@ final class KeepAlives implements AutoCloseable {
         this.ttl = ttl;
     }
 
-    /** Grants so many leases, keeps them alive for a while, and prints what that cost. */
+    /** Creates the leases, keeps them alive for a while, and prints the servers' CPU usage. */
     void run(int leases, int seconds) throws IOException {
         InetSocketAddress leader = cluster.addresses().get(member).client();
         for (int i = 0; i < leases; i++) {
             clients.add(open(leader));
-            renewDue(); // Those that are open already, while the others come.
+            renewDue(); // Keep the existing leases alive while the others are created.
         }
-        long due = renewOften(seconds); // A JVM compiles what has run many times.
+        long due = renewOften(seconds); // Warm up the JIT compiler.
         Usage allBefore = cluster.usage();
         Usage leaderBefore = cluster.usage(member);
         long renewedBefore = renewed;
@@ -121,7 +121,7 @@ final class KeepAlives implements AutoCloseable {
         clients.add(next);
     }
 
-    /** Renews each in its turn, at even distances; returns how many renewals that were. */
+    /** Renews the leases in turn at even intervals, and returns the number of renewals. */
     private long renewFor(int seconds) throws IOException {
         long intervalNanos = ttl.toNanos() / RENEWALS_IN_A_TTL / clients.size();
         long beganAt = System.nanoTime();
@@ -137,7 +137,7 @@ final class KeepAlives implements AutoCloseable {
         return renewals;
     }
 
-    /** Renews each in its turn, as soon as the servers take it; returns how many renewals that were. */
+    /** Renews the leases in turn as fast as the servers allow, and returns the number of renewals. */
     private long renewOften(int seconds) throws IOException {
         long end = System.nanoTime() + seconds * 1_000_000_000L;
         long renewedBefore = renewed;

@@ -23,15 +23,15 @@ import picocli.CommandLine.Option;
         showDefaultValues = true,
         description = "Measures lock and leadership handover times on local three-node clusters.")
 public final class LockLoad implements Callable<Integer> {
-    /** What is measured. */
+    /** The measurements. */
     enum Test {
         /** The leader's process is killed. */
         CRASH,
-        /** The leader gives leadership up. */
+        /** The leader resigns. */
         RELEASE,
-        /** The same with many waiting. */
+        /** The leader resigns while many candidates are waiting. */
         CROWD,
-        /** Clients that do nothing but stay alive; of Balsa only. */
+        /** Clients only renew their leases. Balsa only. */
         ALIVE
     }
 

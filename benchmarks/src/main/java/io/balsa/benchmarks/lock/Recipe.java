@@ -6,7 +6,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.stream.Collectors;
 
-/** How a system's users elect a leader. */
+/** The usual way to elect a leader with each system. */
 enum Recipe {
     /** {@code client.lock(name).acquire}. */
     BALSA {
@@ -19,7 +19,7 @@ enum Recipe {
             return new BalsaSession(client, ttl);
         }
     },
-    /** The election service of its servers, which Go's {@code concurrency.Election} does alike. */
+    /** The servers' election service, which works like Go's {@code concurrency.Election}. */
     ETCD {
         @Override
         Session open(List<String> servers, Duration ttl) {
@@ -34,7 +34,7 @@ enum Recipe {
         }
     };
 
-    /** @param servers like {@code 127.0.0.1:2379} */
+    /** Opens a client of {@code servers}, which are addresses such as {@code 127.0.0.1:2379}. */
     abstract Session open(List<String> servers, Duration ttl);
 
     static String servers(List<Address> addresses) {

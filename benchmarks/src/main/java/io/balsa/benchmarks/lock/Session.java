@@ -2,9 +2,9 @@ package io.balsa.benchmarks.lock;
 
 import java.util.concurrent.CompletableFuture;
 
-/** One client of a system, as its users have it: with the recipe for elections that the system's own client brings. */
+/** One client of a system, with the election recipe that the system's client library provides. */
 interface Session extends AutoCloseable {
-    /** Stands in an election; completes when it leads, with what gives leadership up. */
+    /** Joins an election. The future completes on becoming the leader, with an action that resigns. */
     CompletableFuture<Runnable> stand(String election);
 
     @Override

@@ -39,7 +39,7 @@ final class ZooKeeperSession implements Session {
         });
         try {
             latch.start();
-        } catch (Exception refused) { // As it declares.
+        } catch (Exception refused) { // LeaderLatch.start declares Exception.
             leads.completeExceptionally(refused);
         }
         return leads;

@@ -1,4 +1,4 @@
-/** How soon the next one leads, in Balsa, etcd and ZooKeeper, and what waiting and staying alive cost the servers. */
+/** Measures leadership handover times in Balsa, etcd and ZooKeeper, and the server cost of waiters and renewals. */
 @NullMarked
 package io.balsa.benchmarks.lock;
 
