@@ -1,4 +1,4 @@
 package io.balsa.benchmarks.report;
 
-/** One start of a new cluster: from the first process to the first acknowledged write. */
+/** The time from starting the first process of a new cluster to its first acknowledged write. */
 public record ColdStart(String servers, int nodes, double seconds) {}

@@ -3,7 +3,7 @@ package io.balsa.benchmarks.report;
 import java.util.List;
 import java.util.Locale;
 
-/** Every single measurement as comma-separated lines, one file for each kind. */
+/** Formats the individual measurements as CSV, with one file per kind. */
 final class Csv {
     private static final String RUNS_HEADER = "system,round,workload,clients,nodes,keys,valueBytes,offeredPerSecond,"
             + "seconds,done,conflicts,failed,donePerSecond,p50Millis,p99Millis,p999Millis,maxMillis,"
@@ -71,7 +71,7 @@ final class Csv {
         return csv.toString();
     }
 
-    /** No field holds a comma or a quote: names are single words. An unknown number is an empty field. */
+    /** Appends a line. Nothing is quoted, because names are single words. An unknown number is an empty field. */
     private static void line(StringBuilder csv, Object... fields) {
         for (int i = 0; i < fields.length; i++) {
             csv.append(i == 0 ? "" : ",").append(field(fields[i]));

@@ -7,7 +7,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.function.ToIntFunction;
 
-/** What clients saw of broken leaders, a row for each system, setting and fault. */
+/** The table of failovers, with one row per system, timeout setting and fault. */
 final class FailOverTable {
     private FailOverTable() {}
 

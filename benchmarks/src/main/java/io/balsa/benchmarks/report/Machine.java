@@ -11,7 +11,7 @@ import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.Locale;
 
-/** What the numbers were measured on. */
+/** Describes the machine on which the benchmarks run. */
 public final class Machine {
     private static final int FLUSHES = 200;
     private static final int BLOCK_BYTES = 4096;
@@ -19,7 +19,7 @@ public final class Machine {
 
     private Machine() {}
 
-    /** Lines for the report, the disk being that of {@code work}. Takes a second: it measures a flush. */
+    /** Returns the lines for the report. This takes a moment, because it times flushes on the disk of {@code work}. */
     public static List<String> describe(Path work) throws IOException {
         FileStore store = Files.getFileStore(work);
         return List.of(

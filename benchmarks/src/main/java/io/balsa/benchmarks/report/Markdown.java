@@ -63,7 +63,9 @@ public final class Markdown {
         text.append('\n');
     }
 
-    /** Three significant digits or whole, with thousands apart; an en dash when unknown. */
+    /**
+     * Formats a number with about three significant digits, as an integer from 100 on, and as an en dash if unknown.
+     */
     static String number(double number) {
         if (Double.isNaN(number)) {
             return "–";
@@ -75,7 +77,7 @@ public final class Markdown {
         return String.format(Locale.ROOT, size >= 10 ? "%.1f" : size >= 1 ? "%.2f" : "%.3f", number);
     }
 
-    /** The median, and the range over the rounds where there is one. */
+    /** Formats the median, followed by the range if the values differ. */
     public static String spread(Spread spread) {
         String median = number(spread.median());
         return spread.least() == spread.greatest() || Double.isNaN(spread.median())

@@ -7,8 +7,8 @@ import java.util.Locale;
 import java.util.Map;
 
 /**
- * Curves in one SVG picture, both axes logarithmic: throughput and latency span orders of magnitude. Each point may carry
- * a range, drawn as a vertical bar. Readable on white and on dark grounds, without a script or a font of its own.
+ * Draws curves as an SVG image with logarithmic axes, since throughput and latency span orders of magnitude. A point's
+ * range is a vertical bar. The image needs no scripts or embedded fonts, and is readable on light and dark backgrounds.
  */
 final class Plot {
     private static final int WIDTH = 760;
@@ -34,14 +34,14 @@ final class Plot {
 
     private record Point(double x, Spread y) {}
 
-    /** Leaves out what a logarithmic axis cannot show. */
+    /** Adds a point, unless a logarithmic axis cannot show it. */
     void add(String curve, double x, Spread y) {
         if (x > 0 && y.median() > 0 && y.least() > 0) {
             curves.computeIfAbsent(curve, key -> new ArrayList<>()).add(new Point(x, y));
         }
     }
 
-    /** Whether at least one curve has two points. */
+    /** Returns whether at least one curve has two points. */
     boolean isWorthDrawing() {
         return curves.values().stream().anyMatch(points -> points.size() > 1);
     }
@@ -90,7 +90,7 @@ final class Plot {
             return from + (to - from) * Math.log(value / least) / Math.log(greatest / least);
         }
 
-        /** 1, 2 and 5 of every power of ten; 1 alone where those would crowd. */
+        /** Returns 1, 2 and 5 times each power of ten, or only the powers if the range is wide. */
         List<Double> ticks() {
             List<Double> ticks = new ArrayList<>();
             boolean crowded = greatest / least > 10_000;

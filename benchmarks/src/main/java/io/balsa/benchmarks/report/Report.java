@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.ToDoubleFunction;
 
-/** Writes what was measured: {@code RESULTS.md}, and beside it {@code results/} with the CSV files and the plots. */
+/** Writes {@code RESULTS.md}, and a directory {@code results/} next to it with the CSV files and plots. */
 public final class Report {
     private static final double MIB = 1024 * 1024;
 
@@ -19,8 +19,10 @@ public final class Report {
     private final Map<String, String> plots = new LinkedHashMap<>();
 
     /**
-     * @param command as it was given
-     * @param versions of the measured systems, with the options they were started with
+     * Creates a report.
+     *
+     * @param command the command line as typed
+     * @param versions the version and options of each measured system
      */
     public Report(Results results, String command, List<String> machine, List<String> versions) {
         this.results = results;
@@ -29,7 +31,7 @@ public final class Report {
         this.versions = List.copyOf(versions);
     }
 
-    /** May be called again as results come in; replaces what it wrote before. */
+    /** Writes the files, replacing earlier ones. It can be called repeatedly as results arrive. */
     public void write(Path directory) throws IOException {
         Path files = Files.createDirectories(directory.resolve("results"));
         Files.writeString(files.resolve("runs.csv"), Csv.runs(results.runs()));

@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.ToDoubleFunction;
 
-/** All that one comparison has measured so far, in the order in which it was. Of one thread. */
+/** The measurements of one comparison so far, in chronological order. Not thread-safe. */
 public final class Results {
     private final List<Run> runs = new ArrayList<>();
     private final List<Outage> outages = new ArrayList<>();
@@ -25,7 +25,7 @@ public final class Results {
         coldStarts.add(coldStart);
     }
 
-    /** Something a reader must know: a system that was skipped, a run that failed. */
+    /** Adds a note for the report's reader, such as a skipped system or a failed run. */
     public void note(String note) {
         if (!notes.contains(note)) {
             notes.add(note);
@@ -48,7 +48,7 @@ public final class Results {
         return List.copyOf(notes);
     }
 
-    /** The rounds of each case, in the order of first appearance. */
+    /** Returns the runs grouped by case, in order of first appearance. */
     public Map<Run.Case, List<Run>> cases() {
         Map<Run.Case, List<Run>> cases = new LinkedHashMap<>();
         for (Run run : runs) {

@@ -6,11 +6,11 @@ import io.balsa.benchmarks.load.LoadResult;
 /**
  * One measured run.
  *
- * @param round from 1
- * @param keys how many keys the system held
- * @param offeredPerSecond the rate of an open loop; 0: a closed loop
- * @param servers what all servers together used meanwhile
- * @param generator what the load generator used meanwhile
+ * @param round the round's number, counted from 1
+ * @param keys the number of keys that the workload used
+ * @param offeredPerSecond the rate of an open loop, or 0 for a closed loop
+ * @param servers the total resource usage of all servers during the run
+ * @param generator the resource usage of the load generator during the run
  */
 public record Run(
         String system,
@@ -26,12 +26,12 @@ public record Run(
         Usage generator) {
     private static final double OPERATIONS = 10_000;
 
-    /** What was measured, apart from which round it was. */
+    /** Returns the parameters of this run, without its round. */
     public Case of() {
         return new Case(system, workload, clients, nodes, keys, valueBytes, offeredPerSecond);
     }
 
-    /** CPU seconds of all servers for 10,000 answered operations; NaN without any. */
+    /** Returns the CPU seconds of all servers per 10,000 completed operations, or NaN if there were none. */
     public double serverCpuPer10k() {
         return per(OPERATIONS, servers.cpuSeconds());
     }
@@ -40,7 +40,7 @@ public record Run(
         return per(OPERATIONS, generator.cpuSeconds());
     }
 
-    /** Bytes that all servers wrote to disk for one answered operation. */
+    /** Returns the bytes that all servers wrote to disk per completed operation. */
     public double writtenBytesPerOperation() {
         return per(1, (double) servers.writtenBytes());
     }
@@ -49,7 +49,7 @@ public record Run(
         return result.answered() == 0 ? Double.NaN : amount / result.answered() * operations;
     }
 
-    /** One thing that is measured once in every round. */
+    /** A combination of parameters that is measured once in every round. */
     public record Case(
             String system,
             String workload,

@@ -3,7 +3,7 @@ package io.balsa.benchmarks.report;
 import java.util.Arrays;
 import java.util.Collection;
 
-/** Median, least and greatest of a number over the rounds; NaN when there was none. */
+/** The median, minimum and maximum of a value over the rounds. All are NaN if there are no values. */
 public record Spread(double median, double least, double greatest) {
     public static Spread of(Collection<Double> numbers) {
         double[] sorted = numbers.stream()

@@ -1,7 +1,4 @@
-/**
- * From single runs to tables: every run is a line in a CSV file, medians and spreads over the rounds are tables in
- * Markdown and curves in SVG.
- */
+/** Reports the results: each run as a line of CSV, and medians and ranges as Markdown tables and SVG plots. */
 @NullMarked
 package io.balsa.benchmarks.report;
 
