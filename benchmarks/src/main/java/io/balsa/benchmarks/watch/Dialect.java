@@ -7,7 +7,7 @@ import java.util.function.IntFunction;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
-/** How the watches and puts of one system look over HTTP/1.1. Both tell the version of each key that was put as {@code "version":}. */
+/** One system's HTTP/1.1 requests for watches and puts. Both systems report versions as {@code "version":}. */
 enum Dialect {
     BALSA("\"type\":\"progress\"") {
         @Override
@@ -24,7 +24,7 @@ enum Dialect {
         }
     },
 
-    /** Through its JSON gateway. A batch is a transaction. */
+    /** Uses etcd's JSON gateway, with a transaction for each batch. */
     ETCD("\"created\":true") {
         @Override
         String watch(String prefix) {
@@ -46,17 +46,17 @@ enum Dialect {
         }
     };
 
-    /** In the first thing that a watch is told. */
+    /** Text that appears in the first message of a watch. */
     final String begun;
 
     Dialect(String begun) {
         this.begun = begun;
     }
 
-    /** A request that is answered by the changes of all keys that begin with {@code prefix}, for ever. */
+    /** Returns a request that watches all keys with this prefix. */
     abstract String watch(String prefix);
 
-    /** A request that puts {@code value} under several keys. */
+    /** Returns a request that writes {@code value} to several keys. */
     abstract String puts(IntFunction<String> keys, int count, String value);
 
     private static String each(IntFunction<String> keys, int count, Function<String, String> operation) {

@@ -11,7 +11,7 @@ import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** What the leader of a cluster of Balsa says of itself. */
+/** Reads the metrics and memory usage of a Balsa cluster's leader. */
 final class Leader {
     private static final Pattern TURNS =
             Pattern.compile("(?m)^balsa_raft_turn_seconds_bucket\\{.*le=\"([^\"]+)\".*} ([0-9.E+]+)$");
@@ -26,7 +26,7 @@ final class Leader {
         this.member = member;
     }
 
-    /** How many of Raft's turns have taken up to so many seconds, since the start. */
+    /** Returns the cumulative histogram of Raft turn durations, keyed by each bucket's upper bound in seconds. */
     Map<Double, Double> turns() throws IOException, InterruptedException {
         Map<Double, Double> turns = new TreeMap<>();
         Matcher matcher = TURNS.matcher(metrics());
@@ -38,9 +38,9 @@ final class Leader {
         return turns;
     }
 
-    /** No turn since {@code before} was longer than this. */
+    /** Returns an upper bound for the longest turn since the histogram {@code before}. */
     double longestTurnMillis(Map<Double, Double> before) throws IOException, InterruptedException {
-        Map<Double, Double> longer = new TreeMap<>(); // By bucket, how many turns since then did not fit into it.
+        Map<Double, Double> longer = new TreeMap<>(); // For each bucket, the new turns that exceeded it.
         Map<Double, Double> now = turns();
         double all = since(before, now, Double.POSITIVE_INFINITY);
         now.keySet().forEach(seconds -> longer.put(seconds, all - since(before, now, seconds)));
@@ -56,7 +56,7 @@ final class Leader {
         return now.getOrDefault(seconds, 0.0) - before.getOrDefault(seconds, 0.0);
     }
 
-    /** Bytes of its heap that are in use, after a full collection. */
+    /** Forces a full garbage collection, and returns the bytes of heap in use. */
     long heapBytes() throws IOException, InterruptedException {
         String pid = Long.toString(cluster.pid(member));
         Process collection = new ProcessBuilder("jcmd", pid, "GC.run")
@@ -72,7 +72,6 @@ final class Leader {
                 .sum();
     }
 
-    /** All that it has in memory. */
     long residentBytes() throws IOException {
         return cluster.usage(member).residentBytes();
     }

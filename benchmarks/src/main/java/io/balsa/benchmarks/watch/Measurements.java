@@ -17,7 +17,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 
-/** Opens watches at the leader of a cluster, puts, and prints what came of it. */
+/** Opens watches on a cluster's leader, writes keys, and prints the results. */
 final class Measurements {
     private static final int WARM_UP_SECONDS = 20;
     private static final int IDLE_SECONDS = 20;
@@ -25,7 +25,7 @@ final class Measurements {
     private static final int TURNS = 6;
     private static final int TURN_SECONDS = 5;
     private static final int BATCH = 100;
-    /** Batches under way at once. */
+    /** The number of batches in flight. */
     private static final int WRITERS = 4;
 
     private static final int STALLED_AMONG = 100;
@@ -49,7 +49,7 @@ final class Measurements {
         System.out.println(dialect.name().toLowerCase(Locale.ROOT) + ": " + String.format(Locale.ROOT, format, what));
     }
 
-    /** Watches of one prefix: what each costs while nothing happens, and how long a change takes until all have it. */
+    /** Measures watches of one prefix: their idle cost, and the time until a change has reached all of them. */
     void together(int watches) throws IOException, InterruptedException {
         Leader server = new Leader(cluster, member);
         try (WatchClients clients = new WatchClients(dialect, leader);
@@ -91,7 +91,7 @@ final class Measurements {
         }
     }
 
-    /** Puts as fast as the servers take them, in turns with idle watches of another prefix and without. */
+    /** Measures put throughput, alternately with and without idle watches of another prefix. */
     void beside(int watches) throws IOException, InterruptedException {
         load("other/", 1_000, Integer.MAX_VALUE, 2 * WARM_UP_SECONDS);
         long alone = 0;
@@ -111,7 +111,7 @@ final class Measurements {
                 beside / TURNS / TURN_SECONDS, watches, alone / TURNS / TURN_SECONDS);
     }
 
-    /** Watches of a prefix each, which all are put to at a steady rate. */
+    /** Measures watches of separate prefixes, under a steady rate of puts to all of them. */
     void apart(int watches, int putsPerSecond, int seconds) throws IOException, InterruptedException {
         load("other/", watches, putsPerSecond, WARM_UP_SECONDS);
         try (WatchClients clients = new WatchClients(dialect, leader)) {
@@ -141,7 +141,7 @@ final class Measurements {
         }
     }
 
-    /** One reader of several stops, and goes on later. */
+    /** Measures the effect of one watcher that stops reading and later resumes. */
     void stalled(int seconds) throws IOException, InterruptedException {
         Leader server = new Leader(cluster, member);
         try (WatchClients clients = new WatchClients(dialect, leader);
@@ -174,7 +174,7 @@ final class Measurements {
         }
     }
 
-    /** Puts at a steady rate, and returns the longest time in milliseconds until {@code readers} watches had a batch. */
+    /** Puts at a steady rate, and returns the most milliseconds that a batch took to reach {@code readers} watches. */
     private static double longestWait(WatchClients clients, Puts puts, int readers, int seconds)
             throws IOException, InterruptedException {
         double longest = 0;
@@ -201,9 +201,9 @@ final class Measurements {
         return true;
     }
 
-    /** Puts to as many keys in turn, one below each number, at a steady rate if the servers bear it; returns how many. */
+    /** Puts to one key under each numbered prefix in turn, at up to the given rate. Returns the number of puts. */
     private long load(String prefix, int keys, int perSecond, int seconds) throws InterruptedException {
-        int batch = Math.min(BATCH, keys); // Etcd puts to a key once in a transaction.
+        int batch = Math.min(BATCH, keys); // etcd allows only one put per key in a transaction.
         AtomicLong sent = new AtomicLong();
         long startedAt = System.nanoTime();
         Callable<Void> writer = () -> {

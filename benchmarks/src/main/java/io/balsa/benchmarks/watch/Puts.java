@@ -8,7 +8,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Locale;
 import java.util.function.IntFunction;
 
-/** Puts, many in one request and one request after the other, on one connection to the leader. */
+/** Sends batches of puts to the leader, one request at a time on one connection. */
 final class Puts implements AutoCloseable {
     private static final String VALUE = "x".repeat(256);
     private static final String END_OF_HEAD = "\r\n\r\n";
@@ -24,7 +24,7 @@ final class Puts implements AutoCloseable {
         socket.setTcpNoDelay(true);
     }
 
-    /** Waits for the answer. */
+    /** Sends one batch and waits for the response. */
     void send(IntFunction<String> keys, int count) throws IOException {
         String request = dialect.puts(keys, count, VALUE);
         socket.getOutputStream().write(request.getBytes(StandardCharsets.US_ASCII));
@@ -41,7 +41,7 @@ final class Puts implements AutoCloseable {
         }
     }
 
-    /** Where the answer ends; -1: that is not known yet. */
+    /** Returns the length of the response, or -1 if it is not known yet. */
     private static int end(String received) {
         int body = received.indexOf(END_OF_HEAD);
         if (body < 0) {

@@ -13,8 +13,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Watches on connections of their own, all read by one thread, so that ten thousand of them cost the machine little. Each checks that
- * the versions of the one key that it is told of follow each other: one that is missing, or comes twice, counts as a gap.
+ * Runs watches on separate connections, all read by one thread so that even ten thousand use little CPU. Each watch
+ * expects consecutive versions of a single key, and counts a missing or repeated one as a gap.
  */
 final class WatchClients implements AutoCloseable {
     private static final byte[] VERSION = "\"version\":".getBytes(StandardCharsets.US_ASCII);
@@ -35,7 +35,7 @@ final class WatchClients implements AutoCloseable {
     private final AtomicInteger lost = new AtomicInteger();
     private volatile boolean closed;
 
-    /** What one watch has told by now. Texts are found wherever the pieces that arrive are cut. */
+    /** The parser state of one watch. It is kept between reads, because a pattern can be split across them. */
     private static final class Stream {
         private int versionFound;
         private int beginningFound;
@@ -54,7 +54,7 @@ final class WatchClients implements AutoCloseable {
         reader.start();
     }
 
-    /** Opens one more; it may take a moment until {@link #begun} counts it. */
+    /** Opens another watch. It may take a moment until {@link #begun} counts it. */
     void open(String prefix) throws IOException {
         SocketChannel channel = SocketChannel.open();
         channel.connect(server);
@@ -67,13 +67,13 @@ final class WatchClients implements AutoCloseable {
         selector.wakeup();
     }
 
-    /** Has the watch that was opened as number {@code index} read nothing, or read again. */
+    /** Pauses or resumes reading the watch with this index. */
     void reads(int index, boolean reads) {
         keys.get(index).interestOps(reads ? SelectionKey.OP_READ : 0);
         selector.wakeup();
     }
 
-    /** Changes that this watch was told. */
+    /** Returns the number of changes that this watch has received. */
     long changesOf(int index) {
         return ((Stream) keys.get(index).attachment()).changes.get();
     }
@@ -125,7 +125,7 @@ final class WatchClients implements AutoCloseable {
                 return;
             }
             if (next == '"' && stream.number == 0) {
-                return; // Some write numbers as texts.
+                return; // etcd writes numbers as strings.
             }
             if (stream.last >= 0 && stream.number != stream.last + 1) {
                 gaps.incrementAndGet();
@@ -148,17 +148,17 @@ final class WatchClients implements AutoCloseable {
         }
     }
 
-    /** How much of {@code text} has been seen; its first byte comes again only where it may begin anew. */
+    /** Returns how many bytes of {@code text} match after the next byte. A mismatch restarts at its first byte. */
     private static int follow(byte[] text, int found, byte next) {
         return next == text[found] ? found + 1 : next == text[0] ? 1 : 0;
     }
 
-    /** Watches that have been told where they begin. */
+    /** Returns the number of watches that have received their first message. */
     int begun() {
         return begun.get();
     }
 
-    /** Changes told to all of them together. */
+    /** Returns the total number of changes received by all watches. */
     long changes() {
         return changes.get();
     }
@@ -167,12 +167,12 @@ final class WatchClients implements AutoCloseable {
         return gaps.get();
     }
 
-    /** How often a watch was told that it has lost changes. */
+    /** Returns how often a watch was notified that it missed changes. */
     int lost() {
         return lost.get();
     }
 
-    /** Watches whose connection the server has closed. */
+    /** Returns the number of watches whose connection the server has closed. */
     int ended() {
         return ended.get();
     }

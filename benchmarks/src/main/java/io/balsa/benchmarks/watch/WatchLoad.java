@@ -21,15 +21,15 @@ import picocli.CommandLine.Option;
         showDefaultValues = true,
         description = "Measures the resource use and delivery latency of watches on a local three-node cluster.")
 public final class WatchLoad implements Callable<Integer> {
-    /** What is measured. */
+    /** The measurements. */
     enum Test {
-        /** All of them watch one prefix: memory while they are idle, then the time until a change has reached all. */
+        /** Watches of one prefix: their idle memory, and the time until a change has reached all of them. */
         TOGETHER,
-        /** They are idle: what they cost a load of puts. */
+        /** The effect of idle watches on put throughput. */
         BESIDE,
-        /** Each watches a prefix of its own, under a load of puts; beside etcd where that is installed. */
+        /** Watches of separate prefixes under a load of puts. Also measures etcd if it is installed. */
         APART,
-        /** One of a hundred reads nothing for a while. */
+        /** One of a hundred watchers stops reading for a while. */
         STALLED
     }
 

@@ -1,4 +1,4 @@
-/** Many watches of one server: what they cost, and whether each is told all of its own. */
+/** Measures the cost of many watches on one server, and checks that each receives all its changes. */
 @NullMarked
 package io.balsa.benchmarks.watch;
 
