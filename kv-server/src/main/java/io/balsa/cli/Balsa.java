@@ -14,9 +14,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.UnmatchedArgumentException;
 
-/**
- * The top command, {@code balsa}. {@link #commandLine} gives it with its {@link Commands} and error handling.
- */
+/** The top-level command, {@code balsa}. {@link #commandLine} adds its {@link Commands} and error handling. */
 @Command(
         name = "balsa",
         description = "Balsa: a consistent, fault-tolerant key-value store.",
@@ -59,7 +57,9 @@ public final class Balsa implements StandardStreams {
         return isTerminal.getAsBoolean();
     }
 
-    /** In Java 22 to 24, there is a console even if the streams are redirected. */
+    /**
+     * Returns whether the standard streams are a terminal. Java 22 to 24 have a console even if they are redirected.
+     */
     @SuppressWarnings("SystemConsoleNull")
     private static boolean hasTerminal() {
         Console console = System.console();
@@ -71,7 +71,7 @@ public final class Balsa implements StandardStreams {
         }
     }
 
-    /** The command line on the process's own streams, ready to execute. Not thread-safe. */
+    /** Creates a command line that uses the standard streams of this process. The result is not thread-safe. */
     public static CommandLine commandLine() {
         return commandLine(System.in, System.out, System.err, Balsa::hasTerminal);
     }
@@ -88,9 +88,9 @@ public final class Balsa implements StandardStreams {
     }
 
     /**
-     * The command line for these arguments only, which is ready sooner.
+     * Creates a command line with only the subcommands that these arguments need, which starts faster.
      *
-     * @param more commands, by name, behind those that talk to servers
+     * @param more additional commands by name, listed after the client commands
      */
     public static CommandLine commandLine(Map<String, Class<?>> more, String... arguments) {
         CommandLine balsa = new CommandLine(new Balsa(System.in, System.out, Balsa::hasTerminal));
@@ -99,8 +99,8 @@ public final class Balsa implements StandardStreams {
     }
 
     /**
-     * One sub-command alone, with the streams and the error handling of the whole; to be executed with the arguments
-     * behind its name. What a start-up waits for need not read the annotations of all others first.
+     * Creates a command line for a single subcommand, with the usual streams and error handling. This saves reading the
+     * annotations of all other commands at startup. Execute it with the arguments that follow the subcommand's name.
      */
     public static CommandLine alone(Object command) {
         CommandLine commandLine = new CommandLine(command);
@@ -108,7 +108,7 @@ public final class Balsa implements StandardStreams {
         return prepared(commandLine, System.out, System.err);
     }
 
-    /** Perhaps: what was taken for an option may have been meant as a key or a value. */
+    /** Returns whether the unknown option may have been meant as a key or a value. */
     private static boolean isValue(ParameterException error) {
         return error instanceof UnmatchedArgumentException unmatched
                 && unmatched.isUnknownOption()

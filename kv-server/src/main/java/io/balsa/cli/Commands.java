@@ -33,15 +33,15 @@ import java.util.Map;
 import picocli.CommandLine;
 
 /**
- * The commands by name, in the order of the help. Most of a short command's time went into reading the annotations of all others:
- * so only those are added that the arguments can mean.
+ * The subcommands by name, in the order of the help. Reading the annotations of all commands would take most of a short
+ * command's run time, so only the commands that the arguments need are added.
  */
 final class Commands {
     private static final String HELP = "help";
 
     private final Map<String, Class<?>> byName = new LinkedHashMap<>();
 
-    /** @param more behind those that talk to servers */
+    /** Registers the client commands, followed by those in {@code more}. */
     Commands(Map<String, Class<?>> more) {
         byName.put("get", GetCommand.class);
         byName.put("put", PutCommand.class);
@@ -75,12 +75,12 @@ final class Commands {
         byName.put(HELP, CommandLine.HelpCommand.class);
     }
 
-    /** All that there are. */
+    /** Adds all commands. */
     void addTo(CommandLine balsa) {
         byName.values().forEach(balsa::addSubcommand);
     }
 
-    /** Those that may be meant: one, none for the version, or all where a user needs to hear what there is. */
+    /** Adds only the named command, none for {@code --version}, and all for help or an unknown command. */
     void addTo(CommandLine balsa, String... arguments) {
         String first = arguments.length == 0 ? "" : arguments[0];
         Class<?> command = byName.get(first);
