@@ -69,7 +69,7 @@ public final class BackupCommand extends ClientCommand {
         return write(client, file, name, () -> 0);
     }
 
-    /** Deletes what is too old, and says how many. */
+    /** Deletes old backups and returns their number. */
     private interface TidyUp {
         int run() throws IOException;
     }
@@ -99,7 +99,7 @@ public final class BackupCommand extends ClientCommand {
         }
     }
 
-    /** Says now and then how far it is. */
+    /** Periodically prints how much has been downloaded. */
     private final class Progress extends FilterOutputStream {
         private long bytes;
         private long toldAtNanos = System.nanoTime();

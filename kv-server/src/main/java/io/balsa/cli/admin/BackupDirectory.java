@@ -20,7 +20,7 @@ public final class BackupDirectory {
     private static final DateTimeFormatter NAME = DateTimeFormatter.ofPattern(
                     "'balsa-'uuuuMMdd'T'HHmmss'Z.backup'", Locale.ROOT)
             .withZone(ZoneOffset.UTC);
-    /** Also those that never became whole, since their process was killed. */
+    /** Matches backup files, including the partial ones left by a killed process. */
     private static final Pattern OURS = Pattern.compile("balsa-\\d{8}T\\d{6}Z\\.backup(\\.part)?");
 
     private final Path directory;
@@ -29,7 +29,7 @@ public final class BackupDirectory {
         this.directory = directory;
     }
 
-    /** When the newest whole one was made; empty when there is none. */
+    /** Returns the creation time of the newest complete backup, or empty if there is none. */
     public Optional<Instant> newest() throws IOException {
         try (Stream<Path> files = Files.list(directory)) {
             return files.map(file -> file.getFileName().toString())
@@ -44,10 +44,10 @@ public final class BackupDirectory {
     }
 
     /**
-     * Deletes what is older than the last {@code count} whole ones. Other files stay.
+     * Deletes backups that are older than the last {@code count} complete ones. Unrelated files are kept.
      *
-     * @param newest stays whatever the clock said when it was made
-     * @return how many whole ones are gone
+     * @param newest the backup just written, which is kept even if its timestamp is not the latest
+     * @return the number of complete backups deleted
      */
     int keep(int count, Path newest) throws IOException {
         List<Path> older = new ArrayList<>();

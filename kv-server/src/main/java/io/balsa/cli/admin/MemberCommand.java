@@ -59,7 +59,7 @@ public final class MemberCommand {
         }
     }
 
-    /** A change, of the members at a certain revision or at any. */
+    /** A membership change, optionally conditional on the membership revision. */
     abstract static class Change extends Members {
         @Option(
                 names = "--if-revision",

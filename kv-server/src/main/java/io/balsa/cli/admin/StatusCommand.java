@@ -39,7 +39,7 @@ import picocli.CommandLine.Spec;
         footerHeading = "%nExample:%n",
         footer = {"  balsa status", "  balsa status --output json"})
 public final class StatusCommand implements Callable<Integer> {
-    /** Not on this machine alone. */
+    /** Matches unencrypted URLs other than loopback ones. */
     private static final Pattern PLAIN_TO_OTHERS =
             Pattern.compile("(?i)http://(?!localhost[:/]|localhost$|127\\.|\\[::1]).*");
 
@@ -49,7 +49,7 @@ public final class StatusCommand implements Callable<Integer> {
     @Mixin
     private final ClientOptions options = new ClientOptions();
 
-    /** A member, or an endpoint that is none. The id is empty if it is not known. */
+    /** One row of the output: a member, or an endpoint that is not a member. The id is empty if it is unknown. */
     private record Row(
             String id,
             Survey.Server server,
@@ -90,7 +90,7 @@ public final class StatusCommand implements Callable<Integer> {
         return hasLeader && !survey.hasConflicts() ? ExitCodes.OK : ExitCodes.NOT_APPLIED;
     }
 
-    /** Names the servers that others can listen to. */
+    /** Warns about servers that are reached over the network without TLS. */
     private static void warn(PrintWriter out, Collection<String> urls) {
         List<String> plain = urls.stream()
                 .filter(url -> PLAIN_TO_OTHERS.matcher(url).matches())
