@@ -30,7 +30,6 @@ import picocli.CommandLine.Command;
 public final class AccessCommand {
     private AccessCommand() {}
 
-    /** {@code balsa access on}. */
     @Command(
             name = "on",
             mixinStandardHelpOptions = true,
@@ -59,7 +58,7 @@ public final class AccessCommand {
             return made;
         }
 
-        /** Else nobody could turn access control off. */
+        /** Disables authentication again. Without the operator's token, no client could do so later. */
         @Override
         void takeBack(BalsaClient client, NewToken lost) {
             try (BalsaClient operator = client().token(lost.secret()).build()) {
@@ -74,7 +73,6 @@ public final class AccessCommand {
         }
     }
 
-    /** {@code balsa access off}. */
     @Command(
             name = "off",
             mixinStandardHelpOptions = true,
@@ -91,7 +89,6 @@ public final class AccessCommand {
         }
     }
 
-    /** {@code balsa access status}. */
     @Command(
             name = "status",
             mixinStandardHelpOptions = true,

@@ -36,7 +36,7 @@ import picocli.CommandLine.TypeConversionException;
 public final class RoleCommand {
     private RoleCommand() {}
 
-    /** What two of them have in common. */
+    /** The output shared by {@code list} and {@code set}. */
     abstract static class Roles extends ClientCommand {
         final void print(List<Role> roles) throws IOException {
             if (json()) {
@@ -60,7 +60,6 @@ public final class RoleCommand {
         }
     }
 
-    /** {@code balsa role list}. */
     @Command(
             name = "list",
             mixinStandardHelpOptions = true,
@@ -76,7 +75,6 @@ public final class RoleCommand {
         }
     }
 
-    /** {@code balsa role set}. */
     @Command(
             name = "set",
             mixinStandardHelpOptions = true,
@@ -123,7 +121,6 @@ public final class RoleCommand {
         }
     }
 
-    /** {@code balsa role delete}. */
     @Command(
             name = "delete",
             mixinStandardHelpOptions = true,
@@ -140,7 +137,7 @@ public final class RoleCommand {
         }
     }
 
-    /** Reads {@code read,write:app/}. */
+    /** Parses a grant such as {@code read,write:app/}. */
     static final class GrantConverter implements ITypeConverter<Role.Grant> {
         @Override
         public Role.Grant convert(String text) {

@@ -12,14 +12,14 @@ import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Set;
 
-/** A new file that only its owner can read. It is gone again when nothing is written. */
+/** A new file that only its owner can read. It is deleted on close if nothing was written. */
 final class SecretFile implements AutoCloseable {
     private final String name;
     private final Path path;
     private final FileChannel channel;
     private boolean isWritten;
 
-    /** Throws IllegalArgumentException where it cannot be made, for instance as there is one. */
+    /** Creates the file, or throws {@link IllegalArgumentException} if it exists or cannot be created. */
     SecretFile(String name) {
         this.name = name;
         this.path = RawArguments.file(name);
@@ -35,7 +35,7 @@ final class SecretFile implements AutoCloseable {
         }
     }
 
-    /** As a line; on the disk when this returns. */
+    /** Writes the secret as one line and flushes it to disk. */
     void write(String secret) throws IOException {
         ByteBuffer bytes = StandardCharsets.US_ASCII.encode(secret + "\n");
         while (bytes.hasRemaining()) {
@@ -53,7 +53,7 @@ final class SecretFile implements AutoCloseable {
         }
     }
 
-    /** The name as it was given. */
+    /** Returns the file name as the user typed it. */
     @Override
     public String toString() {
         return name;

@@ -38,7 +38,6 @@ import picocli.CommandLine.Parameters;
 public final class TokenCommand {
     private TokenCommand() {}
 
-    /** {@code balsa token new}. */
     @Command(
             name = "new",
             mixinStandardHelpOptions = true,
@@ -76,7 +75,6 @@ public final class TokenCommand {
         }
     }
 
-    /** {@code balsa token list}. */
     @Command(
             name = "list",
             mixinStandardHelpOptions = true,
@@ -130,7 +128,6 @@ public final class TokenCommand {
         }
     }
 
-    /** {@code balsa token delete}. */
     @Command(
             name = "delete",
             mixinStandardHelpOptions = true,

@@ -14,8 +14,8 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
 /**
- * The base class of commands that create a token and print or save it, since the servers return it only once. What
- * cannot be handed over is taken back.
+ * The base class of commands that create a token and print or save it, since the servers return it only once. If the
+ * token cannot be printed or saved, its creation is undone.
  */
 abstract class TokenIssuingCommand extends ClientCommand {
     @Option(
@@ -24,19 +24,19 @@ abstract class TokenIssuingCommand extends ClientCommand {
             description = "Write the token to this new file, which only its owner can read, instead of printing it.")
     private @Nullable String file;
 
-    /** Null: there is none to make, which was told. */
+    /** Creates the token. Returns null, after informing the user, if no token is needed. */
     abstract @Nullable NewToken make(BalsaClient client) throws IOException;
 
-    /** Nobody has got the token. */
+    /** Undoes the creation of a token that could not be printed or saved. */
     abstract void takeBack(BalsaClient client, NewToken lost);
 
-    /** Writes what is to be known beside the token itself. */
+    /** Writes the JSON fields other than the token itself. */
     abstract void describe(JsonGenerator json, NewToken made) throws IOException;
 
     @Override
     protected final int call(BalsaClient client) throws IOException {
         String name = file;
-        // The file first: a token without one would be lost.
+        // Create the file first, so that a bad file name fails before a token exists.
         try (SecretFile written = name == null ? null : new SecretFile(name)) {
             NewToken made = make(client);
             if (made != null) {
@@ -77,7 +77,7 @@ abstract class TokenIssuingCommand extends ClientCommand {
         }
     }
 
-    /** Only for people there is more than the token. */
+    /** Returns whether standard output is a terminal. Scripts must get nothing but the token. */
     private static boolean isTerminal() {
         try {
             Path to = Files.readSymbolicLink(Path.of("/proc/self/fd/1"));

@@ -28,7 +28,7 @@ import picocli.CommandLine.Parameters;
 public final class UserCommand {
     private UserCommand() {}
 
-    /** What two of them have in common. */
+    /** The output shared by {@code list} and {@code set}. */
     abstract static class Users extends ClientCommand {
         final void print(List<User> users) throws IOException {
             if (json()) {
@@ -53,7 +53,6 @@ public final class UserCommand {
         }
     }
 
-    /** {@code balsa user list}. */
     @Command(
             name = "list",
             mixinStandardHelpOptions = true,
@@ -70,7 +69,6 @@ public final class UserCommand {
         }
     }
 
-    /** {@code balsa user set}. */
     @Command(
             name = "set",
             mixinStandardHelpOptions = true,
@@ -97,7 +95,6 @@ public final class UserCommand {
         }
     }
 
-    /** {@code balsa user delete}. */
     @Command(
             name = "delete",
             mixinStandardHelpOptions = true,
