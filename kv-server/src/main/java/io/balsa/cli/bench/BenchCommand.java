@@ -132,7 +132,7 @@ public final class BenchCommand implements Callable<Integer> {
         }
     }
 
-    /** Null when it was interrupted before there was anything to tell. */
+    /** Runs the warm-up and the measurement. Returns null if interrupted before the measurement started. */
     private @Nullable Report measure(
             BalsaClient client, ScratchKeyspace keyspace, Traffic traffic, Interruption interruption)
             throws InterruptedException {
@@ -144,7 +144,7 @@ public final class BenchCommand implements Callable<Integer> {
         }
         traffic.endInterval();
         OperatingSystemMXBean machine = ManagementFactory.getPlatformMXBean(OperatingSystemMXBean.class);
-        machine.getCpuLoad(); // The next answer is about the time from here on.
+        machine.getCpuLoad(); // The next call returns the load since this one.
         long nanos = run(traffic, Duration.ofSeconds(seconds), interruption);
         double cpu = machine.getCpuLoad();
         Steps alone = interruption.hasCome()
@@ -166,7 +166,7 @@ public final class BenchCommand implements Callable<Integer> {
         return System.nanoTime() - start;
     }
 
-    /** Null when this client may not see it. */
+    /** Returns the cluster's status, or null if the request fails, for example for lack of permission. */
     private static @Nullable ClusterStatus cluster(BalsaClient client) {
         try {
             return client.cluster();

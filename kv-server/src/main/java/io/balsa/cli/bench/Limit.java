@@ -12,10 +12,10 @@ enum Limit {
     NETWORK("network latency. More clients would increase throughput"),
     UNKNOWN("could not be determined");
 
-    /** Of the whole machine's processors: with more in use, whatever is measured here waits for its turn. */
+    /** The CPU load of this machine above which the measured latencies include waiting for a processor. */
     private static final double BUSY = 0.9;
 
-    /** An operation under load that takes so many times as long as one alone has waited for others. */
+    /** Operations count as queued if their latency under load exceeds the idle latency by this factor. */
     private static final int QUEUED = 3;
 
     private static final double RATE_KEPT = 0.98;
@@ -27,9 +27,11 @@ enum Limit {
     }
 
     /**
-     * @param cpu how much of this machine's processors was in use, 0 to 1; negative: unknown
-     * @param keptOfRate how much of the rate was reached; 0: none was asked for
-     * @param medianNanos of the operations under load
+     * Determines the bottleneck.
+     *
+     * @param cpu the CPU load of this machine from 0 to 1, or negative if unknown
+     * @param keptOfRate the achieved fraction of the requested rate, or 0 if no rate was requested
+     * @param medianNanos the median latency under load
      */
     static Limit of(Workload workload, @Nullable Steps alone, double cpu, double keptOfRate, long medianNanos) {
         if (keptOfRate >= RATE_KEPT) {
@@ -48,7 +50,7 @@ enum Limit {
         return writes && alone.flush() > alone.toLeader() + alone.betweenServers() ? FLUSH : NETWORK;
     }
 
-    /** For programs: {@code this-machine}. */
+    /** Returns the name used in JSON output, such as {@code this-machine}. */
     String word() {
         return name().toLowerCase(Locale.ROOT).replace('_', '-');
     }

@@ -13,13 +13,13 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What was measured.
+ * The results of a benchmark run.
  *
- * @param rate asked for; 0: none
- * @param nanos that it took
- * @param cluster null: not told
- * @param alone null: not measured
- * @param cpu how much of this machine's processors was in use; negative: unknown
+ * @param rate the requested operations per second, or 0 for no fixed rate
+ * @param nanos the duration of the measurement
+ * @param cluster null if the cluster's status could not be read
+ * @param alone the latencies without load, or null if they were not measured
+ * @param cpu the CPU load of this machine from 0 to 1, or negative if unknown
  */
 record Report(
         Workload workload,
@@ -33,7 +33,7 @@ record Report(
         double cpu) {
     private static final double[] PERCENTILES = {50, 90, 99, 99.9};
 
-    /** Whether anything did. */
+    /** Returns whether any operation succeeded. */
     boolean worked() {
         return tallies.values().stream().anyMatch(tally -> tally.done() > 0);
     }
@@ -44,7 +44,7 @@ record Report(
 
     private Limit limit() {
         long done = tallies.values().stream().mapToLong(Tally.Summary::done).sum();
-        // Of a mix, that of the puts: they take the longest way.
+        // In a mixed workload, use the latency of puts, which involve every step.
         Tally.Summary slowest = tallies.getOrDefault(
                 Workload.Kind.PUT, tallies.values().iterator().next());
         return worked()

@@ -8,17 +8,14 @@ import io.balsa.client.ClusterStatus;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a single operation waits for while nobody else does anything: medians of a few of each kind, sent to the leader one after the other. A
- * question about its status goes there and back; a linearizable get also asks the other servers; a put also waits for their disks.
- *
- * @param status one question, in nanoseconds
- * @param get one linearizable read
- * @param put one write
+ * Median latencies without load, in nanoseconds, of operations sent to the leader one at a time. Their differences show
+ * where the time goes: a status request is one round trip to the leader, a linearizable get adds a round trip to the
+ * other servers, and a put also waits for their disks.
  */
 record Steps(long status, long get, long put) {
     private static final int ROUNDS = 200;
 
-    /** Null when no leader tells, or this client may not ask. */
+    /** Measures the latencies. Returns null if the leader is unknown or a request fails. */
     static @Nullable Steps measure(ClientBuilder builder, @Nullable ClusterStatus cluster, String key, String value) {
         String leader = cluster == null ? null : cluster.leaderUrl();
         if (leader == null) {
@@ -30,7 +27,7 @@ record Steps(long status, long get, long put) {
             Tally puts = new Tally();
             for (int i = 0;
                     i < ROUNDS;
-                    i++) { // In turns, so that whatever else happens meanwhile happens to all of them.
+                    i++) { // Interleave the three kinds, so that background noise affects them equally.
                 time(statuses, () -> client.status(leader));
                 time(gets, () -> client.get(key));
                 time(puts, () -> client.put(key, value));
@@ -50,17 +47,17 @@ record Steps(long status, long get, long put) {
         latencies.done(System.nanoTime() - start);
     }
 
-    /** From here to the leader and back, with what both have to do for that. */
+    /** Returns the round-trip time to the leader, including the processing at both ends. */
     long toLeader() {
         return status;
     }
 
-    /** Between the servers. */
+    /** Returns the estimated round-trip time between the servers. */
     long betweenServers() {
         return Math.max(0, get - status);
     }
 
-    /** For the disks of a majority. */
+    /** Returns the estimated time for a majority to flush to disk. */
     long flush() {
         return Math.max(0, put - Math.max(get, status));
     }

@@ -20,7 +20,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ThreadLocalRandom;
 
-/** Begins the operations of a workload, and counts them by kind. */
+/** Starts the operations of a workload, and counts them by kind. */
 final class Traffic implements LoadEngine.Operations, AutoCloseable {
     private static final int KEYS = 1_000;
     private static final int KEYS_BYTES_MAX = 64 << 20;
@@ -35,7 +35,7 @@ final class Traffic implements LoadEngine.Operations, AutoCloseable {
     private volatile boolean hasUnknown;
 
     Traffic(ClientOptions options, ScratchKeyspace keyspace, Workload workload, int valueBytes, int clients) {
-        // What begins the next operation does not block, so it may run where the answer came.
+        // Starting the next operation does not block, so it can run on the thread that received the response.
         this.client = options.builder()
                 .callbackExecutor(Runnable::run)
                 .inFlightMax(Math.max(10_000, 4 * clients))
@@ -54,7 +54,7 @@ final class Traffic implements LoadEngine.Operations, AutoCloseable {
         }
     }
 
-    /** Needs no escapes in JSON, and does not compress. */
+    /** Returns random lowercase letters, which need no escaping in JSON and compress poorly. */
     private static String printable(int bytes) {
         SplittableRandom random = new SplittableRandom();
         StringBuilder text = new StringBuilder(bytes);
@@ -64,7 +64,7 @@ final class Traffic implements LoadEngine.Operations, AutoCloseable {
         return text.toString();
     }
 
-    /** Writes each key once, a few at a time, if any is going to be read. The first one shows whether this client may write at all. */
+    /** Writes one key to check that this client may write. If the workload has gets, then writes all keys. */
     void fill() {
         client.put(keys[0], value);
         if (!workload.has(Workload.Kind.GET)) {
@@ -129,7 +129,7 @@ final class Traffic implements LoadEngine.Operations, AutoCloseable {
         return value;
     }
 
-    /** Whether a write may still be under way. */
+    /** Returns whether an operation had an unknown outcome, so that a write may still be applied. */
     boolean hasUnknown() {
         return hasUnknown;
     }

@@ -4,20 +4,20 @@ import java.util.Locale;
 import java.util.Set;
 import java.util.random.RandomGenerator;
 
-/** What the clients do. */
+/** The mix of operations that the clients run. */
 enum Workload {
     PUTS(Set.of(Kind.PUT)),
     GETS(Set.of(Kind.GET)),
     LOCKS(Set.of(Kind.LOCK)),
     MIX(Set.of(Kind.PUT, Kind.GET, Kind.LOCK));
 
-    /** One operation. */
+    /** The type of an operation. */
     enum Kind {
-        /** Of one of a thousand keys. */
+        /** Writes one of up to 1,000 keys. */
         PUT,
-        /** Linearizable, of the same keys. */
+        /** Reads one of the same keys, linearizably. */
         GET,
-        /** A lock of the client's own is taken and given back. */
+        /** Acquires and releases a lock that no other client uses. */
         LOCK;
 
         @Override
@@ -29,7 +29,7 @@ enum Workload {
     private static final int TENTHS = 10;
     private static final int GETS_OF_TEN = 5;
 
-    @SuppressWarnings("ImmutableEnumChecker") // Of Set.of.
+    @SuppressWarnings("ImmutableEnumChecker") // Set.of is immutable.
     private final Set<Kind> kinds;
 
     Workload(Set<Kind> kinds) {
@@ -40,7 +40,7 @@ enum Workload {
         return kinds.contains(kind);
     }
 
-    /** Of ten in a mix, five are gets, four are puts, and one is a lock. */
+    /** Picks the next operation. The mixed workload is 50% gets, 40% puts and 10% locks. */
     Kind next(RandomGenerator random) {
         if (this != MIX) {
             return kinds.iterator().next();
