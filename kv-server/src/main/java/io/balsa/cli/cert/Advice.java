@@ -8,7 +8,7 @@ import java.time.ZoneOffset;
 import java.util.List;
 import java.util.Objects;
 
-/** Tells what the files are for, until when, and the options that name them. */
+/** Prints the purpose and expiry date of each certificate, and the command-line options for using it. */
 final class Advice {
     private final PemDirectory files;
     private final PrintWriter out;

@@ -140,7 +140,7 @@ public final class CertCommand implements Callable<Integer> {
         return wanted;
     }
 
-    /** Throws IllegalArgumentException when something else is there. */
+    /** Returns whether a suitable certificate exists. Throws if a conflicting certificate or key does. */
     private static boolean isThere(Subject subject, PemDirectory files, @Nullable X509Certificate authority)
             throws IOException {
         X509Certificate present = files.readCertificate(subject.name());
@@ -169,7 +169,7 @@ public final class CertCommand implements Callable<Integer> {
         }
     }
 
-    /** All of them or, if one cannot be made, none. */
+    /** Creates the certificates. No file is written until all of them have been generated. */
     private void make(List<Subject> missing, PemDirectory files, @Nullable X509Certificate present) throws IOException {
         Map<String, IssuedCertificate> made = new LinkedHashMap<>();
         try (Keytool keytool = new Keytool()) {

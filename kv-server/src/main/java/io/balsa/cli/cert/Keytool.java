@@ -17,14 +17,15 @@ import java.util.List;
 import java.util.Objects;
 
 /**
- * The JDK's {@code keytool}, which makes keys and certificates in a key store. The store lives as long as this object, in a directory that
- * only its owner can read, under a password that {@code keytool} gets by its environment: others see command lines.
+ * Runs the JDK's {@code keytool} to generate keys and certificates in a temporary key store. The store is in a
+ * directory that only its owner can read, and is deleted on close. Its password is passed in the environment, because
+ * other users can see command lines.
  */
 final class Keytool implements AutoCloseable {
     private static final String AUTHORITY = "ca";
     private static final String PASSWORD = "BALSA_KEYTOOL_PASSWORD";
     private static final int PASSWORD_BYTES = 24;
-    /** Each command lives for half a second: it starts as fast as it can. */
+    /** JVM flags for a fast startup, since each invocation runs for only about half a second. */
     private static final List<String> JVM =
             List.of("-J-XX:TieredStopAtLevel=1", "-J-XX:+UseSerialGC", "-J-Duser.language=en");
 
@@ -41,17 +42,17 @@ final class Keytool implements AutoCloseable {
         byte[] random = new byte[PASSWORD_BYTES];
         new SecureRandom().nextBytes(random);
         password = HexFormat.of().formatHex(random);
-        directory = Files.createTempDirectory("balsa-cert"); // For its owner alone.
+        directory = Files.createTempDirectory("balsa-cert"); // Accessible only to its owner.
         store = directory.resolve("store.p12");
     }
 
-    /** A new authority, by which later certificates are signed. */
+    /** Creates a CA, which signs the certificates created afterwards. */
     IssuedCertificate makeAuthority(int days) throws IOException {
         return make(
                 AUTHORITY, "Balsa CA", days, List.of("bc:c=ca:true,pathlen:0", "ku:c=keyCertSign,cRLSign"), List.of());
     }
 
-    /** By this one later certificates are signed. */
+    /** Imports an existing CA, which signs the certificates created afterwards. */
     void useAuthority(IssuedCertificate authority) throws IOException {
         try {
             KeyStore keys = KeyStore.getInstance("PKCS12");
@@ -66,7 +67,7 @@ final class Keytool implements AutoCloseable {
         }
     }
 
-    /** A new key, and a certificate that the authority signs. */
+    /** Creates a key and a certificate signed by the CA. */
     IssuedCertificate make(Subject subject, int days) throws IOException {
         return make("for-" + subject.name(), subject.name(), days, subject.extensions(), List.of("-signer", AUTHORITY));
     }
@@ -77,7 +78,7 @@ final class Keytool implements AutoCloseable {
         command.addAll(JVM);
         command.addAll(List.of("-genkeypair", "-alias", alias, "-dname", "CN=" + commonName));
         command.addAll(List.of("-keyalg", "EC", "-groupname", "secp256r1"));
-        // Clocks differ: what is new here must not lie in another machine's future.
+        // Backdate the certificate, so that it is already valid on machines whose clocks are behind.
         command.addAll(List.of("-startdate", "-1H", "-validity", Integer.toString(days)));
         extensions.forEach(extension -> command.addAll(List.of("-ext", extension)));
         command.addAll(more);

@@ -45,14 +45,14 @@ final class PemDirectory {
         return Files.exists(key(name));
     }
 
-    /** Null when there is none. */
+    /** Reads a certificate, or returns null if its file does not exist. */
     @Nullable
     X509Certificate readCertificate(String name) throws IOException {
         Path file = certificate(name);
         return Files.notExists(file) ? null : PemFile.read(file).certificates().get(0);
     }
 
-    /** The key of {@code certificate}. */
+    /** Reads a private key and checks that it matches {@code certificate}. */
     PrivateKey readKey(String name, X509Certificate certificate) throws IOException {
         Path file = key(name);
         if (Files.notExists(file)) {
@@ -89,7 +89,7 @@ final class PemDirectory {
         String base64 = Base64.getMimeEncoder(LINE_CHARS, new byte[] {'\n'}).encodeToString(encoded);
         String pem = "-----BEGIN " + type + "-----\n" + base64 + "\n-----END " + type + "-----\n";
         Path written = staged(file);
-        Files.deleteIfExists(written); // It may have other permissions.
+        Files.deleteIfExists(written); // A leftover file may have other permissions.
         try (FileChannel out = FileChannel.open(
                 written,
                 Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE),

@@ -13,13 +13,13 @@ import java.util.Map;
 import java.util.regex.Pattern;
 
 /**
- * What a certificate is for.
+ * The server or client that a certificate identifies.
  *
- * @param name of its files, and its common name
- * @param hosts names and addresses at which a server is reached; none for a client
+ * @param name the base name of its files, and the certificate's common name
+ * @param hosts the host names and IP addresses of a server; empty for a client
  */
 record Subject(String name, List<String> hosts) {
-    /** At these every server is reached from its own machine. */
+    /** Added to every server certificate, so that the server can be reached from its own machine. */
     private static final List<String> LOCAL = List.of("localhost", "127.0.0.1", "::1");
 
     private static final Pattern NAME = Pattern.compile("[A-Za-z0-9][A-Za-z0-9._-]{0,62}");
@@ -27,13 +27,13 @@ record Subject(String name, List<String> hosts) {
     private static final Pattern IPV4 = Pattern.compile(OCTET + "(\\." + OCTET + "){3}");
     private static final Pattern LIKE_IPV6 = Pattern.compile("[0-9A-Fa-f:.]*:[0-9A-Fa-f:.]*");
     private static final String LABEL = "[A-Za-z0-9]([A-Za-z0-9-]*[A-Za-z0-9])?";
-    /** Its last part is no number: 10.0.0.256 is a mistake and no name. */
+    /** A host name. The last label must not be numeric, so that a mistyped address such as 10.0.0.256 is rejected. */
     private static final Pattern DNS = Pattern.compile("(\\*\\.)?(" + LABEL + "\\.)*(?![0-9]+$)" + LABEL);
 
-    /** The number that RFC 5280 gives to names of hosts in a certificate, and to addresses. */
+    /** The RFC 5280 tags of subject alternative names: 2 for a DNS name and 7 for an IP address. */
     private static final List<Integer> HOSTS = List.of(2, 7);
 
-    /** Of {@code n1=10.0.0.1,db1.example.org}; {@code n1} alone is reached from its own machine only. */
+    /** Parses {@code n1=10.0.0.1,db1.example.org}. A bare {@code n1} gets only the loopback hosts. */
     static Subject server(String typed) {
         int equals = typed.indexOf('=');
         return equals < 0
@@ -57,7 +57,7 @@ record Subject(String name, List<String> hosts) {
         return new Subject(checked(name), List.of());
     }
 
-    /** The same certificate once more. */
+    /** Returns the subject of an existing certificate, for renewing it. */
     static Subject of(String name, X509Certificate earlier) {
         List<String> hosts = hosts(earlier);
         return hosts.isEmpty() ? client(name) : server(name, hosts);
@@ -91,18 +91,18 @@ record Subject(String name, List<String> hosts) {
         return name;
     }
 
-    /** The same for all spellings of a host. */
+    /** Validates a host and returns its canonical form, which is the same for all spellings. */
     private static String meaning(String name, String host) {
         if (IPV4.matcher(host).matches()) {
             return host;
         }
         try {
             if (LIKE_IPV6.matcher(host).matches()) {
-                // It begins with a digit or a colon and has a colon in it, so it is never looked up.
+                // In brackets, the host is parsed as an IPv6 literal and never looked up in DNS.
                 return InetAddress.getByName("[" + host + "]").getHostAddress();
             }
         } catch (UnknownHostException malformed) {
-            // As any other that is none.
+            // Rejected below, like any other invalid host.
         }
         if (!DNS.matcher(host).matches()) {
             throw new IllegalArgumentException(
@@ -116,14 +116,14 @@ record Subject(String name, List<String> hosts) {
         return !hosts.isEmpty();
     }
 
-    /** Whether {@code certificate} is good for all hosts. */
+    /** Returns whether {@code certificate} is valid for all hosts of this subject. */
     boolean isCoveredBy(X509Certificate certificate) {
         List<String> covered =
                 hosts(certificate).stream().map(host -> meaning(name, host)).toList();
         return hosts.stream().map(host -> meaning(name, host)).allMatch(covered::contains);
     }
 
-    /** In the form of {@code keytool -ext}. */
+    /** Returns the certificate extensions in the syntax of {@code keytool -ext}. */
     List<String> extensions() {
         if (!isServer()) {
             return List.of("ku:c=digitalSignature", "eku=clientAuth");
