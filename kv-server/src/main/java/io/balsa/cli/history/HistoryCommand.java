@@ -51,7 +51,6 @@ public final class HistoryCommand {
         }
     }
 
-    /** {@code balsa history on}. */
     @Command(
             name = "on",
             mixinStandardHelpOptions = true,
@@ -86,7 +85,6 @@ public final class HistoryCommand {
         }
     }
 
-    /** {@code balsa history off}. */
     @Command(
             name = "off",
             mixinStandardHelpOptions = true,
@@ -98,7 +96,6 @@ public final class HistoryCommand {
         }
     }
 
-    /** {@code balsa history compact}. */
     @Command(
             name = "compact",
             mixinStandardHelpOptions = true,
@@ -116,7 +113,6 @@ public final class HistoryCommand {
         }
     }
 
-    /** {@code balsa history status}. */
     @Command(
             name = "status",
             mixinStandardHelpOptions = true,
