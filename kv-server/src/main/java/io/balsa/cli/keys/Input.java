@@ -8,14 +8,14 @@ import java.nio.file.Files;
 
 /** Bytes that a command takes from a file or from standard input. */
 final class Input {
-    /** Far above what a server takes, so that it is the server who says its limit; below what fills the memory. */
+    /** Bounds memory use. It is far above the server's limit, so that the server normally reports oversized input. */
     private static final int BYTES_MAX = 16 << 20;
 
     static final String STANDARD = "standard input";
 
     private Input() {}
 
-    /** Throws IllegalArgumentException when it cannot be read. */
+    /** Reads a file, or throws {@link IllegalArgumentException} if it cannot be opened or is too large. */
     static byte[] file(String name) throws IOException {
         try (InputStream opened = Files.newInputStream(RawArguments.file(name))) {
             return all(opened, name);
@@ -24,7 +24,7 @@ final class Input {
         }
     }
 
-    /** @param name of {@code from}, for messages */
+    /** Reads a stream to its end. Error messages call it {@code name}. */
     static byte[] all(InputStream from, String name) throws IOException {
         byte[] bytes = from.readNBytes(BYTES_MAX + 1);
         if (bytes.length > BYTES_MAX) {

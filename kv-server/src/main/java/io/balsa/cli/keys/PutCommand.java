@@ -79,7 +79,7 @@ public final class PutCommand implements Callable<Integer> {
             description = "Send a random Idempotency-Key, and retry safely if the outcome is unknown.")
     private boolean exactlyOnce;
 
-    /** What must hold for the put to take place. */
+    /** The precondition of the put. */
     static final class Condition {
         @Option(names = "--if-revision", paramLabel = "N", description = "Write only if the key's modRevision is N.")
         private @Nullable Long revision;
@@ -91,7 +91,7 @@ public final class PutCommand implements Callable<Integer> {
         private boolean updateOnly;
     }
 
-    /** When the key ends by itself. */
+    /** The options that make the key expire. */
     static final class Life {
         @Option(
                 names = "--ttl",
@@ -108,7 +108,7 @@ public final class PutCommand implements Callable<Integer> {
                         + " with 1 if the lease has expired or does not exist.")
         private @Nullable Long lease;
 
-        /** The number of the key's lease; 0: it has none. */
+        /** Returns the id of the key's lease, or 0 if it has none. */
         private long lease(PutResult written) {
             return lease != null ? lease : ttl != null ? written.modRevision() : 0;
         }

@@ -115,7 +115,7 @@ public final class TxnCommand implements Callable<Integer> {
         };
     }
 
-    /** In the server's own spelling. */
+    /** Writes the result in the format of the HTTP API. */
     private static void write(JsonGenerator json, TxnResult result, List<TxnFile.Step> steps) throws IOException {
         json.writeBooleanField("succeeded", result.succeeded());
         json.writeNumberField("revision", result.revision());

@@ -92,9 +92,9 @@ public final class WatchCommand implements Callable<Integer> {
         private final CountDownLatch isOver = new CountDownLatch(1);
         private final PrintWriter out;
         private final PrintWriter err;
-        /** The present keys are being told. */
+        /** Whether the existing keys are still being printed. */
         private boolean isListing = initial;
-        /** Why there is nothing more to print; null: the reader is gone. */
+        /** The rejection that ended the watch, or null if it ended because standard output was closed. */
         private volatile @Nullable NotAppliedException refusal;
 
         Printer(CommandLine line) {
