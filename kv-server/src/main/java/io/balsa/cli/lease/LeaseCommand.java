@@ -45,7 +45,6 @@ import picocli.CommandLine.Parameters;
 public final class LeaseCommand {
     private LeaseCommand() {}
 
-    /** {@code balsa lease grant}. */
     @Command(
             name = "grant",
             mixinStandardHelpOptions = true,
@@ -59,7 +58,7 @@ public final class LeaseCommand {
 
         @Override
         protected int call(BalsaClient client) throws IOException {
-            long lease = client.lease(ttl).id(); // Not closed: it is to live on.
+            long lease = client.lease(ttl).id(); // Not closed, because that would revoke it.
             print(Long.toString(lease), json -> {
                 json.writeNumberField("lease", lease);
                 json.writeNumberField("ttlMillis", ttl.toMillis());
@@ -68,7 +67,6 @@ public final class LeaseCommand {
         }
     }
 
-    /** {@code balsa lease get}. */
     @Command(
             name = "get",
             mixinStandardHelpOptions = true,
@@ -80,7 +78,7 @@ public final class LeaseCommand {
         @Override
         protected int call(BalsaClient client) throws IOException {
             LeaseInfo info = client.leaseInfo(lease);
-            // The servers count in steps, of which the first has hardly begun.
+            // The servers count lease time in steps. Never show more than the TTL.
             Duration left = info.remaining().compareTo(info.ttl()) > 0 ? info.ttl() : info.remaining();
             print(
                     "expires in " + seconds(left) + " (TTL " + seconds(info.ttl()) + "), with " + keys(info.keys()),
@@ -89,7 +87,6 @@ public final class LeaseCommand {
         }
     }
 
-    /** {@code balsa lease list}. */
     @Command(
             name = "list",
             mixinStandardHelpOptions = true,
@@ -144,7 +141,6 @@ public final class LeaseCommand {
         }
     }
 
-    /** {@code balsa lease keepalive}. */
     @Command(
             name = "keepalive",
             mixinStandardHelpOptions = true,
@@ -161,7 +157,7 @@ public final class LeaseCommand {
 
         @Override
         protected int call(BalsaClient client) throws IOException, InterruptedException {
-            Lease lease = client.keepAlive(id); // Not closed: that would end it.
+            Lease lease = client.keepAlive(id); // Not closed, because that would revoke it.
             print(
                     "lease " + id + (once ? " was renewed" : " will be renewed until you press Ctrl-C"),
                     json -> json.writeNumberField("lease", id));
@@ -178,7 +174,6 @@ public final class LeaseCommand {
         }
     }
 
-    /** {@code balsa lease revoke}. */
     @Command(name = "revoke", mixinStandardHelpOptions = true, description = "Revoke a lease and delete its keys.")
     static final class Revoke extends ClientCommand {
         @Parameters(paramLabel = "ID", description = "Lease id.")

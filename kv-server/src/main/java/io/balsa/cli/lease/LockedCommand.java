@@ -32,7 +32,7 @@ import picocli.CommandLine.Spec;
 
 /** Runs a command while a lock is held, for {@code balsa lock} and {@code balsa elect}. */
 abstract class LockedCommand implements Callable<Integer> {
-    /** As good as for ever. */
+    /** Effectively no timeout. */
     static final Duration FOR_EVER = Duration.ofDays(36_500);
 
     @Spec
@@ -66,10 +66,10 @@ abstract class LockedCommand implements Callable<Integer> {
             description = "Value that identifies the holder to other clients, such as an address.")
     private String value = "";
 
-    /** Gets the lock and runs the command, perhaps again and again. */
+    /** Acquires the lock and runs the command, possibly repeatedly. Returns the exit code. */
     abstract int run(DistributedLock lock, Supervisor supervisor) throws InterruptedException;
 
-    /** Whether it is an error that no server answers at first. */
+    /** Returns whether the command fails if the initial lookup of the lock's holder fails. */
     abstract boolean needsServers();
 
     @Override
