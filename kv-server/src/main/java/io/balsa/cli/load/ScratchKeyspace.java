@@ -11,17 +11,16 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The temporary keys of one load run, under a dedicated prefix in an otherwise empty cluster. They are gone when it is
- * closed; what a killed run has left, the next one removes. A lock of the tool's name sees to it that there is one run
- * at a time.
+ * The temporary keys of one load run, under a dedicated prefix. {@link #remove} deletes them, and each run first
+ * deletes any keys left by a killed run. A lock named after the tool allows only one run at a time.
  */
 public final class ScratchKeyspace {
-    /** As many as the servers delete in one step. */
+    /** The maximum number of keys that the servers delete in one request. */
     public static final int KEYS_MAX = 10_000;
 
     private static final Duration PATIENCE = Duration.ofSeconds(15);
 
-    /** A write that nobody knows the outcome of may still be under way for so long. */
+    /** How long to wait before the cleanup, so that writes with unknown outcomes can finish. */
     private static final long LATE_WRITE_MILLIS = 500;
 
     private final BalsaClient client;
@@ -35,11 +34,12 @@ public final class ScratchKeyspace {
     }
 
     /**
-     * Takes it, or says why not.
+     * Acquires the tool's lock and deletes any keys under its prefix.
      *
-     * @param tool names the prefix and the lock
-     * @param amongOthers whether the cluster may hold other data
-     * @throws IllegalStateException when it does, or when the tool is at work already
+     * @param tool the name of the prefix and of the lock
+     * @param amongOthers whether the cluster may contain other data
+     * @throws IllegalStateException if another run holds the lock, or the cluster contains other data although that is
+     *     not allowed
      */
     public static ScratchKeyspace take(BalsaClient client, String tool, boolean amongOthers) {
         Optional<Held> held = client.lock(tool).tryAcquire();
@@ -78,16 +78,16 @@ public final class ScratchKeyspace {
         client.deletePrefix(prefix, CallOption.deadline(PATIENCE), CallOption.exactlyOnce());
     }
 
-    /** A key, or a lock, of this run. */
+    /** Returns the full name of a key or lock of this run. */
     public String name(String name) {
         return prefix + name;
     }
 
     /**
-     * Removes everything, once nobody writes any more.
+     * Deletes the keys and releases the lock. Call it after all clients have stopped writing.
      *
-     * @param unknownWrites whether there were writes with unknown outcomes
-     * @return empty, or why something may be left
+     * @param unknownWrites whether any write had an unknown outcome
+     * @return a warning if the keys could not be deleted, otherwise empty
      */
     public Optional<String> remove(boolean unknownWrites) throws InterruptedException {
         try {
