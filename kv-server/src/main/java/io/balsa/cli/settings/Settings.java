@@ -15,12 +15,12 @@ import picocli.CommandLine.Model.ArgSpec;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 
-/** What a command's options are where its command line does not say. */
+/** Supplies the options that are missing on the command line from the environment or the configuration file. */
 public final class Settings implements IDefaultValueProvider {
-    /** Names the file. */
+    /** The option that names the configuration file. */
     public static final String FILE_OPTION = "--config";
 
-    /** The environment variable that names the file. */
+    /** The environment variable that names the configuration file. */
     public static final String FILE_VARIABLE = "BALSA_CONFIG";
 
     private static final String VARIABLE_PREFIX = "BALSA_SERVER_";
@@ -41,9 +41,10 @@ public final class Settings implements IDefaultValueProvider {
     }
 
     /**
-     * Has {@code command} take them. Throws IllegalArgumentException for a file that cannot be used.
+     * Installs the settings as the default values of {@code command}.
      *
-     * @param typed what the command is going to be executed with
+     * @param typed the arguments that the command will be executed with
+     * @throws IllegalArgumentException if the configuration file is unreadable or invalid
      */
     public static void apply(CommandLine command, List<String> typed, Map<String, String> environment) {
         List<String> arguments = expand(typed);
@@ -126,7 +127,7 @@ public final class Settings implements IDefaultValueProvider {
         return VARIABLE_PREFIX + name.toUpperCase(Locale.ROOT).replace('-', '_');
     }
 
-    /** Where the value of an option is from; null: from neither. */
+    /** Describes the environment variable or file line that sets an option. Returns null if neither does. */
     private @Nullable String origin(OptionSpec option) {
         String variable = variable(name(option));
         if (!environment.getOrDefault(variable, "").isEmpty()) {

@@ -12,21 +12,21 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Settings, one a line, as people write and save them.
+ * A configuration file with one setting per line.
  *
  * <pre>
- *   # where it lives
+ *   # a comment
  *   data-dir = /var/lib/balsa
- *   cluster-id = "kon tiki"      # quotes keep blanks at the ends, and a #
+ *   cluster-id = "kon tiki"      # quotes preserve # and surrounding spaces
  *   auth = yes
  * </pre>
  *
- * Whatever is not understood is an IllegalArgumentException that names the line.
+ * An invalid line causes an {@link IllegalArgumentException} with its line number.
  */
 final class SettingsFile {
     private static final int BYTES_MAX = 1 << 20;
 
-    /** What a line says. */
+    /** A value and its line number. */
     record Setting(String value, int line) {}
 
     final String name;
@@ -36,7 +36,7 @@ final class SettingsFile {
         this.name = name;
     }
 
-    /** @param known the names that there are */
+    /** Reads a file that may contain only the settings in {@code known}. */
     static SettingsFile read(Path path, Collection<String> known) {
         byte[] bytes;
         try {
@@ -84,7 +84,7 @@ final class SettingsFile {
         }
     }
 
-    /** Also of the blanks that word processors put where a line must not break. */
+    /** Strips whitespace, including the non-breaking spaces that word processors insert. */
     private static String stripped(String text) {
         return text.replaceAll("^[\\s\u00a0]+|[\\s\u00a0]+$", "");
     }
@@ -106,7 +106,7 @@ final class SettingsFile {
         return text.substring(1, end);
     }
 
-    /** Null: it does not say. */
+    /** Returns the setting, or null if the file does not contain it. */
     @Nullable
     Setting get(String setting) {
         return settings.get(setting);
@@ -125,7 +125,7 @@ final class SettingsFile {
         return closest;
     }
 
-    /** How many characters are to be changed, added or removed to make one of the other (Levenshtein). */
+    /** Returns the Levenshtein distance between two strings. */
     private static int distance(String from, String to) {
         int[] row = new int[to.length() + 1];
         for (int j = 0; j <= to.length(); j++) {
