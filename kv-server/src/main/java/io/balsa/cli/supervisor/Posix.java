@@ -77,7 +77,7 @@ final class Posix {
     void killAndReap(int target) {
         libc.kill(target, SIGKILL.intValue());
         while (libc.waitpid(target, new int[1], 0) > 0) {
-            // Until no such child is left.
+            // Reap until no such child is left.
         }
     }
 
