@@ -38,7 +38,7 @@ public abstract class ClientCommand implements Callable<Integer> {
         return options.json();
     }
 
-    /** For a client that is not quite the command's own. */
+    /** Returns a builder with the command's connection options, for creating an additional client. */
     protected final ClientBuilder client() {
         return options.builder();
     }
@@ -52,7 +52,7 @@ public abstract class ClientCommand implements Callable<Integer> {
         }
     }
 
-    /** How a command ends that deletes one thing by its name. */
+    /** Prints the result of deleting one named object, and returns the exit code. */
     protected final int deleted(boolean wasThere, String what, String name) throws IOException {
         if (json()) {
             Json.line(line().getOut(), json -> json.writeNumberField("deleted", wasThere ? 1 : 0));

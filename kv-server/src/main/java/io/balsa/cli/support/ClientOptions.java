@@ -93,12 +93,12 @@ public final class ClientOptions {
         JSON
     }
 
-    /** To be closed by the caller. */
+    /** Creates a client, which the caller must close. */
     public BalsaClient open() {
         return builder().build();
     }
 
-    /** With all that was given, for a client that is not quite the usual one. */
+    /** Returns a builder configured with these options, for further customization. */
     public ClientBuilder builder() {
         ClientBuilder builder =
                 BalsaClient.builder().endpoints(endpoints).deadline(timeout).consistency(consistency);
@@ -127,22 +127,22 @@ public final class ClientOptions {
         }
     }
 
-    /** The authorities to trust; null: Java's own. */
+    /** Returns the file of trusted CA certificates, or null to use the Java trust store. */
     public @Nullable Path authorities() {
         return file(authorities);
     }
 
-    /** The certificate to show; null: none. */
+    /** Returns the client certificate file, or null if there is none. */
     public @Nullable Path certificate() {
         return file(certificate);
     }
 
-    /** Its private key; null: in the same file. */
+    /** Returns the client key file, or null if the key is in the certificate file. */
     public @Nullable Path key() {
         return file(key);
     }
 
-    /** By which the servers know this user; null: none. */
+    /** Returns the authentication token, or null if there is none. */
     public @Nullable String token() throws IOException {
         Path file = file(tokenFile);
         String token = file == null
@@ -151,7 +151,7 @@ public final class ClientOptions {
         return token.isBlank() ? null : token.strip();
     }
 
-    /** Null when none is given; a variable that is empty counts as none. */
+    /** Returns null if the name is missing or empty, so that an empty environment variable counts as unset. */
     private static @Nullable Path file(@Nullable String name) {
         return name == null || name.isEmpty() ? null : RawArguments.file(name);
     }
@@ -169,7 +169,7 @@ public final class ClientOptions {
         return timeout;
     }
 
-    /** By which a command that this one starts reaches the same servers, wherever it runs. */
+    /** Returns the environment variables with which a child process reaches the same servers, from any directory. */
     public Map<String, String> environment() {
         Map<String, String> variables = new LinkedHashMap<>();
         variables.put("BALSA_ENDPOINTS", String.join(",", endpoints));
@@ -185,12 +185,10 @@ public final class ClientOptions {
         return file == null ? "" : file.toAbsolutePath().toString();
     }
 
-    /** How fresh reads must be. */
     public Consistency consistency() {
         return consistency;
     }
 
-    /** Whether a program reads the output. */
     public boolean json() {
         return output == Output.JSON;
     }

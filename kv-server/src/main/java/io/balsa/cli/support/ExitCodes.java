@@ -15,13 +15,13 @@ public final class ExitCodes {
     public static final int NOT_APPLIED = 4;
     public static final int UNKNOWN = 5;
 
-    // Of commands that run others: theirs are all below.
+    // For commands that run another command. These codes are high, to stay clear of that command's own.
     public static final int LOST = 123;
     public static final int NOT_HELD = 124;
     public static final int BALSA_FAILED = 125;
     public static final int CANNOT_RUN = 126;
     public static final int COMMAND_NOT_FOUND = 127;
-    /** And the number of the signal that has ended it. */
+    /** A process terminated by a signal exits with this code plus the signal number. */
     public static final int SIGNAL = 128;
 
     private ExitCodes() {}

@@ -10,7 +10,7 @@ import picocli.CommandLine.Option;
 
 /** The lock under which a command writes. Filled by picocli. */
 public final class FenceOptions {
-    /** Set by {@code balsa lock} and {@code balsa elect} for what they run. */
+    /** Set by {@code balsa lock} and {@code balsa elect} for the command that they run. */
     public static final String LOCK = "BALSA_LOCK";
 
     public static final String FENCE = "BALSA_FENCE";
@@ -29,7 +29,7 @@ public final class FenceOptions {
             description = "Write without checking the lock of the enclosing 'balsa lock' or 'balsa elect'.")
     private boolean noFence;
 
-    /** Empty: the write depends on no lock. */
+    /** Returns the fencing option for a write, or an empty list if the write is not fenced. */
     public List<CallOption> options() {
         return options(System.getenv());
     }

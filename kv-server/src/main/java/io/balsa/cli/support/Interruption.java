@@ -17,7 +17,7 @@ public final class Interruption {
 
     private Interruption() {}
 
-    /** From now on the signals come here. */
+    /** Installs the signal handlers. */
     public static Interruption listen() {
         Interruption interruption = new Interruption();
         SIGNALS.forEach((name, number) -> Signals.on(name, () -> interruption.take(ExitCodes.SIGNAL + number)));
@@ -36,12 +36,12 @@ public final class Interruption {
         return come.getCount() == 0;
     }
 
-    /** Waits so long, or until a signal comes; whether one has. */
+    /** Waits up to {@code time} for a signal, and returns whether one has arrived. */
     public boolean await(Duration time) throws InterruptedException {
         return come.await(time.toNanos(), TimeUnit.NANOSECONDS);
     }
 
-    /** What a shell says of a process that the signal has ended; {@code otherwise}, if none has come. */
+    /** Returns 128 + N if signal N has arrived, and {@code otherwise} if none has. */
     public int exitCode(int otherwise) {
         return hasCome() ? exitCode : otherwise;
     }

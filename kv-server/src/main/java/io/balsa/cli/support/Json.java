@@ -58,7 +58,7 @@ public final class Json {
         json.writeStringField("cluster", role.cluster() == ClusterRight.NONE ? null : word(role.cluster()));
     }
 
-    /** A constant as the servers write it. */
+    /** Returns an enum constant's name as the HTTP API spells it. */
     public static String word(Enum<?> constant) {
         return constant.name().toLowerCase(Locale.ROOT);
     }

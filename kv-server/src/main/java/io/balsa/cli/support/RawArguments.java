@@ -16,9 +16,9 @@ import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
 
 /**
- * Recovers the original command-line arguments regardless of the locale. A JVM decodes its arguments before
- * {@code main}; in the C locale, which cron, systemd and containers have, each byte beyond ASCII becomes the same
- * replacement character, and different keys become one. The kernel still has the bytes.
+ * Recovers the original command-line arguments regardless of the locale. The JVM decodes its arguments before
+ * {@code main} runs. In the C locale, which is common under cron, systemd and containers, every non-ASCII byte becomes
+ * the same replacement character, so different keys would collide. The kernel still has the original bytes.
  */
 public final class RawArguments {
     private static final Path COMMAND_LINE = Path.of("/proc/self/cmdline");
@@ -28,10 +28,10 @@ public final class RawArguments {
     private RawArguments() {}
 
     /**
-     * The arguments as they were typed.
+     * Returns the arguments as they were typed.
      *
-     * @param decoded as {@code main} gets them
-     * @throws IllegalArgumentException when one of them cannot be told, or is no UTF-8
+     * @param decoded the arguments passed to {@code main}
+     * @throws IllegalArgumentException if an argument cannot be recovered or is not valid UTF-8
      */
     public static String[] arguments(String... decoded) {
         for (String argument : decoded) {
@@ -43,10 +43,10 @@ public final class RawArguments {
     }
 
     /**
-     * The same, of a process that was started with {@code commandLine}: the arguments are its last ones, unless the JVM has
-     * read them from a file.
+     * Recovers the arguments from the raw {@code commandLine}. They are its last elements, unless the JVM read them
+     * from an argument file.
      *
-     * @param charset by which the JVM has decoded them
+     * @param charset the charset with which the JVM decoded them
      */
     static String[] arguments(String[] decoded, List<byte[]> commandLine, Charset charset) {
         String[] typed = decoded.clone();
@@ -74,7 +74,7 @@ public final class RawArguments {
         return typed;
     }
 
-    /** None where the system does not tell. */
+    /** Returns the raw command line of this process, or an empty list if the system does not provide it. */
     private static List<byte[]> commandLine() {
         List<byte[]> arguments = new ArrayList<>();
         try {
@@ -97,7 +97,7 @@ public final class RawArguments {
         return Charset.isSupported(name) ? Charset.forName(name) : Charset.defaultCharset();
     }
 
-    /** The file of this name, also in a locale that cannot name it. */
+    /** Returns the path with this name, even if the locale cannot encode it. */
     public static Path file(String name) {
         if (isNameable(name)) {
             return Path.of(name);
@@ -119,8 +119,8 @@ public final class RawArguments {
     }
 
     /**
-     * A directory for LMDB, which gets its name by way of the locale: where that cannot name it, another one would be used, or
-     * none.
+     * Converts a directory name, and rejects it if the locale cannot encode the full path. LMDB receives the path in
+     * the locale's encoding, so it would otherwise open a different directory or fail.
      */
     public static final class Directory implements ITypeConverter<Path> {
         @Override

@@ -3,8 +3,8 @@ package io.balsa.cli.support;
 import java.lang.reflect.Proxy;
 
 /**
- * Installs signal handlers. By reflection, since the compiler takes no {@code sun.misc}, and nothing else tells of
- * signals.
+ * Installs signal handlers. Java has no API for this except {@code sun.misc}, which the compiler rejects, so this class
+ * uses reflection.
  */
 public final class Signals {
     private Signals() {}

@@ -8,14 +8,14 @@ import java.util.List;
 public final class Table {
     private final List<String[]> rows = new ArrayList<>();
 
-    /** With these headings; none: no line of headings. */
+    /** Creates a table with these column headings. Without headings, it has no header row. */
     public Table(String... headings) {
         if (headings.length > 0) {
             rows.add(headings);
         }
     }
 
-    /** One cell for each column. */
+    /** Adds a row, with one cell per column. */
     public void row(String... cells) {
         String[] row = new String[cells.length];
         for (int i = 0; i < cells.length; i++) {
@@ -24,11 +24,11 @@ public final class Table {
         rows.add(row);
     }
 
-    /** Fit for one line: control characters replaced, and cut when longer than {@code charsMax}. */
+    /** Formats text for a single line: replaces control characters, and truncates it after {@code charsMax}. */
     public static String cell(String text, int charsMax) {
         int length = Math.min(text.length(), charsMax);
         if (length < text.length() && Character.isHighSurrogate(text.charAt(length - 1))) {
-            length--; // Half a character would be printed as another one.
+            length--; // Do not split a surrogate pair.
         }
         StringBuilder cell = new StringBuilder(length + 1);
         for (int i = 0; i < length; i++) {

@@ -18,14 +18,14 @@ public final class TextFile {
     private TextFile() {}
 
     /**
-     * The text without its mark.
+     * Decodes a file's contents and removes the byte-order mark.
      *
-     * @param name for messages
-     * @throws IllegalArgumentException where it is no text of that kind, with the line
+     * @param name the file's name in error messages
+     * @throws IllegalArgumentException with the line number, if the bytes are not valid text
      */
     public static String decode(byte[] bytes, String name) {
         Charset charset = charset(bytes);
-        CharsetDecoder decoder = charset.newDecoder(); // Reports what is malformed.
+        CharsetDecoder decoder = charset.newDecoder(); // Reports malformed input instead of replacing it.
         ByteBuffer in = ByteBuffer.wrap(bytes);
         CharBuffer out = CharBuffer.allocate(bytes.length + 1);
         CoderResult end = decoder.decode(in, out, true);
@@ -54,7 +54,7 @@ public final class TextFile {
                 + "; save the file as UTF-8";
     }
 
-    /** By the mark; without one by the zeros that every second byte of UTF-16 is as long as the text is ASCII. */
+    /** Detects the charset from the byte-order mark or, without one, from the zero byte of ASCII text in UTF-16. */
     private static Charset charset(byte[] bytes) {
         if (bytes.length < 2) {
             return StandardCharsets.UTF_8;
