@@ -16,8 +16,8 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Injects faults during a run: it transfers leadership and calls the hook for each server in turn. One at a time, and
- * the next one only once all servers are there again. Used by one thread.
+ * Injects faults during a run, one at a time. It alternates between transferring leadership and calling the hook for
+ * the next server, and waits for all servers to recover after each hook call. Not thread-safe.
  */
 final class FaultInjector {
     private static final CallOption PER_SERVER = CallOption.deadline(Duration.ofSeconds(1));
@@ -34,7 +34,7 @@ final class FaultInjector {
     private int transfers;
     private int calls;
 
-    /** @param actions that the hook knows, called in turn */
+    /** Creates an injector that passes each of the {@code actions} to the hook in turn. */
     FaultInjector(BalsaClient client, List<ClusterStatus.Member> members, @Nullable Hook hook, List<String> actions) {
         this.client = client;
         this.members = members;
@@ -42,7 +42,7 @@ final class FaultInjector {
         this.actions = actions;
     }
 
-    /** Goes on until it is interrupted or the time is over. */
+    /** Injects faults until {@code endNanos} or an interruption. */
     void run(Duration pause, long endNanos, Interruption interruption) throws InterruptedException {
         boolean wantsTransfer = true;
         while (endNanos - System.nanoTime() > pause.toNanos() && !interruption.await(pause)) {
@@ -103,7 +103,7 @@ final class FaultInjector {
 
     private boolean isThere(ClusterStatus.Member member) {
         if (member.httpUrl() == null) {
-            return true; // Nobody can tell.
+            return true; // It cannot be checked without a URL.
         }
         try {
             ServerStatus status = client.status(member.httpUrl(), PER_SERVER);
@@ -117,17 +117,17 @@ final class FaultInjector {
         return transfers;
     }
 
-    /** How many times the hook did what. */
+    /** Returns the number of successful hook calls for each action. */
     Map<String, Integer> done() {
         return done;
     }
 
-    /** Whatever did not happen as it should have, apart from answers to clients. */
+    /** Returns warnings about failed transfers, failed hook calls and servers that did not recover. */
     List<String> troubles() {
         return troubles;
     }
 
-    /** Whether something was asked for that never happened. */
+    /** Returns whether a planned kind of fault was never injected. */
     boolean areMissing() {
         return (members.size() > 1 && transfers == 0) || (hook != null && done.isEmpty());
     }

@@ -7,8 +7,8 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The operator's own way to break servers and to mend them. The shell runs it as {@code CMD n1 restart}; it returns when the server is up again, or
- * on its way to that.
+ * The operator's shell command for injecting a fault into a server and repairing it. It is run as
+ * {@code CMD n1 restart}, and must return when the server is running or starting again.
  */
 final class Hook {
     private static final Duration PATIENCE = Duration.ofMinutes(2);
@@ -16,19 +16,20 @@ final class Hook {
     private final String command;
     private final Map<String, String> environment;
 
-    /** @param environment by which it finds the cluster */
+    /** Creates a hook. The variables in {@code environment} tell it how to reach the cluster. */
     Hook(String command, Map<String, String> environment) {
         this.command = command;
         this.environment = environment;
     }
 
     /**
-     * Runs it to its end, also after Ctrl-C: half of a restart is a server that is down. What it says goes to standard error.
+     * Runs the hook to completion, even after Ctrl-C, because an interrupted restart would leave a server down. Its
+     * output goes to standard error.
      *
-     * @throws IOException when it cannot be run, fails or takes too long
+     * @throws IOException if the hook cannot be started, fails or times out
      */
     void run(String server, String action) throws IOException, InterruptedException {
-        // A server that it starts keeps the streams, so they must not be pipes to this process.
+        // A server started by the hook inherits its streams, so they must not be pipes to this process.
         ProcessBuilder shell = new ProcessBuilder(
                         "/bin/sh", "-c", "exec >&2; trap '' INT; " + command + " \"$@\"", "balsa", server, action)
                 .redirectInput(new File("/dev/null"))

@@ -22,9 +22,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SplittableRandom;
 
-/** One client that reads, writes and compares-and-sets, one after the other, and records what it is told. Used by one thread. */
+/** A client that runs reads, writes and compare-and-sets one at a time and records the results. Not thread-safe. */
 final class KeyClient {
-    /** Short, so that a server that falls silent does not end the load. */
+    /** Short, so that an unresponsive server does not stall the load. */
     private static final CallOption DEADLINE = CallOption.deadline(Duration.ofSeconds(2));
 
     private static final int GETS_OF_TEN = 5;
@@ -39,7 +39,7 @@ final class KeyClient {
     private final Map<String, Long> lastSeen = new HashMap<>();
     private int written;
 
-    /** @param witness another client, whose server is another one */
+    /** Creates a client. The {@code witness} should be connected to a different server. */
     KeyClient(
             int number,
             BalsaClient client,
@@ -55,7 +55,10 @@ final class KeyClient {
         this.random = random;
     }
 
-    /** Does one thing with the key. Half of the writes are read at once by another client: nothing shows sooner that its server is behind. */
+    /**
+     * Runs one random operation on the key. The witness immediately reads back half of the successful writes, which is
+     * the quickest way to detect stale reads on its server.
+     */
     void step(String key) {
         int drawn = random.nextInt(10);
         if (drawn < GETS_OF_TEN) {
@@ -97,9 +100,9 @@ final class KeyClient {
                 Key.of(key), seen.value(), seen.version(), seen.createRevision(), seen.modRevision());
     }
 
-    /** Whether it took place. */
+    /** Writes a new value, and returns whether the write is known to have been applied. */
     private boolean write(String key, Precondition condition) {
-        String value = number + "." + ++written; // Nobody else writes it, so whoever reads it shows whose it is.
+        String value = number + "." + ++written; // Unique, so that each read identifies the write that it saw.
         ByteBuffer bytes =
                 ByteBuffer.wrap(value.getBytes(StandardCharsets.UTF_8)).asReadOnlyBuffer();
         int id = history.invoke(number, new Command.Put(Key.of(key), bytes, condition, false));

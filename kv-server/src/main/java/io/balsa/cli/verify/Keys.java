@@ -6,14 +6,14 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 
 /**
- * Which keys are in use: a few at a time, so that clients meet, and new ones after a while, so that the history of each stays short enough to be
- * judged in moments. Thread-safe.
+ * Chooses the keys of a run. Only a few are in use at a time, so that clients contend for them. They are replaced
+ * regularly, so that each key's history stays short enough to check quickly. Thread-safe.
  */
 final class Keys {
     private static final int AT_A_TIME = 3;
     private static final int OPERATIONS = 400;
 
-    /** Of all runs together: so many keys are removed in one step. */
+    /** The limit for a whole run, chosen so that one request can delete all its keys. */
     static final int OPERATIONS_MAX = (ScratchKeyspace.KEYS_MAX / AT_A_TIME - 1) * OPERATIONS;
 
     private final ScratchKeyspace keyspace;
@@ -23,7 +23,7 @@ final class Keys {
         this.keyspace = keyspace;
     }
 
-    /** The key for the next operation. */
+    /** Returns the key for the next operation. */
     String next(int drawn) {
         return name(used.getAndIncrement() / OPERATIONS, Math.floorMod(drawn, AT_A_TIME));
     }
@@ -32,7 +32,7 @@ final class Keys {
         return keyspace.name("r" + round + "/k" + number);
     }
 
-    /** Every key that was in use. */
+    /** Returns every key used so far. */
     List<String> all() {
         int rounds = used.get() / OPERATIONS + 1;
         return IntStream.range(0, rounds * AT_A_TIME)

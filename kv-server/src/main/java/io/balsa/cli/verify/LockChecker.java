@@ -12,17 +12,21 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checks that a lock had at most one holder at a time. Three things must hold: nobody gets it while another one is sure
- * to hold it; whoever asks for it after another one got it has a greater fence; and no write under a fence takes place
- * behind one under a greater fence.
+ * Checks that each lock had at most one holder at a time:
+ *
+ * <ul>
+ *   <li>No client acquires the lock while another is certain to hold it.
+ *   <li>Fencing tokens are unique, and a client that requests the lock after another acquired it gets a greater one.
+ *   <li>No write is applied after a write with a greater fencing token.
+ * </ul>
  */
 final class LockChecker {
-    /** One write under a fence. */
+    /** One fenced write. */
     private record Effect(long revision, LockHold hold) {}
 
     private LockChecker() {}
 
-    /** The contradictions, each in some lines for people; of each kind and lock, the first one. */
+    /** Describes the first violation of each kind for each lock. */
     static List<String> wrong(Collection<LockHold> holds) {
         Map<String, List<LockHold>> byLock =
                 holds.stream().collect(Collectors.groupingBy(LockHold::lock, TreeMap::new, Collectors.toList()));
@@ -41,7 +45,7 @@ final class LockChecker {
         return found.stream().filter(text -> text != null).map(String::valueOf).toList();
     }
 
-    /** Looks for one that got the lock before one in front of it, by {@code order}, had reached {@code bound}. */
+    /** Describes the first hold, in {@code order}, acquired before a preceding one's {@code bound}, or returns null. */
     private static @Nullable String early(
             String title, List<LockHold> holds, ToLongFunction<LockHold> order, ToLongFunction<LockHold> bound) {
         LockHold furthest = null;

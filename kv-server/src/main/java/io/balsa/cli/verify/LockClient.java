@@ -13,8 +13,8 @@ import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
 
 /**
- * One client that takes a lock, writes under its fence, and gives it back. Now and then it writes once more later on, as a holder does that was
- * paused and has not noticed. Used by one thread.
+ * A client that acquires a lock, writes with its fencing token, and releases it. Sometimes it writes again after the
+ * release, like a holder that was paused and has not noticed losing the lock. Not thread-safe.
  */
 final class LockClient {
     private static final Duration TTL = Duration.ofSeconds(5);
@@ -49,7 +49,7 @@ final class LockClient {
                 write(lock, held.fence(), writes);
                 TimeUnit.MILLISECONDS.sleep(random.nextInt(WORK_MILLIS_MAX));
                 write(lock, held.fence(), writes);
-                gaveNanos = System.nanoTime(); // First the time, then whether it was still held then.
+                gaveNanos = System.nanoTime(); // Read the clock first, then check that the lock is held.
                 wasAlive = held.isAlive();
             }
             if (random.nextInt(4) == 0) {
@@ -64,13 +64,13 @@ final class LockClient {
         }
     }
 
-    /** Into a key that only the holder may write; adds the revision if that took place. */
+    /** Makes a fenced write, and adds its revision to {@code writes} if it succeeds. */
     private void write(String lock, long fence, List<Long> writes) {
         try {
             writes.add(client.put(lock + "/work", Long.toString(fence), CallOption.fence(lock, fence), DEADLINE)
                     .modRevision());
         } catch (FenceLostException refused) {
-            // As it should be, once it is another's.
+            // Expected once this client no longer holds the lock.
         } catch (BalsaException failed) {
             progress.failed(failed);
         }

@@ -5,10 +5,10 @@ import java.util.List;
 /**
  * One interval during which a client held a lock.
  *
- * @param askedNanos when it asked for the lock
- * @param gotNanos when it was told that it holds it
- * @param gaveNanos until when it was sure to hold it; the same as {@code gotNanos} if it had lost it by then
- * @param writes revisions of those under its fence that took place
+ * @param askedNanos when the client requested the lock
+ * @param gotNanos when the client learned that it held the lock
+ * @param gaveNanos the last time at which it certainly held the lock; {@code gotNanos} if the lock was lost
+ * @param writes the revisions of its successful fenced writes
  */
 record LockHold(
         int client, String lock, long fence, long askedNanos, long gotNanos, long gaveNanos, List<Long> writes) {

@@ -8,12 +8,11 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.LongAdder;
 
-/** What was done so far. Thread-safe. */
+/** Counts completed and failed operations. Thread-safe. */
 final class Progress {
-    /** With fewer successes of a kind, its being right shows nothing. */
+    /** The number of completed operations of each kind below which a run is inconclusive. */
     private static final int ENOUGH = 10;
 
-    /** What is counted. */
     enum Kind {
         READ("reads"),
         WRITE("writes"),

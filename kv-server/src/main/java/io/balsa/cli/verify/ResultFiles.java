@@ -15,9 +15,8 @@ import java.util.Collection;
 import java.util.Locale;
 
 /**
- * Writes the report and histories of a run. The files of a run, for whoever wants to look at it again:
- * {@code report.txt} as it was printed, {@code history.jsonl} with every operation on a key, {@code locks.jsonl} with
- * each time that a lock was held, and {@code violation.txt}, if there was one.
+ * Writes the files of a run: {@code report.txt} with the printed report, {@code history.jsonl} with every operation on
+ * a key, {@code locks.jsonl} with every lock acquisition, and {@code violation.txt} if there was a violation.
  */
 final class ResultFiles {
     private final Path directory;
@@ -26,7 +25,7 @@ final class ResultFiles {
         this.directory = directory;
     }
 
-    /** Before there is any load, so that no run is lost for a directory that cannot be. */
+    /** Creates the directory. Call it before the load starts, so that a bad path does not waste a run. */
     void create() throws IOException {
         Files.createDirectories(directory);
     }

@@ -9,7 +9,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.atomic.LongAdder;
 
-/** What is told of a run, for people and for programs. */
+/** Formats the results of a run as text or JSON. */
 record Summary(VerifyResult judgement, Progress progress, FaultInjector disturbances) {
     String text() {
         StringBuilder text = new StringBuilder(
@@ -60,7 +60,7 @@ record Summary(VerifyResult judgement, Progress progress, FaultInjector disturba
         return count == 1 ? "once" : count + " times";
     }
 
-    /** The members of one object. */
+    /** Writes the fields of the JSON summary. */
     void write(JsonGenerator json) throws IOException {
         json.writeStringField("verdict", judgement.verdict().word());
         Json.strings(json, "violations", judgement.violations());

@@ -152,7 +152,7 @@ public final class VerifyCommand implements Callable<Integer> {
             VerifyWorkload trial = new VerifyWorkload(keyspace, interruption, rate, seconds);
             try (trial) {
                 trial.start(options, urls, clients);
-                // However short the run is, it has some.
+                // Shorten the interval if necessary, so that even a short run has faults.
                 Duration often = Duration.ofSeconds(seconds).dividedBy(4);
                 disturbances.run(every.compareTo(often) < 0 ? every : often, trial.endNanos(), interruption);
                 trial.finish();

@@ -12,17 +12,16 @@ import java.util.Locale;
 /**
  * The verdict on a run.
  *
- * @param violations each in some lines for people, the smallest part of the run that shows it
- * @param doubts why nothing can be said, if there are no violations
+ * @param violations a description of each violation, with the smallest part of the run that shows it
+ * @param doubts the reasons why the run is inconclusive if there are no violations
  */
 record VerifyResult(List<String> violations, List<String> doubts) {
-    /** In one word. */
     enum Verdict {
         NO_VIOLATION,
         VIOLATION,
         UNKNOWN;
 
-        /** For programs: {@code no-violation}. */
+        /** Returns the name used in JSON output, such as {@code no-violation}. */
         String word() {
             return name().toLowerCase(Locale.ROOT).replace('_', '-');
         }

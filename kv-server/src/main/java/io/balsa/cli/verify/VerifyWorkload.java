@@ -32,7 +32,7 @@ final class VerifyWorkload implements AutoCloseable {
     private final List<KeyClient> keyClients = new ArrayList<>();
     private final List<Thread> threads = new ArrayList<>();
 
-    /** @param perSecond operations on keys, of all clients together */
+    /** Creates a workload whose clients together run {@code perSecond} key operations per second. */
     VerifyWorkload(ScratchKeyspace keyspace, Interruption interruption, int perSecond, long seconds) {
         this.keyspace = keyspace;
         this.keys = new Keys(keyspace);
@@ -41,7 +41,10 @@ final class VerifyWorkload implements AutoCloseable {
         this.endNanos = startNanos + TimeUnit.SECONDS.toNanos(seconds);
     }
 
-    /** Begins the load. Half as many clients as those that read and write take locks. Without {@code urls}, all use the given endpoints. */
+    /**
+     * Starts {@code count} key clients and half as many lock clients, but at least two. They are spread over
+     * {@code urls}, or all use the configured endpoints if it is empty.
+     */
     void start(ClientOptions options, List<String> urls, int count) {
         int all = count + Math.max(2, count / 2);
         for (int i = 0; i < all; i++) {
@@ -67,7 +70,7 @@ final class VerifyWorkload implements AutoCloseable {
         threads.forEach(Thread::start);
     }
 
-    /** A busy machine gets more time, until there is something to judge. */
+    /** Returns whether the run has ended. It is extended by up to a minute if too few operations have completed. */
     private boolean isOver() {
         long overtime = System.nanoTime() - endNanos;
         return interruption.hasCome() || overtime >= OVERTIME_NANOS_MAX || (overtime >= 0 && progress.isEnough());
@@ -95,7 +98,7 @@ final class VerifyWorkload implements AutoCloseable {
         }
     }
 
-    /** Waits for the last answers; then each key is read once more, so that no write may be lost unseen. */
+    /** Waits for the clients to finish, then reads each key once more to detect lost writes. */
     void finish() throws InterruptedException {
         for (Thread thread : threads) {
             thread.join();
