@@ -7,21 +7,22 @@ import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What one server knows of one term's election. Times are this server's own; -1: not known to it.
+ * One server's record of one term's election. Times come from that server's clocks; -1 means unknown.
  *
- * @param number counts this server's records; a later record with the same number takes its place
- * @param node whose knowledge this is
- * @param atMillis when it began, by the wall clock, for people
- * @param trigger why, as far as this server knows
- * @param previousLeader who led before, in {@code previousTerm}; null: not known
- * @param leader who won; null: nobody, as far as known
- * @param heartbeatAgeMillis how long ago it had heard from the previous leader when the election began for it
- * @param pauseMillis the longest pause of its process since about an election timeout before that
- * @param commitMillis the longest commit of its log since then
- * @param durationMillis from when the election began for it until it knew the leader
- * @param leaderlessMillis from when it had last heard from the previous leader until it knew the new one
- * @param attempts how often it was begun in this term and came to nothing before
- * @param votes the last word of each voter to each candidate
+ * @param number the record's sequence number on this server; a later record with the same number replaces it
+ * @param node the server that made the record
+ * @param atMillis the wall-clock time at which the election started, for display only
+ * @param trigger the cause of the election, as far as this server knows
+ * @param previousLeader the leader of {@code previousTerm}, or null if unknown
+ * @param leader the winner, or null if none is known
+ * @param heartbeatAgeMillis the time since the last message from the previous leader when the election started
+ * @param pauseMillis the longest pause of this server's process, from one election timeout before that message (or, if
+ *     its time is unknown, before the election) onward
+ * @param commitMillis the longest log commit in the same period
+ * @param durationMillis the time from the start of the election until this server knew the winner
+ * @param leaderlessMillis the time from the last contact with the previous leader until this server knew the new one
+ * @param attempts the number of earlier, unsuccessful attempts at an election for this term
+ * @param votes each voter's latest vote and pre-vote for each candidate
  */
 public record Election(
         long number,
@@ -40,26 +41,26 @@ public record Election(
         int attempts,
         List<Vote> votes) {
 
-    /** What began it. */
+    /** The cause of an election, from one server's point of view. */
     public enum Trigger {
-        /** The server has been started, and knew no leader. */
+        /** The server had just started and knew no leader. */
         STARTED,
-        /** It heard from no leader for an election timeout. */
+        /** The server received nothing from a leader for an election timeout. */
         TIMEOUT,
         /** The leader's process closed its connection. */
         CONNECTION_CLOSED,
-        /** The leader asked it to take over. */
+        /** The leader transferred leadership to this server. */
         TRANSFER,
-        /** It led, and its process stood still for too long. */
+        /** The server was the leader, and its process was paused for too long. */
         PAUSE,
-        /** It led, and its disk took too long for a commit. */
+        /** The server was the leader, and a commit to its disk took too long. */
         DISK,
-        /** It led, and heard from no majority for an election timeout. */
+        /** The server was the leader, and had no contact with a majority for an election timeout. */
         CHECK_QUORUM,
-        /** It was asked for a vote, or heard of the term, by another server. */
+        /** The server learned of the election from another server's vote request or higher term. */
         OTHER_SERVER;
 
-        /** As in {@code connection_closed}. */
+        /** Returns the name in lower case, such as {@code connection_closed}. */
         public String word() {
             return name().toLowerCase(Locale.ROOT);
         }
@@ -88,7 +89,7 @@ public record Election(
                 newVotes);
     }
 
-    /** {@code won}, {@code followed} (another server leads) or {@code none}. */
+    /** Returns {@code won}, {@code followed} (another server won) or {@code none} (no winner is known). */
     public String outcome() {
         return leader == null ? "none" : leader.equals(node) ? "won" : "followed";
     }

@@ -12,15 +12,14 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Elections as bytes, for the disk and for the other servers:
+ * Encodes election records for storage and for other servers. Field sizes are in bytes.
  *
  * <pre>
- *   +---------+-------+----------------+-----+
- *   | version | count | election       | ... |
- *   +---------+-------+----------------+-----+
- *   version (1), count (4); an election is its fields in order: numbers and times (8), servers (4; 0: none), trigger
- *   (text), attempts (4), then its votes: count (2), each term (8), candidate (4), voter (4), preVote (1), verdict (text);
- *   a text is its length (2) and ASCII
+ *   list      version:1 | count:4 | election, election, …
+ *   election  the fields of {@link Election} in order: numbers and times:8, server IDs:4 (0 for none),
+ *             trigger (a string), attempts:4, then count:2 | vote, vote, …
+ *   vote      term:8 | candidate:4 | voter:4 | preVote:1 | verdict (a string)
+ *   string    length:2 | ASCII
  * </pre>
  */
 public final class ElectionCodec {
@@ -71,7 +70,7 @@ public final class ElectionCodec {
         out.writeInt(node == null ? 0 : node.value());
     }
 
-    /** Throws an IllegalArgumentException when these are not elections as {@link #encode} writes them. */
+    /** Decodes the output of {@link #encode}, and throws IllegalArgumentException if it is malformed. */
     public static List<Election> decode(byte[] bytes) {
         try (DataInputStream in = new DataInputStream(new ByteArrayInputStream(bytes))) {
             int version = in.readUnsignedByte();

@@ -11,32 +11,33 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps what this server knows of the last elections. It is told facts on the Raft thread, takes the times itself, and hands
- * each election on when nothing more is expected of it; {@link #elections} may be called by any thread.
+ * Keeps this server's records of recent elections. The Raft thread reports events, which the journal timestamps. Each
+ * record is passed to a {@link Sink} once no further events are expected for it. Any thread may call
+ * {@link #elections}.
  */
 public final class ElectionJournal {
-    /** Elections that are kept. */
+    /** The maximum number of completed records that are kept. */
     public static final int KEPT = 1_000;
 
-    /** Takes elections, on the Raft thread, so it must not wait for a disk. */
+    /** Receives completed records. Called on the Raft thread, so it must not wait for the disk. */
     @FunctionalInterface
     public interface Sink {
         /**
-         * An election is complete; one with the same number, if it was taken before, is replaced.
+         * Stores a completed record, replacing any earlier one with the same number.
          *
-         * @param amended only a late vote is new
+         * @param amended whether the record was stored before and only a late vote has been added
          */
         void keep(Election election, boolean amended);
     }
 
     private static final int VOTES_MAX = 64;
 
-    /** Late votes, and what a pause watch has to say of a pause that has just ended, still come in. */
+    /** How long a record stays open after a leader is found, for late votes and the report of a recent pause. */
     private static final long SETTLE_NANOS = TimeUnit.MILLISECONDS.toNanos(300);
 
     private static final long NOT_KNOWN = -1;
 
-    /** An election that may still change. */
+    /** An election record that may still change. */
     private static final class Draft {
         final long number;
         final long term;
@@ -48,7 +49,7 @@ public final class ElectionJournal {
         final long previousTerm;
         final long heartbeatAgeNanos;
         Election.@Nullable Trigger trigger;
-        /** Others asked this server for votes; it did not do anything itself. */
+        /** Whether this server knows of the election only from votes, and has not changed its own role or term. */
         boolean isHearsay = true;
 
         @Nullable
@@ -84,14 +85,14 @@ public final class ElectionJournal {
     private final PauseHistory pauses;
     private final PauseHistory commits;
     private final Sink sink;
-    /** A leader that stood still for this long may have lost its followers. */
+    /** The shortest pause or commit that may have cost a leader its leadership. */
     private final long stallNanosMin;
 
     private final long electionNanosMax;
     private final long quietNanos;
     private final ArrayList<Election> closed = new ArrayList<>();
 
-    /** Pre-votes for a later election than the one that is not over; begun only when it is. */
+    /** Pre-votes for a later term than the open record's, held until that term's record is started. */
     private final List<Vote> ahead = new ArrayList<>();
 
     private long nextNumber = 1;
@@ -100,17 +101,17 @@ public final class ElectionJournal {
     private long leaderTerm;
     private boolean heard;
     private long heardNanos;
-    /** Why there is no leader; null while there is one. */
+    /** The reason why there is no leader, or null while there is one. */
     private Election.@Nullable Trigger cause;
 
     /**
-     * A journal that goes on from what was kept.
+     * Creates a journal that continues from stored records.
      *
-     * @param kept as {@link #elections} returned them, oldest first
-     * @param nanoClock monotonic
-     * @param wallMillis of the wall clock, only shown
-     * @param pauses of this process
-     * @param commits of the log
+     * @param kept the stored records, oldest first
+     * @param nanoClock a monotonic clock
+     * @param wallMillis the wall clock, used only for display
+     * @param pauses the recent pauses of this process
+     * @param commits the durations of recent log commits
      */
     public ElectionJournal(
             NodeId self,
@@ -127,7 +128,7 @@ public final class ElectionJournal {
         this.pauses = pauses;
         this.commits = commits;
         this.sink = sink;
-        // Heartbeats before and after a pause are further apart by one interval.
+        // The gap between heartbeats can exceed the pause itself by one heartbeat interval.
         stallNanosMin = TimeUnit.MILLISECONDS.toNanos(timeouts.electionMillisMin() - timeouts.heartbeatMillis());
         electionNanosMax = TimeUnit.MILLISECONDS.toNanos(timeouts.electionMillisMax());
         quietNanos = Math.max(TimeUnit.SECONDS.toNanos(2), 2 * electionNanosMax);
@@ -142,7 +143,7 @@ public final class ElectionJournal {
         heardNanos = nanoClock.getAsLong();
     }
 
-    /** Every election, oldest first; the last one may not be over. */
+    /** Returns all records, oldest first. The last election may still be in progress. */
     public synchronized List<Election> elections() {
         List<Election> all = new ArrayList<>(closed);
         if (draft != null) {
@@ -151,13 +152,13 @@ public final class ElectionJournal {
         return all;
     }
 
-    /** The leader of the current term was heard from. */
+    /** Records contact with the leader of the current term. */
     public synchronized void heardFromLeader() {
         heard = true;
         heardNanos = nanoClock.getAsLong();
     }
 
-    /** Time has passed. */
+    /** Completes the open record if its deadline has passed. Called regularly by the Raft thread. */
     public synchronized void turn() {
         if (draft != null && nanoClock.getAsLong() - draft.closesAtNanos >= 0) {
             close(draft);
@@ -175,7 +176,8 @@ public final class ElectionJournal {
             add(open.votes, vote);
             return;
         }
-        // A turn may bring votes and then the ends of several elections; of those the journal hears first.
+        // The vote belongs to a completed record. This can happen within one turn, because a turn's transitions are
+        // reported before its votes and may end several elections.
         for (int i = closed.size() - 1; i >= 0 && closed.get(i).term() >= vote.term(); i--) {
             Election over = closed.get(i);
             if (over.term() == vote.term()) {
@@ -194,7 +196,7 @@ public final class ElectionJournal {
             if (known.candidate().equals(vote.candidate())
                     && known.voter().equals(vote.voter())
                     && known.preVote() == vote.preVote()) {
-                // A vote that was given stays given, also when a repeated request for it was refused meanwhile.
+                // A granted vote is final, even if a repeated request for it is rejected later.
                 boolean given = known.verdict() == Vote.Verdict.GRANTED && !known.preVote();
                 if (vote.verdict() != Vote.Verdict.ASKED && !given) {
                     votes.set(i, vote);
@@ -207,7 +209,7 @@ public final class ElectionJournal {
         }
     }
 
-    /** This server changed its role, its term or its leader. */
+    /** Records a change of this server's role, term or leader. */
     public synchronized void transition(Transition transition) {
         long term = transition.term();
         switch (transition.trigger()) {
@@ -215,7 +217,7 @@ public final class ElectionJournal {
             case FORMED, ELECTION_TIMEOUT -> open(term + 1, Election.Trigger.TIMEOUT);
             case CONNECTION_CLOSED -> open(term + 1, Election.Trigger.CONNECTION_CLOSED);
             case LEADER_TRANSFER -> {
-                cause = null; // The old leader wants it, whatever happened before.
+                cause = null; // The transfer overrides any earlier cause.
                 candidate(term, Election.Trigger.TRANSFER);
             }
             case PRE_VOTE_WON -> candidate(term, Election.Trigger.TIMEOUT);
@@ -223,7 +225,7 @@ public final class ElectionJournal {
                 lostLeadership();
                 open(term + 1, Election.Trigger.CHECK_QUORUM);
             }
-            case REMOVED -> lostLeadership(); // It hands over before; whoever follows says why.
+            case REMOVED -> lostLeadership(); // The successor records the cause of the election.
             case VOTED, HIGHER_TERM -> {
                 if (self.equals(leader) && cause == null) {
                     lostLeadership();
@@ -254,9 +256,9 @@ public final class ElectionJournal {
     }
 
     /**
-     * The election of {@code term}, begun now if need be; null when it is over.
+     * Returns the open record for {@code term}, starting one if necessary, or null if that election has ended.
      *
-     * @param trigger null: a vote, which says nothing of this server's own reasons
+     * @param trigger the cause, or null for a vote, which reveals nothing about this server's own reasons
      */
     private @Nullable Draft open(long term, Election.@Nullable Trigger trigger) {
         if (trigger != null && (cause == null || cause == Election.Trigger.OTHER_SERVER)) {
@@ -287,7 +289,10 @@ public final class ElectionJournal {
         return open;
     }
 
-    /** Of a later term than {@code term}, in which this server itself does something, it has only heard. */
+    /**
+     * Discards an open record for a term after {@code term} if it consists only of votes, so that the earlier election,
+     * in which this server takes part, can be recorded. The votes are kept for later.
+     */
     private void setHearsayAside(long term) {
         Draft later = draft;
         if (later != null && later.term > term && later.isHearsay && later.attempts == 0) {
@@ -298,8 +303,8 @@ public final class ElectionJournal {
     }
 
     /**
-     * What was begun before is over; what came to nothing in the same term begins anew, under the same number. A vote counts for
-     * its whole term, so those that were given stay.
+     * Completes the open record and starts one for {@code term}. A new attempt after an unsuccessful one in the same
+     * term reuses that record's number and keeps its votes, because a vote is valid for the entire term.
      */
     private Draft begin(long term) {
         if (draft != null) {
@@ -313,7 +318,7 @@ public final class ElectionJournal {
         if (before != null) {
             keepGiven(before, begun);
         }
-        // A candidate that has begun to ask for a later term may still win this one, by a vote that comes late.
+        // A candidate that is already requesting pre-votes for a later term may still win this one by a late vote.
         closed.stream()
                 .filter(over -> over.term() == term && over.leader() == null)
                 .forEach(over -> keepGiven(over, begun));
@@ -348,7 +353,7 @@ public final class ElectionJournal {
         if (!found.equals(leader) || term != leaderTerm) {
             Draft open = draft;
             if (open == null || open.term != term) {
-                open = begin(term); // Perhaps after an attempt at a later one, begun under the leader before.
+                open = begin(term); // This may complete the record of a failed attempt at a later term.
             }
             if (open.trigger == null) {
                 open.trigger = cause;

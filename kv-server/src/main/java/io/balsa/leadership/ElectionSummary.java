@@ -13,12 +13,12 @@ import org.jspecify.annotations.Nullable;
 /**
  * Merges several servers' records of one election and summarizes it in a sentence.
  *
- * @param trigger the best explanation that any of them has
- * @param leader null: nobody won, as far as they know
- * @param previousLeader null: not known
- * @param durationMillis by the winner's clock, from when the election began for it; -1: not known
- * @param leaderlessMillis by the winner's clock, from when it had last heard from the previous leader; -1: not known
- * @param parts what each server knows, in the order of their ids
+ * @param trigger the most specific cause in the records
+ * @param leader the winner, or null if no record names one
+ * @param previousLeader the previous leader, or null if unknown
+ * @param durationMillis the duration of the election, from the winner's record if available; -1 if unknown
+ * @param leaderlessMillis the time since the last contact with the previous leader, from the same record; -1 if unknown
+ * @param parts each server's record, sorted by server ID
  */
 public record ElectionSummary(
         long term,
@@ -31,7 +31,7 @@ public record ElectionSummary(
         String sentence,
         List<Election> parts) {
 
-    /** By term, the latest first; of several records of one server for a term the last counts. */
+    /** Summarizes records by term, newest term first. Only a server's latest record for each term is used. */
     public static NavigableMap<Long, ElectionSummary> byTerm(List<Election> known) {
         TreeMap<Long, TreeMap<NodeId, Election>> parts = new TreeMap<>(Comparator.reverseOrder());
         for (Election election : known) {
@@ -43,7 +43,7 @@ public record ElectionSummary(
         return stories;
     }
 
-    /** The story of one term; {@code parts} has one record of each server that knows of it, at least one. */
+    /** Summarizes one term's election from a non-empty list with at most one record per server. */
     public static ElectionSummary of(List<Election> parts) {
         NodeId leader = first(parts, Election::leader);
         Election winner = partOf(parts, leader);
@@ -91,7 +91,7 @@ public record ElectionSummary(
         return null;
     }
 
-    /** One that called the election rather than one that was asked. */
+    /** Returns the record of a server that started the election itself if there is one, otherwise the first record. */
     private static Election mostInformed(List<Election> parts) {
         for (Election part : parts) {
             if (part.trigger() != Trigger.OTHER_SERVER) {
@@ -101,7 +101,7 @@ public record ElectionSummary(
         return parts.get(0);
     }
 
-    /** What the deposed leader found out about itself says more than that it was not heard from. */
+    /** Picks the cause, preferring the previous leader's own diagnosis to another server's timeout. */
     private static Trigger trigger(Election best, @Nullable Election deposed) {
         if (best.trigger() == Trigger.TRANSFER || deposed == null) {
             return best.trigger();
@@ -174,7 +174,9 @@ public record ElectionSummary(
             return deposed != null && deposed.trigger() == Trigger.STARTED;
         }
 
-        /** Who voted for whom, but for those who voted for themselves and won. */
+        /**
+         * Returns clauses that describe the votes for each candidate, omitting the candidates' votes for themselves.
+         */
         private List<String> votes(boolean preVotes) {
             List<String> clauses = new ArrayList<>();
             TreeMap<NodeId, TreeMap<NodeId, Vote>> byCandidate = lastWords(preVotes);
@@ -205,7 +207,7 @@ public record ElectionSummary(
             return clauses;
         }
 
-        /** Each server by its name: there may be two candidates, a leader and whoever else in one sentence. */
+        /** Describes a vote that was not granted. It uses no pronouns, as the sentence may mention several servers. */
         private String refusal(Vote vote) {
             String refused = vote.voter() + " rejected " + vote.candidate();
             return switch (vote.verdict()) {
@@ -226,7 +228,7 @@ public record ElectionSummary(
                     : followed.equals(voter) ? "was still the leader" : "was still following " + followed;
         }
 
-        /** By candidate and voter; what the voter itself says counts most, since it knows the reason. */
+        /** Merges the votes by candidate and voter. The voter's own record wins, because it includes the reason. */
         private TreeMap<NodeId, TreeMap<NodeId, Vote>> lastWords(boolean preVotes) {
             TreeMap<NodeId, TreeMap<NodeId, Vote>> byCandidate = new TreeMap<>();
             for (Election part : parts) {

@@ -7,8 +7,8 @@ import java.util.List;
 /**
  * A query for an election journal.
  *
- * @param term of the one election that is wanted; 0: the latest ones
- * @param limit how many at most; 0: all
+ * @param term the term of the requested election, or 0 for the latest elections
+ * @param limit the maximum number of records, or 0 for no limit
  */
 public record JournalQuery(long term, int limit) {
     private static final int BYTES = Long.BYTES + Integer.BYTES;
@@ -21,7 +21,7 @@ public record JournalQuery(long term, int limit) {
         return new JournalQuery(0, limit);
     }
 
-    /** The answer of a server that knows of {@code elections}. */
+    /** Returns the records that match this query, newest term first. */
     public List<Election> answer(List<Election> elections) {
         return elections.stream()
                 .filter(election -> term == 0 || election.term() == term)
@@ -34,7 +34,7 @@ public record JournalQuery(long term, int limit) {
         return ByteBuffer.allocate(BYTES).putLong(term).putInt(limit).array();
     }
 
-    /** Throws IllegalArgumentException for what no server asks. */
+    /** Decodes the output of {@link #encode}, and throws IllegalArgumentException if it is malformed. */
     public static JournalQuery decode(byte[] bytes) {
         if (bytes.length != BYTES) {
             throw new IllegalArgumentException(

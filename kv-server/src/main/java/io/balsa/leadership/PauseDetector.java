@@ -6,14 +6,14 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.LongConsumer;
 
 /**
- * Detects process pauses caused by signals, the hypervisor, garbage collection or CPU starvation. A thread of its own,
- * which does nothing but wake every few milliseconds, tells that from a disk that hangs: then only the Raft thread
- * waits.
+ * Detects process pauses caused by signals, the hypervisor, garbage collection or CPU starvation. A dedicated thread
+ * wakes up once per tick and measures how late it is. This distinguishes a pause from a stalled disk, which blocks the
+ * Raft thread but not this one.
  */
 public final class PauseDetector implements AutoCloseable {
     private static final long PERIOD_NANOS = TimeUnit.MILLISECONDS.toNanos(Timeouts.TICK_MILLIS);
 
-    /** Shorter ones are the scheduler's everyday, and would crowd out those that matter. */
+    /** Shorter delays are normal scheduling noise, and would push the significant pauses out of the history. */
     private static final long NOTED_NANOS_MIN = TimeUnit.MILLISECONDS.toNanos(20);
 
     private final PauseHistory pauses;
@@ -22,10 +22,10 @@ public final class PauseDetector implements AutoCloseable {
     private volatile boolean closed;
 
     /**
-     * Not started yet.
+     * Creates a detector, which does nothing until {@link #start} is called.
      *
-     * @param pauses where pauses are noted
-     * @param observer is told the nanoseconds of each, on this watch's thread
+     * @param pauses the history in which pauses are recorded
+     * @param observer receives each pause's duration in nanoseconds, on the detector's thread
      */
     public PauseDetector(PauseHistory pauses, LongConsumer observer) {
         this.pauses = pauses;

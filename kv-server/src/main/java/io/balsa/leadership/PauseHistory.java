@@ -8,14 +8,14 @@ public final class PauseHistory {
     private final long[] nanos = new long[KEPT];
     private long count;
 
-    /** It stood still for {@code lasted} nanoseconds, until {@code endedAt} of the monotonic clock. */
+    /** Records a pause of {@code lasted} nanoseconds that ended at {@code endedAt} on the monotonic clock. */
     public synchronized void add(long endedAt, long lasted) {
         int slot = (int) (count++ % KEPT);
         endedAtNanos[slot] = endedAt;
         nanos[slot] = lasted;
     }
 
-    /** The longest that ended at or after {@code since}, in nanoseconds; 0: none. */
+    /** Returns the longest pause that ended at or after {@code since}, in nanoseconds, or 0 if there is none. */
     public synchronized long longestSince(long since) {
         long longest = 0;
         for (int slot = 0; slot < Math.min(count, KEPT); slot++) {
