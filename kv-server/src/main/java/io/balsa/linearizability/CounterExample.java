@@ -15,16 +15,21 @@ import org.jspecify.annotations.Nullable;
 /**
  * Reduces a non-linearizable history to a minimal set of contradictory responses.
  *
- * <p>To leave an answer out is to forget what the server said. A read then says nothing at all, and a write may have taken effect or not. So
- * whatever is wrong without the answer is as wrong with it.
+ * <p>The reduction removes responses. A read without its response is dropped, and a write without its response may or
+ * may not have taken effect. Removing a response only removes constraints, so a violation in the reduced history is
+ * also a violation in the original.
  *
- * @param answers by invocation
- * @param otherWrites of the same keys until then, which may have taken effect or not: with them, too, nothing explains the answers
+ * @param answers the operations whose responses contradict each other, in invocation order
+ * @param otherWrites the number of other writes to the same keys up to that point; the contradiction remains whether or
+ *     not they took effect
  */
 public record CounterExample(List<Operation> answers, int otherWrites) {
     private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(10);
 
-    /** Of the search in a part of a history, beyond a step for each operation: a part counts as wrong if that is easy to see. */
+    /**
+     * The search budget for a reduced history, in addition to one step per operation. A reduced history counts as a
+     * violation only if that is proven within the budget.
+     */
     private static final int DETOURS_MAX = 5_000;
 
     private static final int SUSPECTS_MAX = 200;
@@ -34,7 +39,7 @@ public record CounterExample(List<Operation> answers, int otherWrites) {
         answers = List.copyOf(answers);
     }
 
-    /** Null when none is small and easy to see; that the history is wrong stands all the same. */
+    /** Returns a small counterexample, or null if none is found quickly. Null does not mean the history is valid. */
     public static @Nullable CounterExample of(History history) {
         List<Operation> operations = history.operations();
         if (!isWrong(operations)) {
@@ -56,7 +61,7 @@ public record CounterExample(List<Operation> answers, int otherWrites) {
         };
     }
 
-    /** The history until the first answer with which it is wrong. */
+    /** Returns the shortest prefix of the history that is not linearizable. */
     private static List<Operation> shortestBeginning(List<Operation> operations) {
         long[] ends = operations.stream()
                 .filter(CounterExample::isAnswer)
@@ -76,7 +81,7 @@ public record CounterExample(List<Operation> answers, int otherWrites) {
         return until(ends[low], operations);
     }
 
-    /** The operations as they were at a position of the history: what was under way had no answer yet. */
+    /** Returns the history up to a position. Operations that were still in flight there lose their responses. */
     private static List<Operation> until(long position, List<Operation> operations) {
         List<Operation> begun = new ArrayList<>();
         for (Operation operation : operations) {
@@ -95,7 +100,7 @@ public record CounterExample(List<Operation> answers, int otherWrites) {
         }
     }
 
-    /** For the smallest contradiction in a history that ends with one. Used once. */
+    /** A single-use search for a small contradiction in a history whose last response causes a violation. */
     private static final class Search {
         private final List<Operation> operations;
         private final List<Operation> answers;
@@ -118,7 +123,10 @@ public record CounterExample(List<Operation> answers, int otherWrites) {
             return new CounterExample(shown, withOnly(kept).size() - shown.size());
         }
 
-        /** The last answer alone, or with another one, or else what is left when as many as possible are left out. */
+        /**
+         * Returns contradictory responses. It tries the last response alone, then paired with one other, and finally
+         * removes as many responses as possible from the full set.
+         */
         private Collection<Operation> contradiction() {
             Operation culprit = answers.stream()
                     .max(Comparator.comparingLong(Operation::completedAt))
@@ -139,8 +147,9 @@ public record CounterExample(List<Operation> answers, int otherWrites) {
         }
 
         /**
-         * The likeliest first: those of its key, the latest in front; the greatest revision that was known before it; and its own revision once
-         * more.
+         * Returns the responses most likely to contradict {@code culprit}, in this order: those for the same key,
+         * newest first; the one with the highest revision that completed before its invocation; and those that share a
+         * revision with it.
          */
         private List<Operation> suspects(Operation culprit) {
             List<Operation> suspects = answers.stream()
@@ -165,7 +174,7 @@ public record CounterExample(List<Operation> answers, int otherWrites) {
             return revisions(other).stream().anyMatch(revisions::contains);
         }
 
-        /** Of the changes that the answer tells of. */
+        /** Returns the revisions of the changes that a response reveals. */
         private static Set<Long> revisions(Operation answer) {
             if (answer.completion() != Operation.Completion.OK) {
                 return Set.of();
@@ -174,7 +183,7 @@ public record CounterExample(List<Operation> answers, int otherWrites) {
             return answer.mutated() ? Set.of(answer.revision()) : seen == 0 ? Set.of() : Set.of(seen);
         }
 
-        /** Leaves out as many answers as it can, so many at a time, the oldest first. */
+        /** Removes groups of {@code size} responses, oldest first, wherever the violation remains without them. */
         private void thinOut(Set<Operation> kept, int size) {
             for (int from = 0; from < answers.size(); from += size) {
                 List<Operation> some = answers.subList(from, Math.min(answers.size(), from + size));
@@ -189,7 +198,7 @@ public record CounterExample(List<Operation> answers, int otherWrites) {
             return System.nanoTime() - deadlineNanos < 0 && isWrong(withOnly(kept));
         }
 
-        /** The history with only these answers. Writes of keys without any explain nothing and are left out. */
+        /** Returns the history with only these responses. Writes to other keys are irrelevant and are omitted. */
         private List<Operation> withOnly(Collection<Operation> kept) {
             Set<Key> keys = kept.stream().map(Operation::key).collect(Collectors.toCollection(TreeSet::new));
             Set<Operation> answered = Set.copyOf(kept);

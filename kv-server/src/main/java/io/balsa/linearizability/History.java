@@ -20,11 +20,11 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Records the invocations and completions of client operations in order. Thread-safe: an invocation is recorded before
- * it is sent, a completion after it was received.
+ * Records the invocations and completions of client operations in order. Callers must record an invocation before they
+ * send the request, and a completion after they receive the response. Thread-safe.
  *
- * <p>A call that is retried under one idempotency key is one call: invoked once, completed once. Reads must be
- * linearizable ones. The store is empty when the history begins.
+ * <p>A call that is retried with the same idempotency key counts as one call, with one invocation and one completion.
+ * Reads must be linearizable, and the store must be empty when the history begins.
  */
 public final class History {
     private static final ByteBuffer NO_VALUE = ByteBuffer.allocate(0).asReadOnlyBuffer();
@@ -34,7 +34,11 @@ public final class History {
     private final List<Call> calls = new ArrayList<>();
     private long position;
 
-    /** @param millis a clock, for the reader of a counter-example only */
+    /**
+     * Creates an empty history.
+     *
+     * @param millis a clock whose times are used only to display operations
+     */
     public History(LongSupplier millis) {
         this(millis, true);
     }
@@ -45,14 +49,15 @@ public final class History {
     }
 
     /**
-     * A history whose reads and refusals do not tell at which revision the store was: they are recorded at that of the key's last change,
-     * 0 for a key that was never there. It has no deletes and no pages, behind which an absent key would say less.
+     * Creates a history in which reads and failed preconditions do not report the store's revision. They are recorded
+     * with the revision of the key's last change instead, or 0 if the key never existed. Deletes and listings are not
+     * supported, because the response for a deleted key would carry no revision.
      */
     public static History ofKeysAlone(LongSupplier millis) {
         return new History(millis, false);
     }
 
-    /** Begins a put or a delete, as such or in a {@link Command.Once}; the id is for its completion. */
+    /** Records the invocation of a put or delete, optionally wrapped in a {@link Command.Once}, and returns its ID. */
     public synchronized int invoke(int client, Command command) {
         Command inner = command instanceof Command.Once once ? once.command() : command;
         if (!(inner instanceof Command.Put) && !(inner instanceof Command.Delete)) {
@@ -65,7 +70,7 @@ public final class History {
         return calls.size() - 1;
     }
 
-    /** Begins a get, or a page that goes forward, with values and without folders; the id is for its completion. */
+    /** Records the invocation of a get, or of a forward listing with values and no delimiter, and returns its ID. */
     public synchronized int invoke(int client, Query query) {
         boolean page = query instanceof Query.Page p && !p.reverse() && !p.keysOnly() && p.delimiter() == null;
         if (!page && !(query instanceof Query.Get)) {
@@ -78,7 +83,7 @@ public final class History {
         return calls.size() - 1;
     }
 
-    /** The write was answered. */
+    /** Records the response to a write. */
     public synchronized void ok(int id, Outcome outcome) {
         Call call = complete(id, Operation.Completion.OK);
         if (call.command == null) {
@@ -87,7 +92,7 @@ public final class History {
         call.outcome = outcome;
     }
 
-    /** The read was answered. */
+    /** Records the response to a read. */
     public synchronized void ok(int id, QueryResult result) {
         Call call = complete(id, Operation.Completion.OK);
         boolean fits = call.query instanceof Query.Get
@@ -99,24 +104,24 @@ public final class History {
         call.result = result;
     }
 
-    /** It has no effect, now and later. */
+    /** Records that the call definitely had no effect and never will. */
     public synchronized void fail(int id) {
         complete(id, Operation.Completion.FAIL);
     }
 
-    /** Nobody knows. The same as never to complete it. */
+    /** Records that the call's outcome is unknown. This is equivalent to never completing it. */
     public synchronized void info(int id) {
         complete(id, Operation.Completion.INFO);
     }
 
-    /** Number of calls. */
+    /** Returns the number of calls. */
     public synchronized int size() {
         return calls.size();
     }
 
     /**
-     * All of it, by invocation. A page is there as one get for each key of the history that it covers: at the page's
-     * revision, so that together they must be a snapshot.
+     * Returns all operations in invocation order. A listing page becomes one get for each of the history's keys that it
+     * covers. These gets share the page's revision, so together they must form a snapshot.
      */
     public synchronized List<Operation> operations() {
         SortedSet<Key> keys = new TreeSet<>();
@@ -142,7 +147,7 @@ public final class History {
         return call;
     }
 
-    /** One invocation; guarded by the history. */
+    /** One recorded call, guarded by the history's lock. */
     private static final class Call {
         private final int client;
         private final @Nullable Command command;

@@ -13,29 +13,35 @@ import java.util.TreeMap;
 /**
  * Checks that a history is linearizable: each operation takes effect atomically between its invocation and completion.
  *
- * <p>Two kinds of rule. The store's revision is one counter, so it is looked at across all keys, in one pass: (a) no two
- * changes have one revision; (b) a change that was invoked after anything completed has a greater revision; (c) a read
- * or a refusal that was invoked after anything completed has no smaller one. Where answers tell no more than the revision of the key,
- * (c) holds for each key by itself. Then each key is a history of its own (linearizability is local), and {@link RegisterSearch} looks for
- * an order of its operations.
+ * <p>The check has two phases. The store's revision is a single counter, so these rules are checked across all keys:
  *
- * <p>Stateless, any thread.
+ * <ul>
+ *   <li>(a) No two changes have the same revision.
+ *   <li>(b) A change has a higher revision than every operation that completed before it was invoked.
+ *   <li>(c) A read or failed precondition has at least the revision of every operation that completed before it was
+ *       invoked. If responses report only the key's revision, this rule is checked for each key separately.
+ * </ul>
+ *
+ * <p>Linearizability is a local property, so each key is then checked independently: {@link RegisterSearch} looks for a
+ * valid order of its operations.
+ *
+ * <p>Stateless and thread-safe.
  */
 public final class LinearizabilityChecker {
-    /** Configurations that the search of one key may look at. */
+    /** The default limit on the configurations that the search visits for one key. */
     static final int CONFIGURATIONS_MAX = 2_000_000;
 
     private LinearizabilityChecker() {}
 
-    /** What a check found. */
+    /** The result of a check. */
     public sealed interface Verdict {
-        /** There is an explanation; {@code configurations} is what the search looked at. */
+        /** A valid order exists; {@code configurations} is the number of search states visited. */
         record Linearizable(int operations, long configurations) implements Verdict {}
 
-        /** There is none. */
+        /** No valid order exists. */
         record Violation(String explanation) implements Verdict {}
 
-        /** The search gave up: nothing is known, which is not a pass. */
+        /** The search reached its limit. The result is unknown and must not be treated as a pass. */
         record TooHard(Key key, long configurations) implements Verdict {}
     }
 
@@ -43,7 +49,7 @@ public final class LinearizabilityChecker {
         return check(history, CONFIGURATIONS_MAX);
     }
 
-    /** The same, but gives up a key after so many configurations. */
+    /** Checks a history, giving up on a key after {@code configurationsMax} configurations. */
     public static Verdict check(History history, int configurationsMax) {
         return check(history.operations(), configurationsMax);
     }
@@ -92,19 +98,19 @@ public final class LinearizabilityChecker {
         return tooHard == null ? new Verdict.Linearizable(operations.size(), configurations) : tooHard;
     }
 
-    /** A change's revision is always that of the store. */
+    /** Returns whether the response reports the store's revision, which that of a change always does. */
     private static boolean tellsStore(Operation operation) {
         return operation.tellsStore() || operation.mutated();
     }
 
-    /** Rules (b) and (c). */
+    /** Checks rules (b) and (c), and returns a description of a violation or an empty string. */
     private static String revisionsThatGoBack(List<Operation> operations) {
         List<Operation> answered = operations.stream()
                 .filter(operation -> operation.completion() == Operation.Completion.OK)
                 .toList();
         List<Operation> byInvocation = sorted(answered, Comparator.comparingLong(Operation::invokedAt));
         List<Operation> byCompletion = sorted(answered, Comparator.comparingLong(Operation::completedAt));
-        Operation latest = null; // The one with the greatest revision among those completed.
+        Operation latest = null; // The completed operation with the highest revision.
         int completed = 0;
         for (Operation operation : byInvocation) {
             while (byCompletion.get(completed).completedAt() < operation.invokedAt()) {
@@ -127,7 +133,7 @@ public final class LinearizabilityChecker {
         return operations.stream().sorted(order).toList();
     }
 
-    /** Rule (a), also where a change is known only by what a read saw of it. */
+    /** Checks rule (a), including changes that are known only because another operation observed them. */
     private static String revisionsThatAreSharedByKeys(List<Operation> operations) {
         Map<Long, Operation> changes = new HashMap<>();
         Map<Long, Operation> seen = new HashMap<>();
@@ -150,7 +156,7 @@ public final class LinearizabilityChecker {
         return "";
     }
 
-    /** Of the last change of the key, as a read or a refusal has it; 0: none. */
+    /** Returns the key's modification revision as observed by a read or a failed precondition, otherwise 0. */
     static long modRevisionSeen(Operation operation) {
         if (operation.outcome() instanceof Outcome.PreconditionFailed failed) {
             return failed.modRevision();

@@ -9,16 +9,17 @@ import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One call of one client on one key, from its invocation to its completion.
+ * One client's call on one key, from its invocation to its completion.
  *
- * @param id of the call in its {@link History}; the reads of one page share theirs
- * @param invokedAt position in the history
- * @param completedAt position in the history; {@link Long#MAX_VALUE} for {@link Completion#INFO}
- * @param value what a put writes; empty for other kinds
- * @param outcome what a write was answered; null unless {@link Completion#OK}
- * @param read what a get was answered; null unless {@link Completion#OK}
- * @param invokedMillis when, for the reader; the order of things is in the positions
- * @param tellsStore an answer has the store's revision; else a read or a refusal has that of the key's last change alone
+ * @param id the call's ID in its {@link History}; the gets derived from one listing page share an ID
+ * @param invokedAt the position of the invocation in the history
+ * @param completedAt the position of the completion, or {@link Long#MAX_VALUE} for {@link Completion#INFO}
+ * @param value the value that a put writes; empty for other kinds
+ * @param outcome the response to a write; null unless {@link Completion#OK}
+ * @param read the response to a get; null unless {@link Completion#OK}
+ * @param invokedMillis the time of the invocation, for display only; the positions determine the order
+ * @param tellsStore whether every response reports the store's revision; if false, reads and failed preconditions
+ *     report only the revision of the key's last change
  */
 public record Operation(
         int id,
@@ -35,24 +36,24 @@ public record Operation(
         long invokedMillis,
         boolean tellsStore) {
 
-    /** What was asked for. */
+    /** The type of an operation. */
     public enum Kind {
         PUT,
         DELETE,
         GET
     }
 
-    /** How it ended. */
+    /** How an operation ended. */
     public enum Completion {
-        /** With an answer, be it a refusal by the state machine. */
+        /** The state machine responded, possibly with a failed precondition. */
         OK,
-        /** Certainly without effect, now and later. */
+        /** The operation had no effect and never will. */
         FAIL,
-        /** Unknown: it may take effect at any time after its invocation, or never. */
+        /** The outcome is unknown: the operation may take effect at any time after its invocation, or never. */
         INFO
     }
 
-    /** The revision in the answer; only of {@link Completion#OK}. */
+    /** Returns the revision in the response. Requires {@link Completion#OK}. */
     long revision() {
         if (read != null) {
             return read.revision();
@@ -63,12 +64,12 @@ public record Operation(
         return outcome.revision();
     }
 
-    /** Whether the answer says that the key was changed. */
+    /** Returns whether the response reports that the key was changed. */
     boolean mutated() {
         return outcome instanceof Outcome.Written || (outcome instanceof Outcome.Deleted d && d.deleted() > 0);
     }
 
-    /** The same write, of which nobody was told anything. */
+    /** Returns a copy of this write with an unknown outcome. */
     Operation withoutAnswer() {
         return new Operation(
                 id,
@@ -132,7 +133,7 @@ public record Operation(
                         + keyValue.createRevision() + ", changed at " + keyValue.modRevision() + ")";
     }
 
-    /** Values of tests are short texts; of others, the length must do. */
+    /** Formats a value for display. Values longer than 40 bytes are truncated and shown with their length. */
     static String text(ByteBuffer value) {
         int bytes = value.remaining();
         if (bytes == 0) {

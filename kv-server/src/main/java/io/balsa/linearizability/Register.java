@@ -10,11 +10,13 @@ import org.jspecify.annotations.Nullable;
 /**
  * The sequential specification of one key: its known state and the transitions that operations may make. Immutable.
  *
- * @param value null: the key does not exist, and version, createRevision and modRevision are 0
- * @param createRevision negative: a write with an unknown outcome created it, at this revision or later
+ * <p>A write with an unknown outcome has an unknown revision. It is stored as a negative number: -n means n or later.
+ *
+ * @param value the key's value, or null if it does not exist, in which case its version and revisions are 0
+ * @param createRevision the revision at which the key was created; negative if unknown
  * @param createRevisionMax the upper bound of an unknown create revision
- * @param modRevision negative: a write with an unknown outcome changed it last, at this revision or later
- * @param revision the store's revision is this or more
+ * @param modRevision the revision of the key's last change; negative if unknown
+ * @param revision a lower bound of the store's revision
  */
 record Register(
         @Nullable ByteBuffer value,
@@ -29,7 +31,7 @@ record Register(
         this(value, version, createRevision, Long.MAX_VALUE, modRevision, revision);
     }
 
-    /** The register behind an operation, or why it cannot be here. */
+    /** The state after an operation or, if {@code next} is null, the reason why the operation is impossible here. */
     record Step(@Nullable Register next, String refusal) {
         static Step to(Register next) {
             return new Step(next, "");
@@ -44,7 +46,7 @@ record Register(
         return value != null;
     }
 
-    /** An operation that was answered, with that answer. */
+    /** Applies a completed operation, provided that its response is consistent with this state. */
     Step answered(Operation operation) {
         if (operation.revision() < revision) {
             return Step.refused("the store's revision was " + revision + " already");
@@ -64,7 +66,7 @@ record Register(
         return notAnAnswer(operation);
     }
 
-    /** A write whose outcome nobody knows, if it takes effect here; refused where it would have none. */
+    /** Applies a write with an unknown outcome, provided that it would change the key in this state. */
     Step unknown(Operation operation) {
         if (!mayHold(operation.precondition())) {
             return Step.refused("its condition does not hold");
@@ -215,14 +217,14 @@ record Register(
         return precondition.holds(exists() ? 1 : 0);
     }
 
-    /** Whether it may hold here or further on: a revision that has passed and is not the key's does not come again. */
+    /** Returns whether a precondition may hold now or later. A past revision can match only if the key has it now. */
     boolean mayStillHold(Precondition precondition) {
         return !(precondition instanceof Precondition.ModRevision mod)
                 || mod.expected() > revision
                 || mayHold(precondition);
     }
 
-    /** Each version has a revision of its own, and the first one that of the creation. */
+    /** Returns whether the revisions allow this version: creation is version 1, and each update takes a revision. */
     private static boolean hasRoomFor(long version, long createRevision, long modRevision) {
         long later = modRevision - createRevision;
         return version == 1 ? later == 0 : version - 1 <= later;

@@ -18,24 +18,26 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Looks for an order of one key's operations that a {@link Register} allows. Used once, by one thread.
+ * Searches for an order of one key's operations that a {@link Register} allows. Single-use and not thread-safe.
  *
- * <p>It is the search of Wing and Gong with Lowe's memory: from a configuration (what is in order so far, and the register
- * behind it) go on with each operation that may come next, and never look at one configuration twice. An operation may
- * come next only if nothing that is still to come was completed before it was invoked.
+ * <p>This is the algorithm of Wing and Gong, with Lowe's memoization. A <i>configuration</i> consists of the operations
+ * ordered so far and the resulting register. The search extends a configuration with each operation that may come next,
+ * and never visits a configuration twice. An operation may come next only if no remaining operation completed before it
+ * was invoked.
  *
- * <p>Answers carry the store's revision, which makes the search small. It never goes back, so the answered operations
- * stand in the order of their revisions; of those with the same one the change came first, and the others saw the same
- * register, in whatever order. What is left to search is where writes with unknown outcomes took effect, if they did. So
- * a configuration is: how many of the answered operations are in order, and which of the unknown ones. And an unknown one
- * is tried only where the next answer does not fit without it, since nearly every answer tells the whole register.
+ * <p>Responses carry the store's revision, which keeps the search small. The revision never decreases, so completed
+ * operations are ordered by revision. Among those with the same revision, the change comes first, and the others saw
+ * the same state in any order. What remains to be searched is whether and where each <i>unknown write</i>, a write with
+ * an unknown outcome, took effect. A configuration therefore needs only the number of completed operations ordered so
+ * far and the set of unknown writes applied. Almost every response determines the entire register, so unknown writes
+ * are tried only where the next response does not fit without them, or is a failed precondition.
  *
- * <p>Two more facts keep the unknown ones few. One whose value an answer shows, and which nobody else writes, took effect
- * right before that answer, or never. And of those that no answer shows, with equal conditions, one is as good as the
- * other, so the one that was invoked first is taken.
+ * <p>Two more rules limit the unknown writes to try. If a write's value is unique and a response shows it, the write
+ * took effect directly before that response or never. Writes of the same kind and with the same precondition whose
+ * values no response shows are interchangeable, so only the one invoked first is tried.
  */
 final class RegisterSearch {
-    /** What there is to say. */
+    /** The result of the search. */
     enum Result {
         EXPLAINED,
         UNEXPLAINED,
@@ -49,15 +51,18 @@ final class RegisterSearch {
     private final List<Operation> all;
     private final List<Operation> answered = new ArrayList<>();
     private final List<Operation> unknown = new ArrayList<>();
-    /** Of the answered operations from this one on, when the first was completed. */
+    /** For each index, the earliest completion among the completed operations at or after that index. */
     private final long[] firstCompletion;
 
-    private final BitSet deletes = new BitSet(); // Of the unknown ones.
-    private final BitSet seenSometime = new BitSet(); // Of the unknown ones, those whose values an answer shows.
-    private final BitSet onlyWriters = new BitSet(); // Of the unknown ones, those whose values nobody else writes.
-    /** For each of the unknown ones, the number of its kind: those of one kind are as good as each other. */
+    private final BitSet deletes = new BitSet(); // The unknown writes that are deletes.
+    private final BitSet seenSometime = new BitSet(); // The unknown puts whose value a response shows.
+    private final BitSet onlyWriters = new BitSet(); // The unknown puts whose value is unique.
+    /** The equivalence class of each unknown write. Writes in the same class are interchangeable. */
     private final int[] kinds;
-    /** From this answered operation on, the value that the next answer shows if it shows all; null if it shows none. */
+    /**
+     * For each completed operation, the value that it observed, or null if its response shows none. A failed
+     * precondition takes the value of the next operation.
+     */
     private final @Nullable ByteBuffer[] shownNext;
 
     private final int configurationsMax;
@@ -67,7 +72,7 @@ final class RegisterSearch {
     private int deepest;
     private final List<Configuration> stuck = new ArrayList<>();
 
-    /** A node of the search. {@code applied} is not changed once it is in here. */
+    /** A state of the search. {@code applied} must not be modified after construction. */
     private record Configuration(int answered, BitSet applied, Register register) {}
 
     RegisterSearch(List<Operation> operations, int configurationsMax) {
@@ -81,7 +86,7 @@ final class RegisterSearch {
                         unknown.add(operation);
                     }
                 }
-                case FAIL -> {} // It is nowhere in the order.
+                case FAIL -> {} // It had no effect, so it needs no place in the order.
             }
         }
         unknown.sort(Comparator.comparingLong(Operation::invokedAt));
@@ -116,7 +121,7 @@ final class RegisterSearch {
         shownNext = new ByteBuffer[answered.size()];
         for (int i = answered.size() - 1; i >= 0; i--) {
             Operation operation = answered.get(i);
-            // A refusal neither changes the key nor shows its value.
+            // A failed precondition neither changes the key nor shows its value.
             boolean passes = operation.outcome() instanceof Outcome.PreconditionFailed && i + 1 < answered.size();
             shownNext[i] = passes ? shownNext[i + 1] : Before.of(operation).value;
         }
@@ -155,7 +160,7 @@ final class RegisterSearch {
         return seen.size();
     }
 
-    /** Opens what may follow; what is opened last is looked at first. */
+    /** Pushes a configuration's successors onto the stack. The last one pushed is explored first. */
     private void expand(Configuration configuration) {
         Operation next = answered.get(configuration.answered);
         Register.Step step = configuration.register.answered(next);
@@ -163,7 +168,8 @@ final class RegisterSearch {
             remember(configuration);
             openUnknown(configuration, next);
         } else {
-            // An answer tells the whole register, so whatever came before it is the same afterwards; but for a refusal.
+            // A response determines the entire register, so applying unknown writes first would lead to the same state.
+            // A failed precondition is the exception.
             if (next.outcome() instanceof Outcome.PreconditionFailed) {
                 openUnknown(configuration, next);
             }
@@ -171,25 +177,25 @@ final class RegisterSearch {
         }
     }
 
-    /** Opens the writes with unknown outcomes that may bring the register to where {@code next} saw it. */
+    /** Pushes the unknown writes that could lead to the state that {@code next} observed. */
     private void openUnknown(Configuration configuration, Operation next) {
         Register register = configuration.register;
         Before before = Before.of(next);
         if (before.modRevision > 0 && before.modRevision <= register.revision()) {
-            return; // What takes effect from here on has a greater revision than the one that it saw.
+            return; // Any further write would have a higher revision than the one observed.
         }
         BitSet pending = pending(configuration);
         if (before.createRevision > 0 && before.createRevision <= register.revision()) {
-            pending.andNot(deletes); // Nor did what it saw begin again.
+            pending.andNot(deletes); // The observed key already exists, so it cannot be deleted and recreated.
         }
         boolean deletable = pending.intersects(deletes);
         long putsNeeded = before.version - register.version();
         if (before.version >= 0 && putsNeeded <= 0) {
             if (!deletable || !register.exists()) {
-                return; // Puts only make the version greater.
+                return; // Puts can only increase the version.
             }
             if (noneWaitsForAPut(pending, register)) {
-                pending.and(deletes); // A put before a delete changes nothing that the delete leaves.
+                pending.and(deletes); // A delete would erase the effect of any put before it.
             }
         }
         if (putsNeeded > 0) {
@@ -235,7 +241,7 @@ final class RegisterSearch {
         }
     }
 
-    /** Whether no delete has a condition that one of the unknown puts might bring about. */
+    /** Returns whether no pending delete has a precondition that only a later put could satisfy. */
     private boolean noneWaitsForAPut(BitSet pending, Register register) {
         return pending.stream()
                 .filter(deletes::get)
@@ -243,7 +249,10 @@ final class RegisterSearch {
                         && mod.expected() > register.revision());
     }
 
-    /** The one that the next answer shows, then those that no answer shows; the others may be needed later. */
+    /**
+     * Returns an unknown write's search priority: 0 if the next response shows its value, 1 for a delete or a value
+     * that no response shows, and 2 for a value that another response may need.
+     */
     private int rank(int i, Before before) {
         if (deletes.get(i)) {
             return 1;
@@ -261,12 +270,12 @@ final class RegisterSearch {
     }
 
     /**
-     * What an answer tells of the key in front of its operation.
+     * The state of the key just before an operation, as far as the response reveals it.
      *
-     * @param version 0: it did not exist; -1: the answer does not tell
-     * @param createRevision 0: the answer does not tell
-     * @param modRevision 0: the answer does not tell
-     * @param value null: the answer does not tell
+     * @param version the version, 0 if the key did not exist, or -1 if unknown
+     * @param createRevision the create revision, or 0 if unknown
+     * @param modRevision the modification revision, or 0 if unknown
+     * @param value the value, or null if unknown
      */
     private record Before(
             long version,
@@ -315,7 +324,7 @@ final class RegisterSearch {
         }
     }
 
-    /** For people: the first operation that fits nowhere, what came before it, and what might have come between. */
+    /** Describes the first operation that fits no order, its predecessors, and writes that may have intervened. */
     String explanation() {
         Operation culprit = answered.get(deepest);
         StringBuilder text = new StringBuilder("No order of the operations on key '" + culprit.key() + "' explains\n");
