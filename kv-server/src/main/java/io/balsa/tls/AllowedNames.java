@@ -4,12 +4,12 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * Whose certificates are welcome.
+ * An allowlist of certificate names.
  *
- * @param names as in a certificate; {@code *.} at the beginning stands for one label, whatever it is. Empty: everybody's
+ * @param names the allowed names, in which a leading {@code *.} matches any single label; if empty, all are allowed
  */
 public record AllowedNames(List<String> names) {
-    /** Every certificate of the authority will do. */
+    /** Allows every certificate that a trusted CA has issued. */
     public static final AllowedNames ALL = new AllowedNames(List.of());
 
     public AllowedNames {

@@ -9,10 +9,10 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Reloads a port's certificates and keeps the newest valid ones. {@link #look} is called every few seconds, by one
- * thread at a time; all else by any thread.
+ * thread at a time. The other methods may be called by any thread.
  */
 final class CertificateReloader {
-    /** The log warns of an end that is nearer than this. */
+    /** A warning is logged when a loaded certificate expires within this time. */
     static final Duration SOON = Duration.ofDays(7);
 
     private static final Logger LOG = LoggerFactory.getLogger(CertificateReloader.class);
@@ -20,16 +20,16 @@ final class CertificateReloader {
     private final TlsConfig config;
     private volatile Contexts inUse;
 
-    /** What {@link #inUse} is made of. */
+    /** The file contents from which {@link #inUse} was built. */
     private TlsCredentials.Files used;
-    /** As of the last look. */
+    /** The file contents at the last poll. */
     private TlsCredentials.Files seen;
-    /** Could not be used, which was said; null: nothing was. */
+    /** File contents that were rejected and logged, so that the error is not repeated; null if there are none. */
     private TlsCredentials.@Nullable Files refused;
 
     private boolean endWasSaid;
 
-    /** Throws an IOException that names the file and the cause when the port has nothing to begin with. */
+    /** Loads the initial certificates. Throws an IOException that names the file and the cause if they are unusable. */
     CertificateReloader(TlsConfig config) throws IOException {
         this.config = config;
         used = TlsCredentials.Files.read(config);
@@ -38,12 +38,15 @@ final class CertificateReloader {
         say();
     }
 
-    /** For the next handshake. */
+    /** Returns the contexts to use for new handshakes. */
     Contexts newest() {
         return inUse;
     }
 
-    /** Reads the files, and uses them if they are new and have stayed as they are since the last look: they may be written one by one. */
+    /**
+     * Polls the files. Changed files are loaded only once they are the same in two consecutive polls, because they may
+     * be replaced one at a time.
+     */
     void look() {
         TlsCredentials.Files now = TlsCredentials.Files.read(config);
         boolean settled = now.equals(seen);

@@ -15,15 +15,15 @@ import javax.net.ssl.X509ExtendedTrustManager;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What handshakes begin with, made of {@link TlsCredentials}.
+ * The SSL contexts that are built from a port's {@link TlsCredentials}.
  *
- * @param server for accepted connections
- * @param client for opened ones; null: this port opens none
+ * @param server the context for inbound connections
+ * @param client the context for outbound connections, or null if the port opens none
  */
 record Contexts(SslContext server, @Nullable SslContext client, X509Certificate certificate) {
     private static final String[] PROTOCOLS = {"TLSv1.3", "TLSv1.2"};
 
-    /** A client that comes back within this time may go on with the keys of its last connection, and is not checked again. */
+    /** A client that reconnects within this time may resume its session, without another certificate check. */
     private static final long SESSION_SECONDS_MAX = 3_600;
 
     static Contexts of(TlsConfig config, TlsCredentials credentials) throws IOException {
@@ -42,7 +42,8 @@ record Contexts(SslContext server, @Nullable SslContext client, X509Certificate 
                 return new Contexts(server.build(), null, credentials.certificate());
             }
             checkOwn(config, trust, chain);
-            // The name of a server is not that of its certificate: servers are called by address, and may move.
+            // Host name verification is off, because servers connect to each other by address, and addresses may
+            // change.
             SslContextBuilder client = common(SslContextBuilder.forClient()
                     .keyManager(credentials.key(), chain)
                     .trustManager(trust)
@@ -69,7 +70,7 @@ record Contexts(SslContext server, @Nullable SslContext client, X509Certificate 
         return (X509ExtendedTrustManager) factory.getTrustManagers()[0];
     }
 
-    /** Equals have the same rules: whoever would not let itself in is not let in by the others. */
+    /** Verifies this server's own certificate with the rules that its peers are expected to apply to it. */
     private static void checkOwn(TlsConfig config, PeerTrust trust, X509Certificate[] chain) throws IOException {
         try {
             trust.checkServerTrusted(chain, PeerTrust.ANY_KEY_EXCHANGE);

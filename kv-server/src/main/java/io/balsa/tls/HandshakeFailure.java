@@ -8,19 +8,19 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import javax.net.ssl.SSLException;
 
-/** A handshake that did not succeed; its message is for operators. */
+/** A failed TLS handshake, with a message for operators. */
 public final class HandshakeFailure extends IOException {
     private static final long serialVersionUID = 1L;
 
     private static final Pattern ALERT = Pattern.compile("Received fatal alert: (\\w+)");
 
-    /** What an end says that does not like the certificate of this one. */
+    /** The TLS alerts with which the remote end rejects our certificate. */
     private static final Pattern OF_CERTIFICATES =
             Pattern.compile("bad_certificate|unknown_ca|(unsupported_)?certificate_?\\w*");
 
     /**
-     * What the JDK makes of an alert in plain text: so curl and others say in TLS 1.3 that they do not trust a certificate, and the JDK tries to
-     * decrypt it.
+     * The JDK's error for an unencrypted alert that it tries to decrypt. In TLS 1.3, curl and other clients send such
+     * an alert when they do not trust a certificate.
      */
     private static final String PLAIN_ALERT = "Insufficient buffer remaining for AEAD cipher fragment (2)";
 
@@ -31,12 +31,12 @@ public final class HandshakeFailure extends IOException {
         late = cause instanceof SslHandshakeTimeoutException;
     }
 
-    /** Nothing came in time, which says nothing of what the other end speaks. */
+    /** Returns whether the handshake timed out, which does not reveal whether the remote end supports TLS. */
     public boolean isLate() {
         return late;
     }
 
-    /** Why a connection with TLS came to its end, in a few words. */
+    /** Returns a short description of why a TLS connection failed. */
     public static String reason(Throwable failure) {
         for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
             if (cause instanceof CertificateException refused) {
@@ -65,7 +65,7 @@ public final class HandshakeFailure extends IOException {
                     ? "the peer rejected this server's certificate (" + alert.group(1) + ")"
                     : "the peer aborted the TLS handshake (" + alert.group(1) + ")";
         }
-        // Newer JDKs put the alert that they send in front of it, in brackets.
+        // Newer JDKs prefix the message with the name of the alert that they send, so match only part of it.
         if (message.contains(PLAIN_ALERT)) {
             return "the peer aborted the TLS handshake; it timed out or does not trust this server's certificate";
         }

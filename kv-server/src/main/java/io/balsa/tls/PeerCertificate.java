@@ -15,17 +15,17 @@ import javax.naming.ldap.Rdn;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Whom the certificate of the other end is for, which a connection keeps from its handshake to its end.
+ * The names in the remote end's certificate. A connection keeps them from its handshake until it closes.
  *
- * @param names the common name, then the subject alternative names: hosts, addresses, URIs and mail addresses
+ * @param names the common name, then the subject alternative names: host names, IP addresses, URIs and email addresses
  */
 public record PeerCertificate(List<String> names) {
     private static final AttributeKey<PeerCertificate> KEY = AttributeKey.valueOf(PeerCertificate.class, "peer");
 
-    /** Types of subject alternative names (RFC 5280, 4.2.1.6) whose values are text: mail, host, URI, address. */
+    /** The types of subject alternative names with string values (RFC 5280, 4.2.1.6): email, DNS, URI and IP. */
     private static final Set<Integer> TEXTS = Set.of(1, 2, 6, 7);
 
-    /** What the other end has shown, and what was found good; null: nothing. */
+    /** Returns the verified certificate that the remote end presented, or null if there is none. */
     public static @Nullable PeerCertificate of(Channel channel) {
         return channel.attr(KEY).get();
     }
@@ -45,7 +45,7 @@ public record PeerCertificate(List<String> names) {
                 }
             }
         } catch (InvalidNameException | CertificateParsingException odd) {
-            // It has the names that could be read.
+            // Use the names that could be parsed.
         }
         return new PeerCertificate(new ArrayList<>(names));
     }
@@ -54,7 +54,7 @@ public record PeerCertificate(List<String> names) {
         channel.attr(KEY).set(this);
     }
 
-    /** {@code n1.example, 10.0.0.1}. */
+    /** Returns the names, such as {@code n1.example, 10.0.0.1}. */
     @Override
     public String toString() {
         return names.isEmpty() ? "nobody" : String.join(", ", names);

@@ -12,11 +12,11 @@ import javax.net.ssl.X509ExtendedTrustManager;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides whether the certificate of the other end is good: it is in force, an authority of the file has issued it, and it is for a name that is
- * allowed. The JDK decides on the chain; here are the words for its refusals, which a log needs. Thread-safe.
+ * Verifies the remote end's certificate: it must be within its validity period, issued by a CA in the CA file, and have
+ * an allowed name. The JDK verifies the chain, and this class turns its errors into readable log messages. Thread-safe.
  */
 final class PeerTrust extends X509ExtendedTrustManager {
-    /** As the JDK calls it when it does not know yet how keys will be exchanged. */
+    /** The authentication type that the JDK uses when the key exchange algorithm is not known. */
     static final String ANY_KEY_EXCHANGE = "UNKNOWN";
 
     private final X509ExtendedTrustManager jdk;
@@ -25,11 +25,11 @@ final class PeerTrust extends X509ExtendedTrustManager {
     private final boolean mutual;
 
     /**
-     * For the handshakes of one port.
+     * Creates the trust manager for one port.
      *
-     * @param authorities the file that {@code jdk} has its authorities from
-     * @param mutual both ends are servers, so a certificate must be good for both roles, whichever it is shown in: else every client of
-     *     the authority could pass for a server
+     * @param authorities the CA file from which {@code jdk} was built, for error messages
+     * @param mutual whether both ends are Balsa servers. A certificate must then be valid for both client and server
+     *     authentication; otherwise any client certificate from the same CA could be used to impersonate a server
      */
     PeerTrust(X509ExtendedTrustManager jdk, Path authorities, AllowedNames names, boolean mutual) {
         this.jdk = jdk;
@@ -38,7 +38,7 @@ final class PeerTrust extends X509ExtendedTrustManager {
         this.mutual = mutual;
     }
 
-    /** The JDK's own check of one role of the other end. */
+    /** The JDK's verification of the chain for the remote end's role, client or server. */
     private interface ChainCheck {
         void run() throws CertificateException;
     }
@@ -69,7 +69,7 @@ final class PeerTrust extends X509ExtendedTrustManager {
         while (cause.getCause() != null && !(cause instanceof CertPathBuilderException)) {
             cause = cause.getCause();
         }
-        // An authority that was made anew has the name of the old one, and another key.
+        // A SignatureException occurs when a CA was recreated with the same name but a different key.
         return cause instanceof CertPathBuilderException || cause instanceof SignatureException
                 ? "was not issued by a trusted CA"
                 : "cannot be used: " + cause.getMessage();

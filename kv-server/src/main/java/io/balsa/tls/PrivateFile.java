@@ -7,15 +7,15 @@ import java.nio.file.attribute.PosixFileAttributeView;
 import java.nio.file.attribute.PosixFilePermission;
 import org.jspecify.annotations.Nullable;
 
-/** Files with secrets, which not everybody may read. */
+/** Checks that files with secrets are not world-readable. */
 public final class PrivateFile {
     private PrivateFile() {}
 
     /**
-     * Refuses one that every user of this machine may read.
+     * Rejects a file that every user on this machine can read.
      *
-     * @param secret what is in it, like "private key"
-     * @throws IOException with a message that says how to put that right
+     * @param secret a description of its contents, such as "private key"
+     * @throws IOException if the file is world-readable; the message explains how to fix that
      */
     public static void check(Path path, String secret) throws IOException {
         String complaint = complaint(path, secret);
@@ -24,7 +24,7 @@ public final class PrivateFile {
         }
     }
 
-    /** Null: there is none, or no such file, which the next look says. */
+    /** Returns an error message if the file is world-readable, otherwise null. Reading reports a missing file. */
     static @Nullable String complaint(Path path, String secret) {
         PosixFileAttributeView view = Files.getFileAttributeView(path, PosixFileAttributeView.class);
         try {

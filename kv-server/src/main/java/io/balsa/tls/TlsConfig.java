@@ -4,15 +4,15 @@ import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How a port speaks TLS. All files are PEM.
+ * The TLS settings of one port. All files are in PEM format.
  *
- * @param port what the port is called in the log and the metrics
- * @param certificate with those of its issuers, where clients need them
- * @param key may be the same file
- * @param authorities who issues the certificates of the other ends; null: none is asked for
- * @param others who may call, where there are authorities
- * @param names whose certificates are taken, of those that the authorities have issued
- * @param optional plain text is taken, too
+ * @param port the port's name in logs and metrics
+ * @param certificate the certificate file, including any intermediate certificates that clients need
+ * @param key the private key file, which may be the certificate file
+ * @param authorities the CA file for verifying remote certificates, or null if none are requested
+ * @param others which remote ends may connect; applies only with a CA file
+ * @param names the names allowed in remote certificates
+ * @param optional whether plaintext connections are accepted too
  */
 public record TlsConfig(
         String port,
@@ -22,32 +22,32 @@ public record TlsConfig(
         Others others,
         AllowedNames names,
         boolean optional) {
-    /** Who is at the other end. */
+    /** The certificate requirement for the remote end. */
     public enum Others {
-        /** Anybody; who shows a certificate must have a good one. */
+        /** A client certificate is optional, but must be valid if presented. */
         ANYBODY,
-        /** Only who shows a certificate. */
+        /** A valid client certificate is required. */
         CERTIFIED,
-        /** Servers like this one: each end shows its certificate and checks the other's. */
+        /** Mutual TLS between servers: each end presents its certificate and verifies the other's. */
         EQUALS
     }
 
-    /** For a port that anybody may call. */
+    /** Returns the settings for a client port that does not require client certificates. */
     public static TlsConfig forClients(Path certificate, Path key, @Nullable Path authorities, boolean optional) {
         return new TlsConfig("http", certificate, key, authorities, Others.ANYBODY, AllowedNames.ALL, optional);
     }
 
-    /** The same for clients that show a certificate of {@link #authorities}, which are needed then. */
+    /** Returns a copy that requires client certificates. {@link #authorities} must be set. */
     public TlsConfig forCertifiedOnly() {
         return new TlsConfig(port, certificate, key, authorities, Others.CERTIFIED, names, optional);
     }
 
-    /** Whether somebody who has no certificate gets in. */
+    /** Returns whether a client can connect without a certificate. */
     public boolean isOpen() {
         return optional || others == Others.ANYBODY;
     }
 
-    /** For a port between equals. */
+    /** Returns the settings for the peer port, which uses mutual TLS. */
     public static TlsConfig forPeers(
             Path certificate, Path key, Path authorities, AllowedNames names, boolean optional) {
         return new TlsConfig("raft", certificate, key, authorities, Others.EQUALS, names, optional);

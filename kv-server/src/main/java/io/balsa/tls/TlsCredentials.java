@@ -11,16 +11,16 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A port's certificate chain, private key and trusted CAs. Checked: the key is that of the first certificate, which is
- * in force.
+ * A port's certificate chain, private key and trusted CAs. Loading verifies that the key matches the first certificate,
+ * and that this certificate is within its validity period.
  *
- * @param chain this port's certificate, then that of its issuer, and so on
- * @param authorities empty: certificates of others are not asked for
+ * @param chain the port's certificate, followed by its issuers in order
+ * @param authorities the trusted CAs; empty if remote certificates are not requested
  */
 record TlsCredentials(PrivateKey key, List<X509Certificate> chain, List<X509Certificate> authorities) {
     private static final List<String> ALGORITHMS = List.of("RSA", "EC", "EdDSA");
 
-    /** The files of a port at one moment. Equal when nothing has changed. */
+    /** A snapshot of a port's files. Two snapshots are equal if the files did not change. */
     record Files(PemFile certificate, PemFile key, @Nullable PemFile authorities) {
         static Files read(TlsConfig config) {
             return new Files(
@@ -30,7 +30,7 @@ record TlsCredentials(PrivateKey key, List<X509Certificate> chain, List<X509Cert
         }
     }
 
-    /** Throws an IOException that names the file and the cause when the port cannot use them. */
+    /** Parses and validates the files. Throws an IOException that names the file and the cause if they are unusable. */
     static TlsCredentials of(Files files, Instant now) throws IOException {
         PrivateKey key = files.key().privateKey();
         if (!ALGORITHMS.contains(key.getAlgorithm())) {

@@ -25,7 +25,7 @@ final class TlsDetector extends ChannelInboundHandlerAdapter {
         this.refusePlain = refusePlain;
     }
 
-    /** Who may speak plain text may also be silent for as long as the port lets it. */
+    /** Starts the handshake timeout if TLS is required. Otherwise only the port's own idle limits apply. */
     @Override
     public void handlerAdded(ChannelHandlerContext context) {
         if (!port.isOptional()) {

@@ -20,12 +20,12 @@ import javax.net.ssl.SSLPeerUnverifiedException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 
-/** TLS of one port, for the connections that it accepts and those that it opens. Thread-safe. */
+/** Provides TLS for one port's inbound and outbound connections. Thread-safe. */
 public final class TlsPort implements AutoCloseable {
     static final int HANDSHAKE_MILLIS_MAX = 5_000;
     static final String HANDLER = "tls";
 
-    /** A client that was gone when it was asked for its address. */
+    /** The placeholder address of a client that disconnected before its address was read. */
     private static final InetSocketAddress NOBODY = InetSocketAddress.createUnresolved("somebody", 0);
 
     private static final int LOOK_MILLIS = 2_000;
@@ -39,7 +39,10 @@ public final class TlsPort implements AutoCloseable {
     private final LongAdder plain = new LongAdder();
     private final LongAdder failed = new LongAdder();
 
-    /** Reads the files, and again every two seconds. Throws an IOException that names the file and the cause when they cannot be used. */
+    /**
+     * Loads the port's files, and then polls them for changes every two seconds. Throws an IOException that names the
+     * file and the cause if they are unusable.
+     */
     public TlsPort(TlsConfig config) throws IOException {
         this.config = config;
         renewal = new CertificateReloader(config);
@@ -51,15 +54,16 @@ public final class TlsPort implements AutoCloseable {
         var unused = threads.scheduleWithFixedDelay(renewal::look, LOOK_MILLIS, LOOK_MILLIS, TimeUnit.MILLISECONDS);
     }
 
-    /** Plain text is taken, too. */
+    /** Returns whether plaintext connections are accepted too. */
     public boolean isOptional() {
         return config.optional();
     }
 
     /**
-     * Puts TLS in front of an accepted connection of which nothing was read yet. On its event loop.
+     * Adds TLS to an accepted connection. Must be called on the connection's event loop, before anything is read.
      *
-     * @param refusePlain called when it speaks plain text and must not, before what it sends is passed on all the same
+     * @param refusePlain called if the client speaks plaintext although TLS is required; the received bytes are still
+     *     passed on afterwards
      */
     public void accept(Channel channel, Runnable refusePlain) {
         accept(channel, List.of(), refusePlain);
@@ -77,9 +81,10 @@ public final class TlsPort implements AutoCloseable {
     }
 
     /**
-     * Puts TLS in front of a connection that was opened, and shakes hands. On its event loop.
+     * Adds TLS to an outbound connection and starts the handshake. Must be called on the connection's event loop.
      *
-     * @param done called there with null when they have, or else with why not; then the connection is closing
+     * @param done called on the event loop with null on success, or with the failure, in which case the connection is
+     *     closing
      */
     public void open(Channel channel, Consumer<@Nullable HandshakeFailure> done) {
         SslContext context = renewal.newest().client();
@@ -96,7 +101,7 @@ public final class TlsPort implements AutoCloseable {
         });
     }
 
-    /** Takes the place of {@link TlsDetector}, which has waited for so long. */
+    /** Creates the handler that replaces {@link TlsDetector}. The time already waited counts toward its timeout. */
     SslHandler accepting(Channel channel, List<String> protocols, long waitedMillis) {
         SslHandler handler =
                 handler(renewal.newest().server(), channel, Math.max(1, HANDSHAKE_MILLIS_MAX - waitedMillis));
@@ -105,7 +110,7 @@ public final class TlsPort implements AutoCloseable {
             parameters.setApplicationProtocols(protocols.toArray(String[]::new));
             handler.engine().setSSLParameters(parameters);
         }
-        // Asked for now: a connection that is closed does not tell.
+        // Read the address now, because a closed connection no longer reports it.
         InetSocketAddress peer = channel.remoteAddress() instanceof InetSocketAddress address ? address : NOBODY;
         handler.handshakeFuture().addListener(shaken -> {
             if (shaken.isSuccess()) {
@@ -126,8 +131,9 @@ public final class TlsPort implements AutoCloseable {
     }
 
     /**
-     * Makes a second handshake fail, for want of a cipher suite. Only TLS 1.2 has one. Its threads would not notice that
-     * the connection moves to another event loop meanwhile. The JDK's own switch would affect the entire process.
+     * Prevents renegotiation, which exists only in TLS 1.2, by disabling all cipher suites. The handshake threads would
+     * not notice if the connection moved to another event loop during a renegotiation. The JDK's own setting for this
+     * would affect the entire process.
      */
     private static void rejectRenegotiation(SSLEngine engine) {
         if (engine.getSession().getProtocol().equals("TLSv1.2")) {
@@ -146,16 +152,16 @@ public final class TlsPort implements AutoCloseable {
             PeerCertificate.of((X509Certificate) handler.engine().getSession().getPeerCertificates()[0])
                     .keepOn(channel);
         } catch (SSLPeerUnverifiedException none) {
-            // It may have none.
+            // The certificate is optional on some ports.
         }
     }
 
-    /** A connection speaks plain text. */
+    /** Counts a plaintext connection. */
     void plain() {
         plain.increment();
     }
 
-    /** As in the metrics. */
+    /** Returns the port's name in logs and metrics. */
     public String name() {
         return config.port();
     }
@@ -165,22 +171,22 @@ public final class TlsPort implements AutoCloseable {
         return renewal.end();
     }
 
-    /** Until the certificate in use expires; negative afterwards. */
+    /** Returns the time until the certificate in use expires, which is negative once it has expired. */
     public Duration timeLeft() {
         return Duration.between(Instant.now(), renewal.end());
     }
 
-    /** Accepted connections whose handshakes have succeeded. */
+    /** Returns the number of inbound connections whose handshake succeeded. */
     public long encrypted() {
         return encrypted.sum();
     }
 
-    /** Accepted connections that spoke plain text, whether they were allowed to or not. */
+    /** Returns the number of inbound plaintext connections, whether or not they were allowed. */
     public long plainText() {
         return plain.sum();
     }
 
-    /** Accepted connections whose handshakes have failed. */
+    /** Returns the number of inbound connections whose handshake failed. */
     public long failed() {
         return failed.sum();
     }

@@ -6,11 +6,11 @@ import java.security.cert.X509Certificate;
 import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
-/** When a certificate may be used. */
+/** Checks a certificate's validity period. */
 final class Validity {
     private Validity() {}
 
-    /** Why it may not be used at {@code now}; null: it may. */
+    /** Returns an error message if the certificate is expired or not yet valid at {@code now}, otherwise null. */
     static @Nullable String troubleOf(X509Certificate certificate, Instant now) {
         Instant from = certificate.getNotBefore().toInstant();
         Instant to = certificate.getNotAfter().toInstant();
