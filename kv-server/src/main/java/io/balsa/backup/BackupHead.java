@@ -15,13 +15,13 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * The first line of a backup.
+ * The header of a backup: its first line, in JSON.
  *
- * @param cluster whose state it is
- * @param index the last entry of the log that is in it
- * @param time of the server that gave it out
- * @param hasHistory whether history has ever been on. Such a backup has its own format number, so that releases without history
- *     refuse it: they would keep the records but stop maintaining them
+ * @param cluster the cluster from which the backup was taken
+ * @param index the index of the last log entry that the backup includes
+ * @param time the time of the backup, on the clock of the server that produced it
+ * @param hasHistory whether history has ever been on. Such a backup has its own format number, so that releases without
+ *     history reject it: they would keep the records but stop maintaining them
  */
 public record BackupHead(String cluster, long index, Instant time, boolean hasHistory) {
     private static final int FORMAT = 1;
@@ -34,7 +34,7 @@ public record BackupHead(String cluster, long index, Instant time, boolean hasHi
         this(cluster, index, time, false);
     }
 
-    /** With its end. */
+    /** Returns the encoded header, including its trailing newline. */
     public ByteBuffer line() {
         ByteArrayOutputStream line = new ByteArrayOutputStream();
         try (JsonGenerator json = JSON.createGenerator(line)) {
@@ -52,7 +52,7 @@ public record BackupHead(String cluster, long index, Instant time, boolean hasHi
         return ByteBuffer.wrap(line.toByteArray());
     }
 
-    /** Throws IOException for what is no backup, or one of another format. */
+    /** Reads the header. Throws IOException if the input is not a backup, is corrupt, or has an unsupported format. */
     static BackupHead read(InputStream in) throws IOException {
         ByteArrayOutputStream line = new ByteArrayOutputStream();
         int next = in.read();

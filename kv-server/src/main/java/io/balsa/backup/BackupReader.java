@@ -15,7 +15,7 @@ import java.nio.file.Path;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
-/** Reads a backup, chunk by chunk. Whatever is wrong with it is an IOException that says what. Used by one thread. */
+/** Reads a backup chunk by chunk. Every problem is reported as a descriptive IOException. Not thread-safe. */
 public final class BackupReader implements AutoCloseable {
     private static final int CHUNK_BYTES_MAX = 1 << 20;
 
@@ -50,7 +50,7 @@ public final class BackupReader implements AutoCloseable {
         return head;
     }
 
-    /** Null behind the last. */
+    /** Returns the next chunk, or null after the last one. */
     public @Nullable ByteBuffer next() throws IOException {
         if (nextLength == 0) {
             if (in.read() >= 0) {
@@ -68,7 +68,7 @@ public final class BackupReader implements AutoCloseable {
         return ByteBuffer.wrap(chunk).asReadOnlyBuffer();
     }
 
-    /** The chunk that {@link #next} returned is the last one. */
+    /** Returns whether the chunk that {@link #next} last returned is the final one. */
     public boolean isLast() {
         return nextLength == 0;
     }
@@ -89,14 +89,14 @@ public final class BackupReader implements AutoCloseable {
         return new IOException("the backup is truncated: unexpected end of file", cause);
     }
 
-    /** Reads all of a file; returns how many records it has. */
+    /** Verifies an entire backup file and returns its number of records. */
     public static long check(Path file) throws IOException {
         try (BackupReader reader = open(file)) {
             return reader.check();
         }
     }
 
-    /** The same, from the beginning. */
+    /** Verifies the backup and returns its number of records. No chunk may have been read yet. */
     long check() throws IOException {
         return readRecords((key, value) -> {});
     }

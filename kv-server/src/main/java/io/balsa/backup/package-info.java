@@ -3,11 +3,11 @@
  *
  * <pre>
  *   {"balsa":"backup","format":1,"cluster":"kon-tiki","index":57,"time":"2027-01-02T03:04:05Z"}\n
- *   length:4 | chunk     so many times; chunks are those of a snapshot (node/SnapshotEncoder)
+ *   length:4 | chunk     repeated for each snapshot chunk (see node/SnapshotEncoder)
  *   0:4
  * </pre>
  *
- * <p>The format is 2 if history has ever been on, and otherwise the same.
+ * <p>The format number is 2 if history has ever been on. Both formats have the same layout.
  *
  * <p>The first line is readable with {@code head -1}. Each chunk's checksum also covers all earlier chunks, the last
  * chunk counts the records, and the final zero marks the end, so truncation and corruption are detected.
