@@ -20,10 +20,12 @@ import java.time.format.DateTimeFormatter;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Configures logging: to standard output, or to standard error for {@link #ofACommand a command}, at the level
- * {@code BALSA_LOG_LEVEL} (default INFO). Here and not in a logback.xml, since reading that takes a good part of a
- * server's start; but where there is one, or {@code -Dlogback.configurationFile} names one, it is used instead. Logback
- * finds this class as a service.
+ * Configures Logback, which loads this class as a service. A server logs to standard output, and a
+ * {@link #ofACommand client command} to standard error. {@code BALSA_LOG_LEVEL} sets the level, which is INFO by
+ * default for a server.
+ *
+ * <p>The configuration is in code because parsing a logback.xml would take a large part of the startup time. If such a
+ * file exists, or {@code -Dlogback.configurationFile} names one, it is used instead.
  */
 public final class Logging extends ContextAwareBase implements Configurator {
     private static final String LEVEL = "BALSA_LOG_LEVEL";
@@ -50,7 +52,10 @@ public final class Logging extends ContextAwareBase implements Configurator {
         format = wanted;
     }
 
-    /** Returns the stream for output that is not a log record, such as the operator token. A JSON log has standard output to itself. */
+    /**
+     * Returns the stream for output that is not a log record, such as the operator token. With JSON logging this is
+     * standard error, so that standard output contains only JSON.
+     */
     public static PrintStream console() {
         return format == Format.JSON ? System.err : System.out;
     }
@@ -62,8 +67,9 @@ public final class Logging extends ContextAwareBase implements Configurator {
     }
 
     /**
-     * Before the first logger: this process answers one command, and standard output belongs to the answer. What it logs, from
-     * WARN on, goes to standard error, and nothing of what the network's libraries have to say of a busy machine.
+     * Configures logging for a client command, whose standard output is reserved for its result. Logs go to standard
+     * error, at level WARN by default. Netty and Vert.x are silenced, because they log warnings on a busy machine. Must
+     * be called before the first logger is created.
      */
     public static void ofACommand() {
         System.setProperty(OF_A_COMMAND, "true");
@@ -74,7 +80,7 @@ public final class Logging extends ContextAwareBase implements Configurator {
         if (hasConfigurationFile()) {
             return ExecutionStatus.INVOKE_NEXT_IF_ANY;
         }
-        // Logback's own start-up report would come before the first event.
+        // Suppress Logback's own status report, which would precede the first log record.
         context.getStatusManager().add(new NopStatusListener());
         Line line = new Line();
         line.setContext(context);
@@ -105,8 +111,10 @@ public final class Logging extends ContextAwareBase implements Configurator {
     }
 
     /**
-     * {@code 2026-11-02T09:15:04.012+01:00 INFO  [raft] RaftLoop: ...}, and a stack trace below. Not a Logback pattern, since all
-     * that those may contain is made ready for the first one.
+     * Formats a record, followed by any stack trace. A Logback pattern is not used, because the first pattern sets up
+     * everything that patterns may contain.
+     *
+     * <p>Example: {@code 2026-11-02T09:15:04.012+01:00 INFO  [raft] RaftLoop: ...}
      */
     public static final class Line extends LayoutBase<ILoggingEvent> {
         private static final DateTimeFormatter TIME = DateTimeFormatter.ofPattern("yyyy-MM-dd'T'HH:mm:ss.SSSXXX");

@@ -6,8 +6,9 @@ import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 
 /**
- * A log that repeats itself at most {@value #LINES_PER_WINDOW} times in {@value #WINDOW_SECONDS} seconds and says how many
- * lines it left out: a peer that is down fails once a second, and a stranger may fail a thousand times. Thread-safe.
+ * A rate-limited log: it writes at most {@value #LINES_PER_WINDOW} lines per topic in {@value #WINDOW_SECONDS} seconds,
+ * and reports how many it suppressed. An unreachable peer causes an error every second, and an unknown client may cause
+ * thousands. Thread-safe.
  */
 public final class QuietLog {
     static final int LINES_PER_WINDOW = 5;
@@ -23,9 +24,9 @@ public final class QuietLog {
     }
 
     /**
-     * Logs a line, unless there were many of its topic.
+     * Logs a line at level INFO, unless its topic has reached the limit.
      *
-     * @param topic what repeats itself, as a peer that is down
+     * @param topic the key under which similar lines are counted, such as an unreachable peer
      */
     public void info(String topic, String line) {
         long leftOut = admit(topic, System.nanoTime());
@@ -34,7 +35,7 @@ public final class QuietLog {
         }
     }
 
-    /** See {@link #info}. */
+    /** Like {@link #info}, but at level WARN. */
     public void warn(String topic, String line) {
         long leftOut = admit(topic, System.nanoTime());
         if (leftOut >= 0) {
@@ -42,7 +43,7 @@ public final class QuietLog {
         }
     }
 
-    /** How many lines of this topic were left out before this one, or -1 when this one is left out too. */
+    /** Returns how many lines of this topic were suppressed before this one, or -1 if this one is suppressed too. */
     synchronized long admit(String topic, long nowNanos) {
         if (windows.size() >= TOPICS_MAX && !windows.containsKey(topic)) {
             windows.remove(windows.keySet().iterator().next());

@@ -10,7 +10,7 @@ public final class ShellWords {
 
     private ShellWords() {}
 
-    /** The words with blanks between them, and quotes where the shell would read something else. */
+    /** Joins the words with spaces, quoting those that contain shell metacharacters. */
     public static String command(String... words) {
         return Arrays.stream(words)
                 .map(word -> PLAIN.matcher(word).matches() ? word : "'" + word.replace("'", "'\\''") + "'")

@@ -8,7 +8,8 @@ import org.slf4j.helpers.MessageFormatter;
 
 /**
  * An SLF4J logger that writes to {@link System.Logger}. Libraries log only warnings and errors, as in a standalone
- * server, and below {@code io.balsa.lib}, so that they are not mistaken for the application's own copies.
+ * server. Their logger names are prefixed with {@code io.balsa.lib}, so that they are not mistaken for the
+ * application's own copies of those libraries.
  */
 final class SystemLog extends LegacyAbstractLogger {
     private static final long serialVersionUID = 1;
@@ -74,7 +75,7 @@ final class SystemLog extends LegacyAbstractLogger {
         log(mapped, MessageFormatter.basicArrayFormat(pattern, arguments), thrown);
     }
 
-    /** The JDK's default format prints the name of this method. */
+    /** Writes a record. This is a separate method because the JDK's default format prints the caller's name. */
     private void log(Level level, String message, @Nullable Throwable thrown) {
         target.log(level, message, thrown);
     }
