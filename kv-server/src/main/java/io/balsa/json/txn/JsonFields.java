@@ -8,7 +8,10 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** The fields of one condition or operation. Errors name its position, such as {@code then[2]}, and the line of the field read last. */
+/**
+ * The fields of one condition or operation. Errors include its position, such as {@code then[2]}, and the line of the
+ * most recently read field.
+ */
 final class JsonFields {
     private static final int NAME_CHARS_MAX = 64;
 

@@ -55,9 +55,10 @@ public final class TxnParser {
     }
 
     /**
-     * Reads the whole input of {@code json}.
+     * Parses the entire input of {@code json} as one transaction.
      *
-     * @param totalBytesMax limit for all values together, which can be longer than a UTF-16 document that contains them
+     * @param totalBytesMax the limit for the combined size of all values. Limiting the document is not enough, because
+     *     values are stored as UTF-8 and can be larger than a UTF-16 document that contains them
      */
     public static Command.Txn parse(JsonParser json, int valueBytesMax, int totalBytesMax)
             throws IOException, InvalidTxnException {
