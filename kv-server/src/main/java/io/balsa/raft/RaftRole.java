@@ -27,8 +27,8 @@ abstract sealed class RaftRole implements Message.Handler permits Follower, PreC
     }
 
     /**
-     * Returns whether this server knows an active leader. If so, it grants no votes, so that a single server cannot
-     * disrupt a working cluster (thesis §4.2.3).
+     * Returns whether this server knows an active leader. If so, it grants no votes except in a leadership transfer, so
+     * that a single server cannot disrupt a working cluster (thesis §4.2.3).
      */
     boolean hasLiveLeader() {
         return false;
