@@ -1,144 +1,118 @@
 package io.balsa.etcd.lock;
 
-import com.google.protobuf.ByteString;
-import io.balsa.etcd.rpc.Call;
-import io.balsa.etcd.rpc.StatusCode;
-import io.balsa.etcd.support.Failures;
-import io.balsa.etcd.support.Keys;
-import io.balsa.kv.Command;
-import io.balsa.kv.Key;
-import io.balsa.kv.KeyRange;
 import io.balsa.kv.KeyValue;
-import io.balsa.kv.LeaseCommand;
-import io.balsa.kv.Outcome;
-import io.balsa.kv.RangeRead;
-import io.balsa.kv.TxnCondition;
-import io.balsa.kv.TxnOperation;
-import io.balsa.kv.codec.CommandCodec;
-import io.balsa.watch.Selection;
-import io.balsa.watch.Watch;
-import java.util.List;
-import java.util.Objects;
-import java.util.function.BiConsumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** One Lock or Campaign call: joins a queue, waits until it is first, and leaves the queue if the call ends before that. */
+/**
+ * One Lock or Campaign call: waits until its key is first in the queue, and removes the key if the call ends before that.
+ *
+ * <p>A call and its retries share one key, and may run at different servers in any order. Two rules keep the cleanup of one call from
+ * releasing a lock that another has granted. Neither depends on timing:
+ *
+ * <ol>
+ *   <li>A cleanup deletes the key only if its own call's write is still the latest, and that write either created the key or found it
+ *       waiting. So no call had granted the lock before that write.
+ *   <li>A call grants the lock only if its own write was the latest while the key was first. It rewrites the key if necessary. So the
+ *       cleanups of earlier writes fail, and later writes find the key first.
+ * </ol>
+ */
 final class Candidacy {
-    /** For a request without a lease, as in etcd. */
-    private static final long DEFAULT_TTL_MILLIS = 60_000;
+    /** How long an abandoned key stays first, so that another call that still waits with it can claim it. */
+    static final long CLAIM_MILLIS = 2_000;
 
-    private static final long LEAVE_TIMEOUT_MILLIS = 10_000;
+    /** Receives the result, unless the call has ended. */
+    interface Listener {
+        /** The caller holds the lock with this key, as of this revision. */
+        void granted(KeyValue own, long revision);
 
-    private final Queues queues;
-    private final Call<?> call;
-    private final ByteString name;
-    private final KeyRange queue;
-    private final BiConsumer<KeyValue, Outcome> onFirst;
-
-    /** The key in the queue, while this call must remove it on failure. */
-    private @Nullable KeyValue entry;
-
-    private @Nullable Watch watch;
-
-    /** @param onFirst receives the call's key, and the outcome that showed it to be first */
-    Candidacy(Queues queues, Call<?> call, ByteString name, BiConsumer<KeyValue, Outcome> onFirst) {
-        this.queues = queues;
-        this.call = call;
-        this.name = name;
-        this.queue = Queues.range(name);
-        this.onFirst = onFirst;
+        /** The key was deleted while it waited. */
+        void deleted();
     }
 
-    void start(long lease, ByteString value) {
-        call.auditTarget(name::toStringUtf8);
-        call.onClose(this::leave);
-        if (lease != 0) {
-            join(lease, value);
-            return;
+    private final Steps steps;
+    private final Supplier<Steps> cleanups;
+    private final Listener listener;
+
+    /** Set while the call waits. */
+    private @Nullable QueueEntry waiting;
+
+    private boolean ended;
+
+    /**
+     * @param steps run with the caller's permissions
+     * @param cleanups supplies steps that outlive the call, with the server's permissions
+     */
+    Candidacy(Steps steps, Supplier<Steps> cleanups, Listener listener) {
+        this.steps = steps;
+        this.cleanups = cleanups;
+        this.listener = listener;
+    }
+
+    /** Continues after {@link QueueEntry#join} was applied at this revision. The call may have ended meanwhile. */
+    void joined(QueueEntry entry, long revision) {
+        if (ended) {
+            cleanUp(entry);
+        } else if (entry.isFirst()) {
+            grant(entry, revision);
+        } else {
+            waiting = entry;
+            entry.awaitTurn(steps, false, turn -> takeTurn(entry, turn));
         }
-        Command grant = new LeaseCommand.GrantEtcd(0, DEFAULT_TTL_MILLIS);
-        queues.node.whenReady(
-                call,
-                () -> queues.node.write(
-                        call,
-                        grant,
-                        applied -> join(
-                                Failures.expect(Outcome.Granted.class, applied.outcome())
-                                        .lease(),
-                                value)));
     }
 
-    /** Writes the key even if it exists. The new modification revision keeps an earlier, failed call from removing it. */
-    private void join(long lease, ByteString value) {
-        Key key = Keys.key(Queues.prefix(name).concat(ByteString.copyFromUtf8(Long.toString(lease, 16))));
-        Command.Txn txn = Queues.always(
-                Keys.update(key, value, lease),
-                new TxnOperation.GetRange(new RangeRead(KeyRange.of(key), 1, RangeRead.Content.KEYS)),
-                Queues.first(queue, RangeRead.Content.KEYS));
-        queues.commit(call, txn, joined -> {
-            KeyValue own = Objects.requireNonNull(Queues.found(joined, 1));
-            entry = own;
-            if (!call.isOpen()) {
-                leave();
-            } else if (Objects.requireNonNull(Queues.found(joined, 2)).key().equals(key)) {
-                succeed(own, joined);
-            } else {
-                check(own);
-            }
-        });
-    }
-
-    private void check(KeyValue own) {
-        Command.Txn txn = Queues.when(
-                own.key(),
-                TxnCondition.Target.CREATE_REVISION,
-                own.createRevision(),
-                Queues.predecessor(queue, own.createRevision()));
-        queues.commit(call, txn, checked -> {
-            if (!checked.succeeded()) {
-                entry = null;
-                call.fail(StatusCode.UNKNOWN.error("mutex: session is expired"));
-                return;
-            }
-            KeyValue predecessor = Queues.found(checked, 0);
-            if (predecessor == null) {
-                succeed(own, checked);
-                return;
-            }
-            List<byte[]> keys = List.of(predecessor.key().shared(), own.key().shared());
-            Selection selection = new Selection(keys, List.of(), List.of(), queues.node.caller(call));
-            watch = queues.watch(call, selection, checked.revision(), change -> {
-                if (change == null || change.now() == null) {
-                    stopWatching();
-                    check(own);
+    private void takeTurn(QueueEntry entry, QueueEntry.@Nullable Turn turn) {
+        if (turn == null) {
+            deleted();
+        } else if (!turn.isRewritten()) {
+            grant(entry, turn.revision());
+        } else {
+            steps.commit(entry.rewrite(), claimed -> {
+                if (claimed.succeeded()) {
+                    grant(entry, claimed.revision());
+                } else {
+                    deleted();
                 }
             });
-        });
-    }
-
-    private void succeed(KeyValue own, Outcome outcome) {
-        entry = null;
-        onFirst.accept(own, outcome);
-    }
-
-    private void stopWatching() {
-        if (watch != null) {
-            watch.close();
-            watch = null;
         }
     }
 
-    /** If this write fails, the key remains until its lease ends. */
-    private void leave() {
-        stopWatching();
-        KeyValue own = entry;
-        if (own != null) {
-            entry = null;
-            Command delete = Queues.when(
-                    own.key(), TxnCondition.Target.MOD_REVISION, own.modRevision(), new TxnOperation.Delete(own.key()));
-            queues.node
-                    .as(queues.node.caller(call))
-                    .write(CommandCodec.encode(delete), LEAVE_TIMEOUT_MILLIS, ignored -> {});
+    private void grant(QueueEntry entry, long revision) {
+        waiting = null;
+        listener.granted(entry.own(), revision);
+    }
+
+    private void deleted() {
+        waiting = null;
+        listener.deleted();
+    }
+
+    /** Must be called once when the call has ended, for whatever reason. */
+    void end() {
+        ended = true;
+        steps.close();
+        if (waiting != null) {
+            cleanUp(waiting);
         }
+    }
+
+    private void cleanUp(QueueEntry entry) {
+        if (entry.createdKey()) {
+            delete(entry, cleanups.get());
+        } else if (!entry.isFirst()) {
+            // An earlier call may still wait with this key. Until the key is first, it delays nobody.
+            Steps cleanup = cleanups.get();
+            entry.awaitTurn(cleanup, true, turn -> {
+                if (turn == null) {
+                    cleanup.close();
+                } else {
+                    cleanup.pause(CLAIM_MILLIS, () -> delete(entry, cleanup));
+                }
+            });
+        }
+    }
+
+    private static void delete(QueueEntry entry, Steps cleanup) {
+        cleanup.commit(entry.deleteUnlessRewritten(), deleted -> cleanup.close());
     }
 }

@@ -1,75 +1,51 @@
 package io.balsa.etcd.lock;
 
-import io.balsa.etcd.proto.LeaderResponse;
-import io.balsa.etcd.rpc.Call;
-import io.balsa.etcd.support.Keys;
 import io.balsa.kv.Change;
 import io.balsa.kv.KeyRange;
 import io.balsa.kv.KeyValue;
 import io.balsa.kv.RangeRead;
 import io.balsa.watch.Selection;
-import io.balsa.watch.Watch;
+import java.util.function.ObjLongConsumer;
 import org.jspecify.annotations.Nullable;
 
-/** One Observe call: sends an election's leader, each value that it proclaims, and then its successor. */
+/** One Observe call: sends an election's leader, each value that it proclaims, and then its successor. It keeps no value. */
 final class Observation {
-    private final Queues queues;
-    private final Call<LeaderResponse> call;
+    private final Steps steps;
     private final KeyRange queue;
-    private @Nullable Watch watch;
+    private final ObjLongConsumer<KeyValue> send;
 
-    Observation(Queues queues, Call<LeaderResponse> call, KeyRange queue) {
-        this.queues = queues;
-        this.call = call;
+    /** @param send receives the leader's key and the revision for the header */
+    Observation(Steps steps, KeyRange queue, ObjLongConsumer<KeyValue> send) {
+        this.steps = steps;
         this.queue = queue;
+        this.send = send;
     }
 
-    void start() {
-        call.onClose(this::stopWatching);
-        findLeader();
-    }
-
-    private void findLeader() {
-        queues.commit(call, Queues.always(Queues.first(queue, RangeRead.Content.VALUES)), read -> {
+    void findLeader() {
+        steps.commit(Queues.always(Queues.first(queue, RangeRead.Content.VALUES)), read -> {
             KeyValue leader = Queues.found(read, 0);
             if (leader != null) {
-                send(leader, read.revision());
+                send.accept(leader, read.revision());
             }
             watch(leader, read.revision());
         });
     }
 
     private void watch(@Nullable KeyValue leader, long after) {
-        Selection selection =
-                Selection.ofRange(leader == null ? queue : KeyRange.of(leader.key()), queues.node.caller(call));
-        watch = queues.watch(call, selection, after, change -> changed(leader != null, change));
+        boolean hasLeader = leader != null;
+        KeyRange range = leader == null ? queue : KeyRange.of(leader.key());
+        steps.watch(caller -> Selection.ofRange(range, caller), after, change -> changed(hasLeader, change));
     }
 
     private void changed(boolean hadLeader, @Nullable Change change) {
         KeyValue now = change == null ? null : change.now();
         if (now == null) {
-            stopWatching();
             findLeader();
             return;
         }
-        send(now, now.modRevision());
+        send.accept(now, now.modRevision());
         if (!hadLeader) {
-            stopWatching();
             watch(now, now.modRevision());
-        }
-    }
-
-    private void send(KeyValue leader, long revision) {
-        call.send(LeaderResponse.newBuilder()
-                .setHeader(queues.node.header(revision))
-                .setKv(Keys.message(leader))
-                .build());
-    }
-
-    private void stopWatching() {
-        if (watch != null) {
-            watch.close();
-            watch = null;
         }
     }
 }

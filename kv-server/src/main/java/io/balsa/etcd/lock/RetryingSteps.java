@@ -1,0 +1,173 @@
+package io.balsa.etcd.lock;
+
+import io.balsa.etcd.support.EtcdNode;
+import io.balsa.kv.Change;
+import io.balsa.kv.Command;
+import io.balsa.kv.Credential;
+import io.balsa.kv.Outcome;
+import io.balsa.kv.codec.CommandCodec;
+import io.balsa.node.WriteResult;
+import io.balsa.watch.Selection;
+import io.balsa.watch.Watch;
+import io.balsa.watch.WatchEvent;
+import io.balsa.watch.WatchLoop;
+import io.balsa.watch.Watcher;
+import java.util.concurrent.Future;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/** Runs steps on the node. It retries them through leader changes, the loss of the quorum and overload, until it is closed. */
+final class RetryingSteps implements Steps {
+    /** The call or cleanup that the steps belong to. */
+    interface Owner {
+        /** Returns the identity for the next step. */
+        Credential caller();
+
+        /** Returns a callback for any thread, which continues on the event loop. */
+        Consumer<WriteResult> then(Consumer<WriteResult> next);
+
+        /** Returns whether it takes more changes now. If not, it calls {@link #proceed} later. */
+        boolean isReady();
+
+        /** A transaction was denied or exceeded a limit. The owner closes the steps. */
+        void rejected(Outcome outcome);
+
+        /** The permission to watch is gone. The owner closes the steps. */
+        void watchDenied();
+
+        void closed();
+    }
+
+    private static final long TIMEOUT_MILLIS = 5_000;
+    private static final long RETRY_MILLIS_MIN = 50;
+    /** Well below {@link Candidacy#CLAIM_MILLIS}, so that a claim precedes the cleanup after an outage too. */
+    private static final long RETRY_MILLIS_MAX = 800;
+
+    private final EtcdNode node;
+    private final WatchLoop watches;
+    private final ScheduledExecutorService loop;
+    private final Owner owner;
+
+    private @Nullable Watch watch;
+    private @Nullable Future<?> timer;
+    private long retryMillis = RETRY_MILLIS_MIN;
+    private boolean closed;
+
+    RetryingSteps(EtcdNode node, WatchLoop watches, ScheduledExecutorService loop, Owner owner) {
+        this.node = node;
+        this.watches = watches;
+        this.loop = loop;
+        this.owner = owner;
+    }
+
+    @Override
+    public void commit(Command.Txn txn, Consumer<Outcome.Transacted> next) {
+        if (!beginStep()) {
+            return;
+        }
+        node.as(owner.caller()).write(CommandCodec.encode(txn), TIMEOUT_MILLIS, owner.then(result -> {
+            if (closed) {
+                return;
+            }
+            if (!(result instanceof WriteResult.Applied applied)) {
+                retry(() -> commit(txn, next));
+            } else if (applied.outcome() instanceof Outcome.Transacted outcome) {
+                retryMillis = RETRY_MILLIS_MIN;
+                next.accept(outcome);
+            } else {
+                owner.rejected(applied.outcome());
+            }
+        }));
+    }
+
+    @Override
+    public void watch(Function<Credential, Selection> keys, long after, Consumer<@Nullable Change> onChange) {
+        if (!beginStep()) {
+            return;
+        }
+        Watch created = watches.watch(keys.apply(owner.caller()), after + 1, false, new Changes(onChange));
+        watch = created;
+        if (created == null) {
+            retry(() -> watch(keys, after, onChange));
+        } else {
+            created.start(-1);
+        }
+    }
+
+    /** Resumes the watch after {@link Owner#isReady} was false. */
+    void proceed() {
+        if (watch != null) {
+            watch.proceed();
+        }
+    }
+
+    private void retry(Runnable step) {
+        pause(retryMillis, step);
+        retryMillis = Math.min(2 * retryMillis, RETRY_MILLIS_MAX);
+    }
+
+    @Override
+    public void pause(long millis, Runnable next) {
+        if (beginStep()) {
+            timer = loop.schedule(next, millis, TimeUnit.MILLISECONDS);
+        }
+    }
+
+    @Override
+    public void close() {
+        if (beginStep()) {
+            closed = true;
+            owner.closed();
+        }
+    }
+
+    /** Ends the previous step, and returns whether another may follow. */
+    private boolean beginStep() {
+        if (watch != null) {
+            watch.close();
+            watch = null;
+        }
+        if (timer != null) {
+            timer.cancel(false);
+            timer = null;
+        }
+        return !closed;
+    }
+
+    private final class Changes implements Watcher {
+        private final Consumer<@Nullable Change> onChange;
+
+        Changes(Consumer<@Nullable Change> onChange) {
+            this.onChange = onChange;
+        }
+
+        @Override
+        public boolean isReady() {
+            return owner.isReady();
+        }
+
+        @Override
+        public void changed(WatchEvent event, boolean more) {
+            onChange.accept(event.change());
+        }
+
+        @Override
+        public void lost(long oldest) {
+            onChange.accept(null);
+        }
+
+        @Override
+        public void denied() {
+            owner.watchDenied();
+        }
+
+        @Override
+        public void upTo(long revision) {}
+
+        @Override
+        public void leaderless() {}
+    }
+}

@@ -1,0 +1,31 @@
+package io.balsa.etcd.lock;
+
+import io.balsa.kv.Change;
+import io.balsa.kv.Command;
+import io.balsa.kv.Credential;
+import io.balsa.kv.Outcome;
+import io.balsa.watch.Selection;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/** Runs the steps of a waiting call or of a cleanup, one at a time. Each step ends the watch before it. Owned by one event loop. */
+interface Steps {
+    /** Submits a transaction until its outcome is known. It may be applied more than once. */
+    void commit(Command.Txn txn, Consumer<Outcome.Transacted> next);
+
+    /**
+     * Watches keys.
+     *
+     * @param keys selects them for the given identity
+     * @param after the revision that the caller knows
+     * @param onChange receives each later change, or null if some were compacted
+     */
+    void watch(Function<Credential, Selection> keys, long after, Consumer<@Nullable Change> onChange);
+
+    /** Runs a task after a delay. */
+    void pause(long millis, Runnable next);
+
+    /** Ends the current step, and ignores later ones. A submitted transaction may still be applied. */
+    void close();
+}

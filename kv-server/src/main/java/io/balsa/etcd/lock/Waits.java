@@ -1,0 +1,139 @@
+package io.balsa.etcd.lock;
+
+import io.balsa.etcd.rpc.Call;
+import io.balsa.etcd.support.EtcdNode;
+import io.balsa.etcd.support.Failures;
+import io.balsa.kv.Credential;
+import io.balsa.kv.Outcome;
+import io.balsa.kv.TxnResult;
+import io.balsa.node.WriteResult;
+import io.balsa.watch.WatchLoop;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.function.Consumer;
+
+/** Creates the {@link Steps} of waiting calls and of their cleanups. Owned by one event loop. */
+final class Waits {
+    /** Cleanups outlive their calls, so the limit on calls does not bound them. Further keys remain until their leases end. */
+    private static final int CLEANUPS_MAX = 4_096;
+
+    private final EtcdNode node;
+    private final WatchLoop watches;
+    private final ScheduledExecutorService loop;
+    private int cleanups;
+
+    Waits(EtcdNode node, WatchLoop watches, ScheduledExecutorService loop) {
+        this.node = node;
+        this.watches = watches;
+        this.loop = loop;
+    }
+
+    /** Returns steps with the permissions of a call, which fails if one is rejected. Close them when the call closes. */
+    Steps of(Call<?> call) {
+        RetryingSteps steps = new RetryingSteps(node, watches, loop, new Caller(call));
+        call.onWritable(steps::proceed);
+        return steps;
+    }
+
+    /** Returns steps with the server's permissions, because a waiter that has lost its own must leave the queue too. */
+    Steps cleanup() {
+        Steps steps = new Cleanup().steps;
+        if (++cleanups > CLEANUPS_MAX) {
+            steps.close();
+        }
+        return steps;
+    }
+
+    /** Returns the size of the values that a result contains. */
+    private static long valueBytes(WriteResult result) {
+        long bytes = 0;
+        if (result instanceof WriteResult.Applied applied && applied.outcome() instanceof Outcome.Transacted outcome) {
+            for (TxnResult read : outcome.results()) {
+                if (read instanceof TxnResult.Range range && !range.items().isEmpty()) {
+                    bytes += range.items().get(0).value().remaining();
+                }
+            }
+        }
+        return bytes;
+    }
+
+    private final class Caller implements RetryingSteps.Owner {
+        private final Call<?> call;
+
+        Caller(Call<?> call) {
+            this.call = call;
+        }
+
+        @Override
+        public Credential caller() {
+            return node.caller(call);
+        }
+
+        @Override
+        public Consumer<WriteResult> then(Consumer<WriteResult> next) {
+            return call.then(Waits::valueBytes, next);
+        }
+
+        @Override
+        public boolean isReady() {
+            return call.isWritable();
+        }
+
+        @Override
+        public void rejected(Outcome outcome) {
+            if (outcome instanceof Outcome.Denied denied) {
+                call.fail(EtcdNode.denial(call, denied.known()));
+            } else {
+                Failures.expect(Outcome.Transacted.class, outcome); // Throws, which fails the call.
+            }
+        }
+
+        @Override
+        public void watchDenied() {
+            call.fail(EtcdNode.denial(call, node.access().userOf(caller()) != null));
+        }
+
+        @Override
+        public void closed() {}
+    }
+
+    private final class Cleanup implements RetryingSteps.Owner {
+        final Steps steps = new RetryingSteps(node, watches, loop, this);
+
+        @Override
+        public Credential caller() {
+            return Credential.SERVER;
+        }
+
+        @Override
+        public Consumer<WriteResult> then(Consumer<WriteResult> next) {
+            return result -> {
+                try {
+                    loop.execute(() -> next.accept(result));
+                } catch (RejectedExecutionException stopped) {
+                    // The server has shut down. The key remains until its lease ends.
+                }
+            };
+        }
+
+        @Override
+        public boolean isReady() {
+            return true;
+        }
+
+        @Override
+        public void rejected(Outcome outcome) {
+            steps.close();
+        }
+
+        @Override
+        public void watchDenied() {
+            steps.close();
+        }
+
+        @Override
+        public void closed() {
+            cleanups--;
+        }
+    }
+}
