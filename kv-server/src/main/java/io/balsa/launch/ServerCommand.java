@@ -318,6 +318,7 @@ public final class ServerCommand implements Callable<Integer> {
         }
         StartupCheck.log(withUnknownVariables(new StartupReport()));
         ServerRunner run = new ServerRunner(config, process());
+        OutOfMemoryExit.install();
         // Beside the start, which others wait for.
         new Thread(() -> ShutdownSignals.exitWith(ServerRunner.EXIT_ENDED), "signals").start();
         Runtime.getRuntime().addShutdownHook(new Thread(run::stop, "shutdown"));

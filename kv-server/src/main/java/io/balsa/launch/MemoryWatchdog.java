@@ -1,0 +1,129 @@
+package io.balsa.launch;
+
+import io.netty.util.internal.PlatformDependent;
+import java.lang.management.BufferPoolMXBean;
+import java.lang.management.GarbageCollectorMXBean;
+import java.lang.management.ManagementFactory;
+import java.lang.ref.SoftReference;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+
+/** Detects that memory has run out even if no error is reported. Its checks allocate nothing. Runs on a thread of its own. */
+final class MemoryWatchdog {
+    private static final long INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+
+    /** The JVM also clears a soft reference that was unused for one second per free MiB. After this long, that may be the reason. */
+    private static final long SOFT_REFERENCE_IDLE_NANOS_MAX = TimeUnit.SECONDS.toNanos(5);
+
+    private static final long THRASHING_NANOS = TimeUnit.SECONDS.toNanos(10);
+    private static final int THRASHING_PERCENT = 90;
+
+    /** A process that is suspended during one collection is not thrashing. */
+    private static final int THRASHING_COLLECTIONS_MIN = 10;
+
+    /** Netty allocates direct memory in chunks of up to this size. */
+    private static final long DIRECT_CHUNK_BYTES = 4 << 20;
+
+    private static final long DIRECT_GRACE_NANOS = TimeUnit.SECONDS.toNanos(3);
+
+    // Fields, because resolving a string constant allocates memory.
+    private final String heapExhausted = "the heap is exhausted";
+    private final String thrashing = "the heap is so full that garbage collection takes nearly all the time";
+    private final String directExhausted = "direct memory is exhausted";
+
+    private final OutOfMemoryExit exit;
+    private final Runtime jvm = Runtime.getRuntime();
+    private final GarbageCollectorMXBean[] collectors = ManagementFactory.getGarbageCollectorMXBeans().stream()
+            .filter(collector ->
+                    !collector.getName().matches(".*(Cycles|Concurrent).*")) // These do not pause the server.
+            .toArray(GarbageCollectorMXBean[]::new);
+    private final BufferPoolMXBean directBuffers = ManagementFactory.getPlatformMXBeans(BufferPoolMXBean.class).stream()
+            .filter(pool -> pool.getName().equals("direct"))
+            .findFirst()
+            .orElseThrow();
+
+    /** ZGC and Shenandoah clear soft references whenever they fall behind. */
+    private final boolean trustsSentinel = ManagementFactory.getGarbageCollectorMXBeans().stream()
+            .noneMatch(collector -> collector.getName().matches("(ZGC|Shenandoah).*"));
+
+    /** The JVM clears all soft references before it throws an OutOfMemoryError. */
+    private SoftReference<Object> sentinel = new SoftReference<>(new Object());
+
+    private long collections;
+
+    /** The last check before the most recent collection. The JVM dates the use of a soft reference by that collection. */
+    private long beforeCollectionNanos = System.nanoTime();
+
+    private long lastCheckNanos = System.nanoTime();
+    private long windowStartNanos = System.nanoTime();
+    private long windowCollections;
+    private long windowCollectionMillis;
+    private boolean directIsFull;
+    private long directFullSinceNanos;
+
+    MemoryWatchdog(OutOfMemoryExit exit) {
+        this.exit = exit;
+    }
+
+    void run() {
+        while (true) {
+            long count = 0;
+            long millis = 0;
+            for (GarbageCollectorMXBean collector : collectors) {
+                count += collector.getCollectionCount();
+                millis += collector.getCollectionTime();
+            }
+            long now = System.nanoTime();
+            checkSentinel(now, count);
+            checkThrashing(now, count, millis);
+            checkDirectMemory(now);
+            LockSupport.parkNanos(INTERVAL_NANOS);
+        }
+    }
+
+    private void checkSentinel(long now, long count) {
+        if (sentinel.get() == null) {
+            if (trustsSentinel && now - beforeCollectionNanos < SOFT_REFERENCE_IDLE_NANOS_MAX && isHeapUsed(50)) {
+                exit.exit(heapExhausted, null);
+            }
+            sentinel = new SoftReference<>(new Object());
+        }
+        if (count != collections) {
+            collections = count;
+            beforeCollectionNanos = lastCheckNanos;
+        }
+        lastCheckNanos = now;
+    }
+
+    private void checkThrashing(long now, long count, long millis) {
+        long elapsedNanos = now - windowStartNanos;
+        if (elapsedNanos < THRASHING_NANOS) {
+            return;
+        }
+        long percent = 100 * (millis - windowCollectionMillis) / (elapsedNanos / 1_000_000);
+        if (percent >= THRASHING_PERCENT && count - windowCollections >= THRASHING_COLLECTIONS_MIN && isHeapUsed(75)) {
+            exit.exit(thrashing, null);
+        }
+        windowStartNanos = now;
+        windowCollections = count;
+        windowCollectionMillis = millis;
+    }
+
+    private boolean isHeapUsed(int percent) {
+        return jvm.totalMemory() - jvm.freeMemory() >= jvm.maxMemory() / 100 * percent;
+    }
+
+    /** The JDK and Netty count their direct buffers separately, against the same limit. */
+    private void checkDirectMemory(long now) {
+        long used = Math.max(directBuffers.getMemoryUsed(), PlatformDependent.usedDirectMemory());
+        if (used <= PlatformDependent.maxDirectMemory() - DIRECT_CHUNK_BYTES) {
+            directIsFull = false;
+        } else if (!directIsFull) {
+            directIsFull = true;
+            directFullSinceNanos = now;
+            System.gc(); // Frees the buffers that are no longer reachable.
+        } else if (now - directFullSinceNanos >= DIRECT_GRACE_NANOS) {
+            exit.exit(directExhausted, null);
+        }
+    }
+}

@@ -1,0 +1,111 @@
+package io.balsa.launch;
+
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.LoggerContext;
+import ch.qos.logback.classic.turbo.TurboFilter;
+import ch.qos.logback.core.spi.FilterReply;
+import java.io.FileDescriptor;
+import java.io.FileOutputStream;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.slf4j.Marker;
+
+/**
+ * Ends a standalone server that has run out of memory. Netty, Vert.x and executors catch the error and continue, which can leave a
+ * server that runs but does not respond. This class sees the errors that are logged or uncaught, and {@link MemoryWatchdog} detects the
+ * rest. It changes the whole JVM, so an embedded server does not use it. Thread-safe.
+ */
+final class OutOfMemoryExit {
+    private static final Logger LOG = LoggerFactory.getLogger(OutOfMemoryExit.class);
+    private static final int RESERVE_BYTES = 256 << 10;
+    private static final int CAUSES_MAX = 8;
+
+    // Prepared in advance, because even resolving a string constant allocates memory.
+    private final String format = "halted because the JVM is out of memory: {}. Raise BALSA_HEAP or -Xmx for the heap,"
+            + " or -XX:MaxDirectMemorySize for direct memory";
+    private final byte[] lastResort =
+            "balsa: halted because the JVM is out of memory\n".getBytes(StandardCharsets.UTF_8);
+    private final FileOutputStream standardError = new FileOutputStream(FileDescriptor.err);
+    private final Runtime jvm = Runtime.getRuntime();
+
+    /** Released to make room for the log record. */
+    @SuppressWarnings("UnusedVariable")
+    private volatile byte @Nullable [] reserve = new byte[RESERVE_BYTES];
+
+    private boolean exiting;
+
+    private OutOfMemoryExit() {}
+
+    static void install() {
+        OutOfMemoryExit exit = new OutOfMemoryExit();
+        // Loads what the checks and Runtime.halt need, which would fail without memory.
+        exit.check(new IllegalStateException());
+        exit.jvm.removeShutdownHook(Thread.currentThread());
+        Thread.setDefaultUncaughtExceptionHandler((thread, failure) -> {
+            exit.check(failure);
+            LOG.error("uncaught error in thread {}", thread.getName(), failure);
+        });
+        if (LoggerFactory.getILoggerFactory() instanceof LoggerContext logging) {
+            logging.addTurboFilter(exit.new LoggedErrors());
+        }
+        Thread watchdog = new Thread(() -> new MemoryWatchdog(exit).run(), "balsa-memory");
+        watchdog.setDaemon(true);
+        watchdog.start();
+    }
+
+    private void check(@Nullable Throwable failure) {
+        Throwable cause = failure;
+        for (int i = 0; i < CAUSES_MAX && cause != null; i++, cause = cause.getCause()) {
+            if (cause instanceof OutOfMemoryError) {
+                exit(cause.getMessage(), failure);
+            }
+        }
+    }
+
+    /** Logs the reason and halts the JVM. Other threads wait here meanwhile; it returns only to the logging of its own record. */
+    synchronized void exit(@Nullable String reason, @Nullable Throwable failure) {
+        if (exiting) {
+            return;
+        }
+        exiting = true;
+        reserve = null;
+        try {
+            LOG.error(format, reason, failure);
+        } catch (RuntimeException | Error cannotLog) {
+            writeLastResort();
+        } finally {
+            jvm.halt(ServerRunner.EXIT_HALTED);
+        }
+    }
+
+    private void writeLastResort() {
+        try {
+            standardError.write(lastResort);
+        } catch (IOException closed) {
+            // Only the exit code is left.
+        }
+    }
+
+    /** Sees every logging call before its level is checked, and before anything is allocated for it. */
+    private final class LoggedErrors extends TurboFilter {
+        @Override
+        public FilterReply decide(
+                @Nullable Marker marker,
+                ch.qos.logback.classic.Logger logger,
+                Level level,
+                @Nullable String message,
+                @Nullable Object @Nullable [] arguments,
+                @Nullable Throwable failure) {
+            check(failure);
+            if (arguments != null
+                    && arguments.length > 0
+                    && arguments[arguments.length - 1] instanceof Throwable last) {
+                check(last);
+            }
+            return FilterReply.NEUTRAL;
+        }
+    }
+}
