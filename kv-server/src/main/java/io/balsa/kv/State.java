@@ -60,4 +60,9 @@ public interface State {
     interface Visitor {
         boolean visit(byte[] key, byte[] value);
     }
+
+    /** Returns whether the disk that holds this state is nearly full. It differs between servers, so no result may depend on it. */
+    default boolean isDiskLow() {
+        return false;
+    }
 }

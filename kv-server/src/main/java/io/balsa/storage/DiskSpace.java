@@ -6,6 +6,7 @@ import io.balsa.node.StorageException;
 import io.balsa.storage.datadir.DataDirectory;
 import io.balsa.storage.log.LmdbLog;
 import io.balsa.storage.state.LmdbState;
+import io.balsa.storage.state.StoredState;
 import java.io.IOException;
 import java.nio.file.FileStore;
 import java.nio.file.Files;
@@ -23,8 +24,14 @@ public final class DiskSpace implements SpaceStatus {
 
     private static final int FREE_CLEARS_TENTHS = 11;
 
-    /** A quarter of min-free must be free on the file system itself: the log cannot use the state's pages. */
+    /**
+     * A quarter of min-free must be free on the file system itself, because the log cannot use the state's pages. The files never
+     * shrink, so this is waived while each of them has spare pages.
+     */
     private static final int FILE_SYSTEM_FREE_DIVISOR = 4;
+
+    private static final long LOG_SPARE_BYTES_MIN = 8 << 20;
+    private static final long STATE_SPARE_BYTES_MIN = 2 * LmdbState.TABLE_BYTES_DEFAULT;
 
     /**
      * What is measured, in bytes.
@@ -32,8 +39,9 @@ public final class DiskSpace implements SpaceStatus {
      * @param stateBytes pages of the state that are in use, without history
      * @param reusableBytes pages of state and log that are free in their files
      * @param freeBytes on the file system
+     * @param hasSparePages whether both the log and the state can take more writes without growing
      */
-    record Measure(long stateBytes, long reusableBytes, long freeBytes) {}
+    record Measure(long stateBytes, long reusableBytes, long freeBytes, boolean hasSparePages) {}
 
     /**
      * What is wanted, in bytes.
@@ -97,24 +105,27 @@ public final class DiskSpace implements SpaceStatus {
         long reusable =
                 Math.max(0, state.usedBytes() - state.liveBytes()) + Math.max(0, log.usedBytes() - log.liveBytes());
         roomBytes = free + reusable;
-        shortage = judge(new Measure(quotaUsedBytes(), reusable, free), limits, shortage);
+        long logSpare = directory.log().resolve(StoredState.FILE).toFile().length() - log.liveBytes();
+        boolean hasSparePages = logSpare >= LOG_SPARE_BYTES_MIN && state.freePageBytes() >= STATE_SPARE_BYTES_MIN;
+        shortage = judge(new Measure(quotaUsedBytes(), reusable, free, hasSparePages), limits, shortage);
     }
 
     static @Nullable SpaceShortage judge(Measure measure, Limits limits, @Nullable SpaceShortage before) {
-        boolean wasOverQuota = before != null && before.kind() == SpaceShortage.Kind.QUOTA;
-        long quota = wasOverQuota ? limits.quotaBytes() / 10 * QUOTA_CLEARS_TENTHS : limits.quotaBytes();
-        if (measure.stateBytes() > quota) {
-            return new SpaceShortage(SpaceShortage.Kind.QUOTA, limits.quotaBytes(), measure.stateBytes());
-        }
+        // A full disk takes precedence over the quota, because it also limits history.
         boolean wasFull = before != null && before.kind() == SpaceShortage.Kind.DISK;
         long least = wasFull ? limits.minFreeBytes() / 10 * FREE_CLEARS_TENTHS : limits.minFreeBytes();
         long room = measure.freeBytes() + measure.reusableBytes();
         if (room < least) {
             return new SpaceShortage(SpaceShortage.Kind.DISK, limits.minFreeBytes(), room);
         }
-        if (measure.freeBytes() < least / FILE_SYSTEM_FREE_DIVISOR) {
+        if (measure.freeBytes() < least / FILE_SYSTEM_FREE_DIVISOR && !measure.hasSparePages()) {
             return new SpaceShortage(
                     SpaceShortage.Kind.DISK, limits.minFreeBytes() / FILE_SYSTEM_FREE_DIVISOR, measure.freeBytes());
+        }
+        boolean wasOverQuota = before != null && before.kind() == SpaceShortage.Kind.QUOTA;
+        long quota = wasOverQuota ? limits.quotaBytes() / 10 * QUOTA_CLEARS_TENTHS : limits.quotaBytes();
+        if (measure.stateBytes() > quota) {
+            return new SpaceShortage(SpaceShortage.Kind.QUOTA, limits.quotaBytes(), measure.stateBytes());
         }
         return null;
     }

@@ -20,7 +20,7 @@ final class DiskSpaceTest {
     private static final DiskSpace.Limits LIMITS = new DiskSpace.Limits(1_000, 400);
 
     private static @Nullable SpaceShortage judge(long state, long reusable, long free, @Nullable SpaceShortage before) {
-        return DiskSpace.judge(new DiskSpace.Measure(state, reusable, free), LIMITS, before);
+        return DiskSpace.judge(new DiskSpace.Measure(state, reusable, free, false), LIMITS, before);
     }
 
     @Test
@@ -107,5 +107,18 @@ final class DiskSpaceTest {
             }
             state.applied(index);
         }
+    }
+
+    @Test
+    void aFullFileSystemIsToleratedWhileBothFilesHaveSparePages() {
+        assertThat(DiskSpace.judge(new DiskSpace.Measure(500, 5_000, 0, true), LIMITS, null))
+                .isNull();
+        assertThat(DiskSpace.judge(new DiskSpace.Measure(500, 399, 0, true), LIMITS, null))
+                .isNotNull();
+    }
+
+    @Test
+    void aFullDiskIsReportedBeforeTheQuota() {
+        assertThat(judge(1_001, 0, 399, null)).isEqualTo(new SpaceShortage(SpaceShortage.Kind.DISK, 400, 399));
     }
 }

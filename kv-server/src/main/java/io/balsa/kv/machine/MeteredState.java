@@ -85,4 +85,9 @@ final class MeteredState implements State {
     public long liveBytes() {
         return state.liveBytes();
     }
+
+    @Override
+    public boolean isDiskLow() {
+        return state.isDiskLow();
+    }
 }

@@ -49,6 +49,9 @@ final class CheckpointWriter {
     /** Which segments there are. Those before {@code used} hold nothing that counts. */
     private record Extent(long first, long used, long next, long usedBytes) {}
 
+    /** Whether the last transaction was written while room was scarce. */
+    private boolean tight;
+
     /** Keeps the compiler from leaving out reads that nobody needs. */
     @SuppressWarnings("UnusedVariable")
     private int touched;
@@ -80,8 +83,18 @@ final class CheckpointWriter {
         this.writtenHistoryBytes = historyBytes;
     }
 
+    /**
+     * Determines how much a transaction cleans.
+     *
+     * @param copyBytesMax cleaning stops once it has copied this much; with 0, it removes only segments without live records
+     * @param tight whether room is so scarce that even a little garbage is worth cleaning
+     * @param forcedBefore segments with lower numbers are cleaned regardless of the amount of garbage
+     */
+    record Cleaning(long copyBytesMax, boolean tight, long forcedBefore) {}
+
     /** Writes all of the table, and cleans. Call {@link #committed} after the commit, or this again if that failed. */
-    void write(Txn<ByteBuffer> txn, MemTable table) {
+    void write(Txn<ByteBuffer> txn, MemTable table, Cleaning cleaning) {
+        tight = cleaning.tight();
         changes = new IndexChanges();
         deferredBytesMax = deferrableBytes(table);
         writtenHistoryBytes = historyBytes;
@@ -94,9 +107,15 @@ final class CheckpointWriter {
         long used = first;
         long usedBytes = extent.usedBytes();
         long least = usedBytes - CLEANED_TIMES_MAX * table.bytes() - tableBytes;
-        while (isTooMuch(usedBytes + writer.bytes()) && usedBytes > least && used < extent.next()) {
+        while ((used < cleaning.forcedBefore() || isTooMuch(usedBytes + writer.bytes()))
+                && usedBytes > least
+                && used < extent.next()) {
             long writtenBytes = writer.bytes();
-            int segmentBytes = clean(txn, writer, used);
+            int segmentBytes = openOld(txn, used);
+            if (writtenBytes >= cleaning.copyBytesMax() && oldHasLiveRecords(used)) {
+                break;
+            }
+            copyLiveRecords(writer);
             usedBytes -= segmentBytes;
             // Nothing in it was named by the index, and nothing older is left that its removals speak of.
             if (first == used && writer.bytes() == writtenBytes) {
@@ -124,26 +143,40 @@ final class CheckpointWriter {
         return file.getUsableSpace() > 4 * bytes ? bytes : 0;
     }
 
-    /** Half as much as what counts, and a little: pages that were written stay in memory. */
+    /** Garbage may take half as much as the live records, unless room is scarce. A small amount is always tolerated. */
     private boolean isTooMuch(long segmentBytes) {
-        return segmentBytes > liveBytes() / 2 * 3 + tableBytes / 8;
+        return segmentBytes > (tight ? liveBytes() : liveBytes() / 2 * 3) + tableBytes / 8;
     }
 
-    /** Returns how large it is. */
-    private int clean(Txn<ByteBuffer> txn, SegmentWriter writer, long number) {
+    /** Opens a segment as {@link #old}, and returns its size. */
+    private int openOld(Txn<ByteBuffer> txn, long number) {
         ByteBuffer stored = segments.get(txn, number);
         int bytes = stored.remaining();
         if (oldBytes.capacity() < bytes) {
             oldBytes = ByteBuffer.allocateDirect(bytes);
         }
         old.open(number, oldBytes.clear().put(stored).flip()); // A copy, since what is appended may move it.
+        return bytes;
+    }
+
+    private long slotOfOld(long hash) {
+        return old.isRemoval() ? KeyIndex.NONE : index.find(hash, old.place());
+    }
+
+    private boolean oldHasLiveRecords(long number) {
+        boolean[] found = {false};
+        old.forEach(index, hash -> found[0] |= slotOfOld(hash) != KeyIndex.NONE);
+        old.open(number, oldBytes.rewind());
+        return found[0];
+    }
+
+    private void copyLiveRecords(SegmentWriter writer) {
         old.forEach(index, hash -> {
-            long slot = old.isRemoval() ? KeyIndex.NONE : index.find(hash, old.place());
+            long slot = slotOfOld(hash);
             if (slot != KeyIndex.NONE) {
                 changes.move(slot, writer.copy(old), old.recordBytes());
             }
         });
-        return bytes;
     }
 
     private void put(Txn<ByteBuffer> txn, SegmentWriter writer, RecordFinder finder, MemTable table) {
@@ -225,6 +258,21 @@ final class CheckpointWriter {
     /** What the records that count take, with what was written last. */
     long liveBytes() {
         return index.recordBytes() + changes.moreBytes();
+    }
+
+    /** Returns a lower bound of what cleaning all segments would free. Valid between checkpoints. */
+    long garbageBytes() {
+        return extent.usedBytes() - index.recordBytes();
+    }
+
+    /** Returns the number of the oldest segment that has not been cleaned. */
+    long oldestSegment() {
+        return extent.used();
+    }
+
+    /** Returns the number that the next segment will get. */
+    long nextSegment() {
+        return extent.next();
     }
 
     /** Returns the size of history, including what was written last. */

@@ -14,6 +14,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.Arrays;
+import java.util.Objects;
 import java.util.SplittableRandom;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
@@ -72,7 +73,7 @@ public final class LmdbState implements State, AutoCloseable {
     /** Empty. It becomes the active table at the next checkpoint, so that two tables alternate and keep their memory. */
     private MemTable spare = new MemTable();
 
-    private @Nullable Future<IndexChanges> flush;
+    private @Nullable Future<Checkpointer.Result> flush;
     private final SplittableRandom random = new SplittableRandom();
     private double dueShare = random.nextDouble(DUE_SHARE_MIN, 1);
     private long changedBytes;
@@ -232,7 +233,7 @@ public final class LmdbState implements State, AutoCloseable {
         }
     }
 
-    private Future<IndexChanges> startFlush() {
+    private Future<Checkpointer.Result> startFlush() {
         flushing = active;
         active = spare;
         spare = flushing; // Emptied when its checkpoint is durable, before another one can start.
@@ -248,13 +249,17 @@ public final class LmdbState implements State, AutoCloseable {
     /** Lets the flushing table go when it is durable, and has the index say where its records are. */
     private void collect() {
         if (flush != null && flush.isDone()) {
-            IndexChanges changes = await(flush, 0);
-            if (changes != null) {
+            Checkpointer.Result result = await(flush, 0);
+            if (result != null) {
                 try {
-                    disk.apply(changes);
+                    disk.apply(result.changes());
                 } catch (RuntimeException | Error failure) {
                     abandon(); // An index that knows half of them must not decide what a checkpoint keeps.
                     throw failure;
+                }
+                if (!result.complete()) {
+                    flush = disk.checkpoint(Objects.requireNonNull(flushing), flushedIndex);
+                    return;
                 }
                 flush = null;
                 flushing = null;
@@ -264,8 +269,8 @@ public final class LmdbState implements State, AutoCloseable {
         }
     }
 
-    /** Waits for a checkpoint; returns what it changes in the index when it is durable, else null. */
-    private static @Nullable IndexChanges await(Future<IndexChanges> future, long timeoutMillis) {
+    /** Waits for a checkpoint; returns its result when it is durable, else null. */
+    private static Checkpointer.@Nullable Result await(Future<Checkpointer.Result> future, long timeoutMillis) {
         try {
             return future.get(timeoutMillis, TimeUnit.MILLISECONDS);
         } catch (TimeoutException late) {
@@ -384,6 +389,16 @@ public final class LmdbState implements State, AutoCloseable {
         return disk.usedBytes();
     }
 
+    /** Returns the size of the pages that checkpoints can reuse without cleaning. Thread-safe. */
+    public long freePageBytes() {
+        return disk.freePageBytes();
+    }
+
+    @Override
+    public boolean isDiskLow() {
+        return disk.isDiskLow();
+    }
+
     private void checkOpen() {
         if (closed) {
             throw new IllegalStateException("the state is closed");
@@ -411,7 +426,7 @@ public final class LmdbState implements State, AutoCloseable {
         try {
             boolean idle = flush == null || await(flush, CLOSE_MILLIS_MAX) != null;
             collect();
-            if (idle && !inTheMiddle && lastApplied > flushedIndex) {
+            if (idle && flush == null && !inTheMiddle && lastApplied > flushedIndex) {
                 await(startFlush(), CLOSE_MILLIS_MAX);
             }
         } finally {
@@ -425,7 +440,7 @@ public final class LmdbState implements State, AutoCloseable {
         abandoned = true;
     }
 
-    private static boolean endsSoon(Future<IndexChanges> future) {
+    private static boolean endsSoon(Future<Checkpointer.Result> future) {
         try {
             return await(future, CLOSE_MILLIS_MAX) != null;
         } catch (StorageException failed) {

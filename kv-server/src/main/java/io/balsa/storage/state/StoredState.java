@@ -72,7 +72,7 @@ public final class StoredState {
         this.records = new RecordFinder(tables.file(), index, mapped);
         CheckpointWriter writer =
                 new CheckpointWriter(dbi, new StateLayout(tables.file()), contents, options.tableBytes());
-        this.checkpointer = new Checkpointer(env, dbi, writer, tables.file(), checkpointed, options.observer());
+        this.checkpointer = new Checkpointer(env, dbi, writer, tables.file(), checkpointed, options);
     }
 
     /** @param known what is in its segments; null: they are read */
@@ -155,7 +155,7 @@ public final class StoredState {
     }
 
     /** Starts a checkpoint; its outcome goes to {@link #apply} before the next. */
-    Future<IndexChanges> checkpoint(MemTable table, long lastApplied) {
+    Future<Checkpointer.Result> checkpoint(MemTable table, long lastApplied) {
         return checkpointer.start(table, lastApplied);
     }
 
@@ -193,6 +193,16 @@ public final class StoredState {
     /** What the pages take on disk. Thread-safe. */
     long usedBytes() {
         return checkpointer.usedBytes();
+    }
+
+    /** See {@link Checkpointer#freePageBytes}. Thread-safe. */
+    long freePageBytes() {
+        return checkpointer.freePageBytes();
+    }
+
+    /** See {@link Checkpointer#isDiskLow}. Thread-safe. */
+    boolean isDiskLow() {
+        return checkpointer.isDiskLow();
     }
 
     /** The end of the snapshot that this came from; {@link EntryId#NONE} if it did not. Thread-safe. */
