@@ -78,16 +78,34 @@ public sealed interface Command
     /**
      * Removes every key of the range at one revision, or none when there are more than {@code keysMax}.
      *
-     * @param keysMax 1 to {@link #KEYS_MAX}, or IllegalArgumentException: one command must not hold up all others
+     * <p>A {@code keysMax} above {@link #KEYS_MAX} makes it a large delete, which is also refused if its keys exceed
+     * {@link #LARGE_KEY_BYTES_MAX}. The limits bound the memory that the changes take until they are written to disk together.
+     *
+     * @param keysMax 1 to {@link #LARGE_KEYS_MAX}, or IllegalArgumentException
      */
     record DeleteRange(KeyRange range, int keysMax) implements Command {
         public static final int KEYS_MAX = 10_000;
+        public static final int LARGE_KEYS_MAX = 120_000;
+
+        /** The total length of the keys of a large delete. */
+        public static final int LARGE_KEY_BYTES_MAX = 10 << 20;
+
+        public static final int FIRST_VERSION_WITH_LARGE_DELETES = 7;
 
         public DeleteRange {
-            if (keysMax < 1 || keysMax > KEYS_MAX) {
+            if (keysMax < 1 || keysMax > LARGE_KEYS_MAX) {
                 throw new IllegalArgumentException(
-                        "the delete limit must be 1 to " + KEYS_MAX + " keys, got " + keysMax);
+                        "the delete limit must be 1 to " + LARGE_KEYS_MAX + " keys, got " + keysMax);
             }
+        }
+
+        public boolean isLarge() {
+            return keysMax > KEYS_MAX;
+        }
+
+        @Override
+        public int version() {
+            return isLarge() ? FIRST_VERSION_WITH_LARGE_DELETES : 1;
         }
 
         @Override

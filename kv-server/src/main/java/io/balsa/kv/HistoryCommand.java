@@ -1,9 +1,12 @@
 package io.balsa.kv;
 
-/** Turns history on or off, or discards a part of it. None of these commands changes a key or the revision. */
+/** Turns history on or off, or discards a part of it. None of these commands changes a key, and only those for the etcd port change the revision. */
 public sealed interface HistoryCommand extends Command {
     /** The command version that introduced history. */
     int VERSION = 6;
+
+    /** The command version that introduced {@link Freeze} and {@link AdvanceForEtcd}. */
+    int FIRST_VERSION_WITH_FREEZE = 7;
 
     @Override
     default <R> R giveTo(Command.Handler<R> handler) {
@@ -47,10 +50,31 @@ public sealed interface HistoryCommand extends Command {
     }
 
     /**
-     * Prepares the store for the etcd port: turns history on, and raises revision 0 to 1, at which an empty etcd starts. It is the
-     * one exception to the rule that these commands leave the revision alone.
+     * Prepares the store for the etcd port: turns history on, and raises revision 0 to 1, at which an empty etcd starts.
      */
     record EnableForEtcd() implements HistoryCommand {}
+
+    /**
+     * Like {@link EnableForEtcd}, but adds an empty revision whenever history lacks the changes of the current one. Clients of etcd
+     * rely on being able to watch from the current revision.
+     */
+    record AdvanceForEtcd() implements HistoryCommand {
+        @Override
+        public int version() {
+            return FIRST_VERSION_WITH_FREEZE;
+        }
+    }
+
+    /**
+     * Keeps history at about its current size until the next put: new changes displace the oldest ones. Without this, deleting keys
+     * on a full disk would only move their values into history. Only the leader proposes it.
+     */
+    record Freeze() implements HistoryCommand {
+        @Override
+        public int version() {
+            return FIRST_VERSION_WITH_FREEZE;
+        }
+    }
 
     /** Turns history off and discards it. The limits are kept for the next {@link Enable}. */
     record Disable() implements HistoryCommand {}

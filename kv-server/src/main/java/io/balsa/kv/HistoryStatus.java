@@ -25,4 +25,9 @@ public record HistoryStatus(
     /** The status of a store whose history has never been on. */
     public static final HistoryStatus NEVER_ENABLED = new HistoryStatus(
             false, HistoryCommand.Enable.BYTES_DEFAULT, HistoryCommand.Enable.AGE_MILLIS_DEFAULT, 0, 0, 0, 0, 0);
+
+    /** Returns whether history can serve a watch that starts at this revision. */
+    public boolean hasChangesOf(long revision) {
+        return enabled && revision > changesAfter;
+    }
 }

@@ -63,10 +63,15 @@ final class RevisionOptions {
     static void report(PrintWriter out, long firstRevision) {
         out.println("Revisions and fencing tokens continue above " + firstRevision
                 + ". Locks, leases and keys with a TTL were removed.");
-        if (firstRevision > micros(Instant.now())) {
+        if (isAheadOfClock(firstRevision)) {
             out.println("Warning: this revision is ahead of the clock. Record it: every"
                     + " later restore or recovery needs a greater --min-revision.");
         }
+    }
+
+    /** Returns whether {@code --min-revision} determined this first revision. The old cluster may have come arbitrarily close to it. */
+    static boolean isAheadOfClock(long firstRevision) {
+        return firstRevision > micros(Instant.now());
     }
 
     private static long micros(Instant time) {

@@ -8,7 +8,8 @@ import io.balsa.raft.Raft;
 
 /**
  * Proposes {@link HistoryCommand.Trim} while this server is the leader and history is not empty. Time that no leader counts is
- * lost, which only keeps history longer. Owned by the Raft thread.
+ * lost, which only keeps history longer. The history clock stops before the changes of the current revision would expire, so that a
+ * watch can always start at that revision. Owned by the Raft thread.
  */
 final class HistoryTrimmer {
     private final Raft raft;
@@ -36,9 +37,10 @@ final class HistoryTrimmer {
         }
         // A trim reports at most one interval, or changes made just before it would expire early.
         elapsedMillis = (int) Math.min(elapsedMillis + Timeouts.TICK_MILLIS, interval);
-        if ((elapsedMillis >= interval || stateMachine.hasHistoryToDrop())
+        int reported = (int) Math.min(elapsedMillis, stateMachine.millisUntilCurrentChangesExpire());
+        if (((elapsedMillis >= interval && reported > 0) || stateMachine.hasHistoryToDrop())
                 && stateMachine.lastApplied() >= proposedIndex
-                && raft.propose(CommandCodec.encode(new HistoryCommand.Trim(elapsedMillis)))
+                && raft.propose(CommandCodec.encode(new HistoryCommand.Trim(reported)))
                         instanceof Proposal.Accepted trim) {
             elapsedMillis = 0;
             proposedIndex = trim.id().index();

@@ -1,5 +1,6 @@
 package io.balsa.node;
 
+import io.balsa.kv.HistoryCommand;
 import io.balsa.kv.codec.CommandCodec;
 import io.balsa.kv.machine.KvStateMachine;
 import io.balsa.raft.Member;
@@ -16,6 +17,9 @@ import java.nio.ByteBuffer;
  * refused. Owned by the Raft thread.
  */
 final class Proposals {
+    private static final ByteBuffer ENABLE_FOR_ETCD = CommandCodec.encode(new HistoryCommand.EnableForEtcd());
+    private static final ByteBuffer ADVANCE_FOR_ETCD = CommandCodec.encode(new HistoryCommand.AdvanceForEtcd());
+
     private final Raft raft;
     private final Transport transport;
     private final LeaseClock time;
@@ -29,7 +33,8 @@ final class Proposals {
     }
 
     /** As {@link Raft#propose}; {@link Proposal.NotKnownToAll} while a member does not know the command's version. */
-    Proposal propose(ByteBuffer command) {
+    Proposal propose(ByteBuffer requested) {
+        ByteBuffer command = needsEmptyRevision(requested) ? ADVANCE_FOR_ETCD.duplicate() : requested;
         int version = CommandCodec.version(command);
         if (version >= CommandCodec.FIRST_VERSION_WITH_LEASES) {
             time.beforeTtl();
@@ -47,8 +52,20 @@ final class Proposals {
         int corrected = CommandCodec.FIRST_VERSION_WITH_CORRECTED_RULES;
         return raft.membership().commandVersion() < corrected
                 && stateMachine.needsCorrectedRules(command)
-                && raft.membership().members().stream()
-                        .allMatch(member -> transport.commandVersionOf(member.id()) >= corrected);
+                && allSupport(corrected);
+    }
+
+    /** When the etcd port turns history on for existing data, the changes of the current revision are unknown. */
+    private boolean needsEmptyRevision(ByteBuffer command) {
+        return command.equals(ENABLE_FOR_ETCD)
+                && stateMachine.revision() > 0
+                && !stateMachine.history().hasChangesOf(stateMachine.revision())
+                && allSupport(CommandCodec.version(ADVANCE_FOR_ETCD));
+    }
+
+    private boolean allSupport(int version) {
+        return raft.membership().members().stream()
+                .allMatch(member -> transport.commandVersionOf(member.id()) >= version);
     }
 
     private Proposal proposeFirst(ByteBuffer command, int version) {

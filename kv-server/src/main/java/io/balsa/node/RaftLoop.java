@@ -188,13 +188,15 @@ public final class RaftLoop {
 
     private void compact() {
         long anchorIndex = storage.anchor().index();
+        // On a nearly full disk, the log is kept as short as that of an empty state, so that its file need not grow.
+        long stateBytes = stateMachine.isDiskLow() ? 0 : stateMachine.stateBytes();
         long through = compaction.through(
                 tick,
                 new Compaction.Log(
                         anchorIndex,
                         storage.last().index(),
                         storage.entryBytes(),
-                        stateMachine.stateBytes(),
+                        stateBytes,
                         stateMachine.durableIndex(),
                         raft.replication().neededIndex()));
         if (through > anchorIndex) {

@@ -1,12 +1,14 @@
 package io.balsa.node;
 
 import io.balsa.kv.Command;
+import io.balsa.kv.HistoryCommand;
 import io.balsa.kv.IdempotencyLookup;
 import io.balsa.kv.LeaseCommand;
 import io.balsa.kv.MalformedCommandException;
 import io.balsa.kv.Outcome;
 import io.balsa.kv.Query;
 import io.balsa.kv.QueryResult;
+import io.balsa.kv.TxnOperation;
 import io.balsa.kv.codec.CommandCodec;
 import java.nio.ByteBuffer;
 import java.util.function.Consumer;
@@ -15,11 +17,14 @@ import java.util.function.Consumer;
  * Refuses writes that would grow the state while a disk is short of space. All else passes: reads, deletes, which make room,
  * changes of the membership, and what another leader must refuse. Locks with a value, and so elections, pass within a reserve. The
  * retry of a write that was already applied gets its original result.
+ *
+ * <p>History keeps deleted values. While a disk is full, each delete is therefore preceded by {@link HistoryCommand.Freeze}.
  */
 public final class SpaceGuard extends DelegatingNode {
     /** Locks with a value are granted until there are this many more leases than when space ran out: about 15 MB. */
     public static final int RESERVED_LOCKS = 10_000;
 
+    private static final ByteBuffer FREEZE = CommandCodec.encode(new HistoryCommand.Freeze());
     private static final long UNSET = Long.MAX_VALUE;
 
     private final SpaceStatus room;
@@ -37,6 +42,7 @@ public final class SpaceGuard extends DelegatingNode {
     @Override
     public void write(ByteBuffer command, long timeoutMillis, Consumer<WriteResult> reply) {
         if (admits(command)) {
+            freezeHistoryBefore(command, timeoutMillis);
             node.write(command, timeoutMillis, reply);
         } else {
             refuseUnlessRetry(command, Long.MAX_VALUE, timeoutMillis, reply);
@@ -46,6 +52,7 @@ public final class SpaceGuard extends DelegatingNode {
     @Override
     public void writeOnce(ByteBuffer command, long since, long timeoutMillis, Consumer<WriteResult> reply) {
         if (admits(command)) {
+            freezeHistoryBefore(command, timeoutMillis);
             node.writeOnce(command, since, timeoutMillis, reply);
         } else {
             refuseUnlessRetry(command, since, timeoutMillis, reply);
@@ -70,6 +77,31 @@ public final class SpaceGuard extends DelegatingNode {
                     || (acquiresLock(decoded) && hasReserve(now.state().leases()));
         } catch (MalformedCommandException malformed) {
             return true; // It changes nothing.
+        }
+    }
+
+    /** If a member runs an older release, the freeze is rejected, and only compacting history frees space. */
+    private void freezeHistoryBefore(ByteBuffer command, long timeoutMillis) {
+        SpaceShortage shortage = room.shortage();
+        if (shortage != null && shortage.kind() == SpaceShortage.Kind.DISK) {
+            NodeStatus now = node.status();
+            if ((now.isLeader() || now.leader() == null)
+                    && now.state().history().enabled()
+                    && mayDelete(command)) {
+                node.write(FREEZE.duplicate(), timeoutMillis, result -> {});
+            }
+        }
+    }
+
+    private static boolean mayDelete(ByteBuffer encoded) {
+        try {
+            Command command = CommandCodec.decode(encoded).unwrapped();
+            return command instanceof Command.Delete
+                    || command instanceof Command.DeleteRange
+                    || command instanceof LeaseCommand.End
+                    || (command instanceof Command.Txn txn && txn.operations().anyMatch(TxnOperation::writes));
+        } catch (MalformedCommandException malformed) {
+            return false;
         }
     }
 

@@ -37,6 +37,16 @@ final class HistoryBugs {
                                 "history",
                                 TEST + "compactionKeepsTheChangesOfItsOwnRevision")
                         .by(HISTORY, "compacted - 1", "compacted"),
+                tested(
+                                "a restart ends the freeze of history",
+                                "history",
+                                TEST + "aFrozenHistoryDoesNotGrowUntilTheNextPut")
+                        .by(HISTORY, "freeze == null ? NOT_FROZEN : Tables.number(freeze, 0)", "NOT_FROZEN"),
+                tested(
+                                "a large delete counts a key twice between two slices",
+                                "history",
+                                "kv.machine.LongEntriesTest.aLargeDeleteIsOneRecordedRevisionAndTakesLinearWork")
+                        .by("kv/machine/DeletedKeys.java", "record.length + 1", "record.length"),
                 simulated("a restart loses the open block", "history", "EqualStates", "NoDivergence", "HistoryIsKept")
                         .from(FIRST_SEED)
                         .by(BLOCKS, "while (slotsUsed < slots.size() &&", "while (slotsUsed < 0 &&"),

@@ -25,6 +25,9 @@ public final class Compatibility {
                         () -> ProcessHandle.current().descendants().forEach(ProcessHandle::destroyForcibly)));
         if (arguments[0].equals("record")) {
             record(released, work, Releases.folder(commit));
+        } else if (arguments[0].equals("full-disk")) {
+            FullDiskCheck.recoverFrom(released, today, work);
+            System.out.println("the full data directory was recovered");
         } else {
             upgrade(released, today, work);
         }

@@ -102,7 +102,9 @@ public final class RandomCommands {
         int kind = random.nextInt(20);
         if (kind == 0) {
             int keysMax = random.nextBoolean() ? Command.DeleteRange.KEYS_MAX : 1 + random.nextInt(8);
-            return new Command.DeleteRange(range(), keysMax);
+            KeyRange range = range();
+            boolean large = keysMax == Command.DeleteRange.KEYS_MAX && range.start().length % 2 == 0;
+            return new Command.DeleteRange(range, large ? Command.DeleteRange.LARGE_KEYS_MAX : keysMax);
         }
         if (kind < 5) {
             return new Command.Delete(key(), precondition(revision), random.nextBoolean());

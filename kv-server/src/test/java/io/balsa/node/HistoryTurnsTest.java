@@ -76,17 +76,35 @@ final class HistoryTurnsTest {
     }
 
     @Test
-    void theLeaderTrimsByAgeAndThenWritesNothing() {
+    void theLeaderTrimsByAgeButKeepsTheCurrentRevisionAndThenWritesNothing() {
         run(write(new HistoryCommand.Enable(0, 2_000)));
         run(put(KEY, 1));
-        pass(2_000);
+        pass(1_000);
+        run(put(KEY, 2));
+
+        pass(1_000);
         assertThat(machine.history().oldestRevision()).isZero();
         pass(500);
         assertThat(machine.history().oldestRevision()).isEqualTo(1);
 
+        pass(2_000);
         long index = log.last().index();
         pass(20_000);
         assertThat(log.last().index()).isEqualTo(index);
+        assertThat(machine.history().hasChangesOf(2)).isTrue();
+
+        run(put(KEY, 3));
+        pass(500);
+        assertThat(machine.history().oldestRevision()).isEqualTo(2);
+    }
+
+    @Test
+    void theEtcdPortStartsExistingDataAtARevisionThatCanBeWatched() {
+        run(put(KEY, 1));
+        run(write(new HistoryCommand.EnableForEtcd()), write(new HistoryCommand.EnableForEtcd()));
+
+        assertThat(machine.revision()).isEqualTo(2);
+        assertThat(machine.history().hasChangesOf(2)).isTrue();
     }
 
     @Test

@@ -4,6 +4,7 @@ import io.balsa.etcd.rpc.Errors;
 import io.balsa.etcd.rpc.RpcError;
 import io.balsa.etcd.rpc.RpcException;
 import io.balsa.etcd.rpc.StatusCode;
+import io.balsa.kv.Command;
 import io.balsa.kv.Outcome;
 import io.balsa.kv.QueryResult;
 
@@ -31,7 +32,13 @@ public final class Failures {
         } else if (outcome instanceof Outcome.Compacted) {
             return Errors.COMPACTED;
         } else if (outcome instanceof Outcome.RangeTooLarge range) {
-            return limit("the ranges of a delete or transaction can contain at most " + range.keysMax() + " keys");
+            return limit(
+                    range.keysMax() > Command.Txn.RANGE_KEYS_MAX
+                            ? "this delete can contain at most " + range.keysMax() + " keys; use smaller ranges"
+                            : "the ranges of a transaction, or of a delete with prev_kv, can contain at most "
+                                    + range.keysMax()
+                                    + " keys, and a read at a past revision counts each later version of"
+                                    + " a key as one more");
         } else if (outcome instanceof Outcome.AnswerTooLarge answer) {
             return limit("the transaction reads or returns more than " + answer.bytesMax() + " bytes");
         } else if (outcome instanceof Outcome.LeasesFull full) {

@@ -23,7 +23,8 @@ import org.jspecify.annotations.Nullable;
  * <pre>
  *   command        version:1 | body             1: kinds 1 to 4; 2: 6 and 9; 3: 5, 10 to 15, and a Put in a Txn with a lease;
  *                                               4: 16 to 23; 5: 24, 25, and a role with the backup permission;
- *                                               6: 26 to 33, and a Txn with a part of RangeCodec
+ *                                               6: 26 to 33, and a Txn with a part of RangeCodec;
+ *                                               7: 34, 35, and a DeleteRange with a keysMax above 10,000
  *
  *   body           kind:1 = 1  Put          precondition | flags:1 | keyLength:2 | key | valueLength:4 | value
  *                  kind:1 = 2  Delete       precondition | flags:1 | keyLength:2 | key
@@ -38,6 +39,7 @@ import org.jspecify.annotations.Nullable;
  *                  kind:1 = 17 to 25        users, roles and tokens (AccessCodec)
  *                  kind:1 = 26 to 30        history (HistoryCodec)
  *                  kind:1 = 31 to 33        etcd leases (LeaseCodec)
+ *                  kind:1 = 34 and 35       history (HistoryCodec)
  *
  *   precondition   tag:1  0 none, 1 absent, 2 present, 3 modRevision [ | expected:8 ]
  *   flags          bit 0  return the previous value; the others are 0
@@ -56,7 +58,7 @@ public final class CommandCodec {
     public static final int COMMAND_BYTES_MAX = 2 << 20;
 
     /** The newest version of commands that this build knows. */
-    public static final byte VERSION = 6;
+    public static final byte VERSION = 7;
 
     /** Only commands of this version and later ones begin a ttl. */
     public static final byte FIRST_VERSION_WITH_LEASES = 3;
@@ -169,7 +171,7 @@ public final class CommandCodec {
     /** Writes a command of any kind behind its head: the version, and the id of a {@link Command.Once}. */
     private static final class Encoder implements Command.Handler<ByteBuffer> {
         /** By the version that they write; there is no version 0. */
-        static final Encoder[] OF_VERSION = {of(0), of(1), of(2), of(3), of(4), of(5), of(6)};
+        static final Encoder[] OF_VERSION = {of(0), of(1), of(2), of(3), of(4), of(5), of(6), of(7)};
 
         private final byte[] head;
 
@@ -321,7 +323,9 @@ public final class CommandCodec {
                     HistoryCodec.DISABLE,
                     HistoryCodec.COMPACT,
                     HistoryCodec.TRIM,
-                    HistoryCodec.ENABLE_FOR_ETCD -> HistoryCodec.read(kind, in);
+                    HistoryCodec.ENABLE_FOR_ETCD,
+                    HistoryCodec.ADVANCE_FOR_ETCD,
+                    HistoryCodec.FREEZE -> HistoryCodec.read(kind, in);
             default ->
                 kind > BY && kind <= AccessCodec.LAST_KIND ? AccessCodec.read(kind, in) : LeaseCodec.read(kind, in);
         };

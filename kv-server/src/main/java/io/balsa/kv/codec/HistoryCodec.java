@@ -13,6 +13,8 @@ import java.nio.ByteBuffer;
  *   kind:1 = 28  Compact  revision:8
  *   kind:1 = 29  Trim     elapsedMillis:4
  *   kind:1 = 30  EnableForEtcd
+ *   kind:1 = 34  AdvanceForEtcd
+ *   kind:1 = 35  Freeze
  * </pre>
  */
 final class HistoryCodec {
@@ -21,6 +23,8 @@ final class HistoryCodec {
     static final byte COMPACT = 28;
     static final byte TRIM = 29;
     static final byte ENABLE_FOR_ETCD = 30;
+    static final byte ADVANCE_FOR_ETCD = 34;
+    static final byte FREEZE = 35;
 
     private HistoryCodec() {}
 
@@ -32,6 +36,12 @@ final class HistoryCodec {
         }
         if (command instanceof HistoryCommand.Compact compact) {
             return out.put(COMPACT).putLong(compact.revision());
+        }
+        if (command instanceof HistoryCommand.AdvanceForEtcd) {
+            return out.put(ADVANCE_FOR_ETCD);
+        }
+        if (command instanceof HistoryCommand.Freeze) {
+            return out.put(FREEZE);
         }
         return command instanceof HistoryCommand.Trim trim
                 ? out.put(TRIM).putInt(trim.elapsedMillis())
@@ -45,6 +55,8 @@ final class HistoryCodec {
             case COMPACT -> new HistoryCommand.Compact(in.getLong());
             case TRIM -> new HistoryCommand.Trim(in.getInt());
             case ENABLE_FOR_ETCD -> new HistoryCommand.EnableForEtcd();
+            case ADVANCE_FOR_ETCD -> new HistoryCommand.AdvanceForEtcd();
+            case FREEZE -> new HistoryCommand.Freeze();
             default -> new HistoryCommand.Disable();
         };
     }

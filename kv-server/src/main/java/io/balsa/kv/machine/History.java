@@ -16,6 +16,10 @@ final class History {
     /** The most that one log entry records. All of it must fit in memory until the entry is complete. */
     static final long ENTRY_BYTES_MAX = 16 << 20;
 
+    /** What a frozen history may still grow by, which is more than its largest block. It is also the limit of one entry then. */
+    static final long FROZEN_SLACK_BYTES = 4 << 20;
+
+    private static final long NOT_FROZEN = Long.MAX_VALUE;
     private static final long TRIM_INTERVAL_MILLIS_MAX = 10_000;
     private static final int TRIMS_PER_AGE_LIMIT = 10;
     private static final int TRIM_BLOCKS_MAX = 64;
@@ -37,7 +41,11 @@ final class History {
     /** The sum of the milliseconds of all trims. */
     private long clock;
 
+    /** The size limit that {@link HistoryCommand.Freeze} has set. */
+    private long frozenBytes = NOT_FROZEN;
+
     private long entryBytes;
+    private long entryLimit;
 
     /** The size that the current entry must not exceed. After the limit was lowered, trims remove the excess. */
     private long entryCeiling;
@@ -62,6 +70,8 @@ final class History {
         ageMillisMax = Tables.number(settings, 16);
         compacted = Tables.number(settings, 24);
         clock = Tables.number(settings, 32);
+        byte[] freeze = everEnabled ? records.get(Tables.HISTORY_FREEZE) : null;
+        frozenBytes = freeze == null ? NOT_FROZEN : Tables.number(freeze, 0);
         blocks.reload();
     }
 
@@ -100,16 +110,29 @@ final class History {
 
     void beginEntry() {
         entryBytes = 0;
-        entryCeiling = Math.max(bytesMax, blocks.bytes());
+        entryCeiling = Math.max(Math.min(bytesMax, frozenBytes), blocks.bytes());
+        limitEntry(entryBytesMax);
+    }
+
+    /** Doubles the limit of the current entry, because the keys and metadata of a large delete alone take much of it. */
+    void beginLargeDelete() {
+        limitEntry(2 * entryBytesMax);
+    }
+
+    private void limitEntry(long bytes) {
+        entryLimit = frozenBytes == NOT_FROZEN ? bytes : Math.min(bytes, FROZEN_SLACK_BYTES);
     }
 
     /** Returns whether the next change will be recorded, size permitting. */
     boolean isRecording() {
-        return enabled && entryBytes <= entryBytesMax;
+        return enabled && entryBytes <= entryLimit;
     }
 
     /** Records a change while history is on. Beyond the entry's limit it discards all history instead, and returns false. */
     boolean record(long changedAt, byte kind, byte[] keyRecord, byte[] after, byte[] before) {
+        if (kind == ChangeLog.PUT) {
+            unfreeze(); // Puts are rejected while disk space is low.
+        }
         entryBytes += RecordedChange.size(keyRecord, after, before);
         if (!isRecording()) {
             if (changedAt > blocks.dropped()) {
@@ -132,10 +155,18 @@ final class History {
             if (revision.last() == 0) {
                 revision.leap(1);
             }
+        } else if (command instanceof HistoryCommand.AdvanceForEtcd) {
+            enable(new HistoryCommand.Enable(0, 0));
+            if (changesAfter() >= revision.last()) {
+                revision.leap(1);
+            }
+        } else if (command instanceof HistoryCommand.Freeze && enabled) {
+            freeze();
         } else if (command instanceof HistoryCommand.Trim trim && everEnabled) {
             trim(trim.elapsedMillis());
         } else if (command instanceof HistoryCommand.Disable && enabled) {
             enabled = false;
+            unfreeze();
             blocks.discardThrough(revision.last());
             trim(0);
         } else if (command instanceof HistoryCommand.Compact compact && enabled) {
@@ -157,6 +188,21 @@ final class History {
         bytesMax = enable.bytesMax() == 0 ? bytesMax : enable.bytesMax();
         ageMillisMax = enable.ageMillisMax() == 0 ? ageMillisMax : enable.ageMillisMax();
         writeSettings();
+    }
+
+    private void freeze() {
+        long bytes = blocks.bytes() + FROZEN_SLACK_BYTES;
+        if (bytes < frozenBytes) {
+            frozenBytes = bytes;
+            records.put(Tables.HISTORY_FREEZE, Tables.numbers(bytes));
+        }
+    }
+
+    private void unfreeze() {
+        if (frozenBytes != NOT_FROZEN) {
+            frozenBytes = NOT_FROZEN;
+            records.remove(Tables.HISTORY_FREEZE);
+        }
     }
 
     private void trim(int elapsedMillis) {
@@ -187,13 +233,30 @@ final class History {
         return blocks.isEmpty() ? Long.MAX_VALUE : trimIntervalMillis();
     }
 
-    /** Removes all history and keeps the settings. Call {@link #reload} afterwards. */
-    void clear() {
+    /** See {@link KvStateMachine#millisUntilCurrentChangesExpire}. */
+    long millisUntilCurrentChangesExpire() {
+        HistoryBlocks.Block first =
+                changesAfter() < revision.last() ? blocks.firstClosedReaching(revision.last()) : null;
+        return first == null
+                ? Long.MAX_VALUE
+                : Math.max(0, first.time() + ageMillisMax + trimIntervalMillis() - 1 - clock);
+    }
+
+    /**
+     * Removes all history and keeps the settings. Call {@link #reload} afterwards.
+     *
+     * @param currentIsEmpty whether a watch may start at the current revision, and receive no changes for it
+     */
+    void clear(boolean currentIsEmpty) {
         if (everEnabled) {
             List<byte[]> keys = new ArrayList<>();
             state.scanHeads(Tables.historyBlocksFrom(), Tables.historyTo(), false, 0, (key, none) -> keys.add(key));
             keys.forEach(records::remove);
-            blocks.discardThrough(revision.last());
+            blocks.discardThrough(currentIsEmpty ? revision.last() - 1 : revision.last());
+            if (currentIsEmpty) {
+                compacted = revision.last();
+                writeSettings();
+            }
         }
     }
 }

@@ -240,6 +240,13 @@ final class HistoryBlocks {
         return openNumber - (closed.size() - low);
     }
 
+    /** Returns the first closed block with this revision or a later one, if there is one. */
+    @Nullable
+    Block firstClosedReaching(long revision) {
+        long following = openNumber - firstBlockReaching(revision);
+        return following == 0 ? null : closed.get((int) (closed.size() - following));
+    }
+
     /** Returns the changes of a block; none if it was dropped. */
     List<RecordedChange> read(long number) {
         if (number < openNumber) {

@@ -8,7 +8,6 @@ import io.balsa.kv.Precondition;
 import io.balsa.kv.TxnCondition;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -19,7 +18,6 @@ import org.jspecify.annotations.Nullable;
 final class KeyTable {
     private final Records records;
     private final Revision revision;
-    private final Queries queries;
     private final LeaseTable leases;
     private final ChangeRecorder changes;
     private final VersionRules rules;
@@ -33,16 +31,9 @@ final class KeyTable {
     @SuppressWarnings("ArrayRecordComponent") // Never compared.
     private record Removal(byte[] record, boolean detachesFromLease) {}
 
-    KeyTable(
-            Records records,
-            Revision revision,
-            Queries queries,
-            LeaseTable leases,
-            ChangeRecorder changes,
-            VersionRules rules) {
+    KeyTable(Records records, Revision revision, LeaseTable leases, ChangeRecorder changes, VersionRules rules) {
         this.records = records;
         this.revision = revision;
-        this.queries = queries;
         this.leases = leases;
         this.changes = changes;
         this.rules = rules;
@@ -95,14 +86,11 @@ final class KeyTable {
         return new Outcome.Deleted(deletedAt, 1, previous(delete.key(), previous, delete.returnPrevious()));
     }
 
-    Outcome deleteRange(Command.DeleteRange delete) {
-        List<byte[]> found = new ArrayList<>();
-        queries.scanKeys(delete.range(), record -> {
-            found.add(record);
-            return found.size() <= delete.keysMax();
-        });
-        if (found.size() > delete.keysMax()) {
-            return new Outcome.RangeTooLarge(revision.last(), delete.keysMax());
+    Outcome deleteRange(DeletedKeys keys) {
+        boolean unused = keys.proceed(Long.MAX_VALUE);
+        List<byte[]> found = keys.records();
+        if (keys.isTooLarge()) {
+            return new Outcome.RangeTooLarge(revision.last(), found.size());
         }
         if (found.isEmpty()) {
             return new Outcome.Deleted(revision.last(), 0, null);

@@ -46,7 +46,7 @@ public final class KvStateMachine {
     private final KeyTable keys;
     private final Leases leases;
     private final Transactions transactions;
-    private final TxnReadAhead readAhead;
+    private final ReadAhead readAhead;
     private final IdempotencyTable idempotency;
     private final AccessTable access;
     private final History history;
@@ -108,10 +108,10 @@ public final class KvStateMachine {
                 rules,
                 historyQueries,
                 query -> precedent(query.command(), query.since()));
-        this.keys = new KeyTable(records, revision, queries, leaseTable, recorder, rules);
+        this.keys = new KeyTable(records, revision, leaseTable, recorder, rules);
         this.leases = new Leases(leaseTable, locks, keys, revision);
         this.transactions = new Transactions(state, keys, history, revision);
-        this.readAhead = new TxnReadAhead(state, records);
+        this.readAhead = new ReadAhead(state, records, leaseTable, revision);
         this.idempotency = new IdempotencyTable(records, revision, rules, idempotencyRecordsMax, idempotencyBytesMax);
         reload();
     }
@@ -123,6 +123,7 @@ public final class KvStateMachine {
 
     /** The state's content is another one: that of a snapshot. */
     public void reload() {
+        readAhead.forget();
         records.reload();
         revision.reload();
         rules.reload();
@@ -164,6 +165,7 @@ public final class KvStateMachine {
         } catch (MalformedCommandException malformed) {
             outcome = new Outcome.Invalid(revision.last(), malformed.reason());
         }
+        readAhead.forget();
         if (!isApplying()) {
             records.applied(index);
         }
@@ -210,7 +212,9 @@ public final class KvStateMachine {
         return command instanceof LeaseCommand.Elapsed
                 || (command instanceof LeaseCommand.KeepAlive renewal && !renewal.etcd())
                 || command instanceof HistoryCommand.Trim
-                || command instanceof HistoryCommand.EnableForEtcd;
+                || command instanceof HistoryCommand.Freeze
+                || command instanceof HistoryCommand.EnableForEtcd
+                || command instanceof HistoryCommand.AdvanceForEtcd;
     }
 
     /** Why a caller's command changes nothing; null: he may do that. */
@@ -272,8 +276,10 @@ public final class KvStateMachine {
      * keys: their holders may have been replaced in the history that was lost. Clears the recorded history, which would not show these removals.
      *
      * @param firstRevision greater than any revision that the old cluster can have issued
+     * @param followsGap whether the old cluster cannot have issued the preceding revision either. No client can then resume a watch
+     *     of the old cluster at {@code firstRevision}, so new watches may start there
      */
-    public void beginAnew(long index, long firstRevision) {
+    public void beginAnew(long index, long firstRevision, boolean followsGap) {
         checkNext(index);
         List<byte[]> over = new ArrayList<>();
         state.scan(Tables.keysFrom(new byte[0]), Tables.keysTo(null), false, (key, record) -> {
@@ -285,8 +291,9 @@ public final class KvStateMachine {
         state.scan(Tables.leasesFrom(), Tables.locksTo(null), false, (key, record) -> over.add(key));
         over.forEach(records::remove);
         records.put(Tables.LEASE_TIME, Tables.numbers(leaseTable.now(), 0));
-        revision.leap(firstRevision - revision.last());
-        history.clear();
+        long leap = firstRevision - revision.last();
+        revision.leap(leap);
+        history.clear(followsGap && leap > 1);
         records.applied(index);
         reload();
     }
@@ -360,6 +367,11 @@ public final class KvStateMachine {
         return history.millisBetweenTrims();
     }
 
+    /** Returns how much time trims may still report without dropping changes of the current revision. */
+    public long millisUntilCurrentChangesExpire() {
+        return history.millisUntilCurrentChangesExpire();
+    }
+
     /** Returns whether a {@link HistoryCommand.Trim} would remove something now. */
     public boolean hasHistoryToDrop() {
         return history.hasBlockToDrop();
@@ -398,6 +410,11 @@ public final class KvStateMachine {
     /** How much time may pass before a lease ends; {@link Long#MAX_VALUE}: there is none. */
     public long millisToNextEnd() {
         return leaseTable.millisToNextEnd();
+    }
+
+    /** See {@link State#isDiskLow}. */
+    public boolean isDiskLow() {
+        return state.isDiskLow();
     }
 
     /** See {@link State#liveBytes}. */
@@ -442,7 +459,10 @@ public final class KvStateMachine {
 
         @Override
         public Outcome onDeleteRange(Command.DeleteRange delete) {
-            return keys.deleteRange(delete);
+            if (delete.isLarge()) {
+                history.beginLargeDelete();
+            }
+            return keys.deleteRange(readAhead.keysOf(delete));
         }
 
         @Override

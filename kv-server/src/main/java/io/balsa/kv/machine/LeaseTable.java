@@ -43,6 +43,9 @@ final class LeaseTable {
     /** 0 until the first etcd lease is granted. */
     private long lastEtcdId;
 
+    /** The IDs from the next revision up to this one, exclusive, are known to be in use. Valid only for the next entry. */
+    private long usedIdsEnd;
+
     private @Nullable String user;
 
     LeaseTable(Records records, MeteredState state, LeaseLimits limits) {
@@ -137,9 +140,27 @@ final class LeaseTable {
 
     /** The next revision is about to become a lease's ID. Skips revisions that a client has chosen as IDs of etcd leases. */
     void skipIdsInUse(Revision revision) {
-        while (lastEtcdId != 0 && find(revision.next()) != null) {
-            revision.leap(1);
+        long next = revision.next();
+        if (findUnusedId(next, Long.MAX_VALUE) && usedIdsEnd > next) {
+            revision.leap(usedIdsEnd - next);
         }
+    }
+
+    /** Does about {@code workMax} of the search that {@link #skipIdsInUse} needs, and returns whether it is complete. */
+    boolean findUnusedId(long first, long workMax) {
+        long before = state.work();
+        usedIdsEnd = Math.max(usedIdsEnd, first);
+        while (lastEtcdId != 0 && records.get(Tables.leaseRecord(usedIdsEnd)) != null) {
+            usedIdsEnd++;
+            if (state.work() - before >= workMax) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    void forgetUsedIds() {
+        usedIdsEnd = 0;
     }
 
     boolean isOver(StoredLease lease) {

@@ -3,7 +3,10 @@ package io.balsa.kv.machine;
 import io.balsa.kv.Key;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,6 +32,12 @@ final class PastReader {
     private static final int CACHED_BLOCKS = 4;
     private static final int STEP_WORK = 512;
 
+    /** About 3 MiB of heap. */
+    private static final int LOCATIONS_MAX = 32_768;
+
+    /** Identifies a change, except for hash collisions. */
+    private record ChangeId(long revision, int keyHash) {}
+
     final long revision;
 
     private final MeteredState state;
@@ -42,7 +51,24 @@ final class PastReader {
 
     private long blockBytes;
 
+    /** The blocks of changes that a search has passed, so that a large revision is not searched from its start for every key. */
+    private final Map<ChangeId, Long> locations =
+            new TreeMap<>(Comparator.comparingLong(ChangeId::revision).thenComparingInt(ChangeId::keyHash));
+
+    private final int locationsMax;
+
+    /** Creates a reader for a query. */
     PastReader(MeteredState state, HistoryBlocks blocks, long revision) {
+        this(state, blocks, revision, LOCATIONS_MAX);
+    }
+
+    /** Creates a reader for a command. It takes no shortcuts, because {@link #blockBytes} determines results in existing logs. */
+    static PastReader ofCommand(MeteredState state, HistoryBlocks blocks, long revision) {
+        return new PastReader(state, blocks, revision, 0);
+    }
+
+    private PastReader(MeteredState state, HistoryBlocks blocks, long revision, int locationsMax) {
+        this.locationsMax = locationsMax;
         this.state = state;
         this.blocks = blocks;
         this.revision = revision;
@@ -109,17 +135,37 @@ final class PastReader {
     /** Returns the key's change at exactly this revision, if one is recorded. */
     @Nullable
     RecordedChange changeAt(Key key, long changedAt) {
-        for (long number = blocks.firstBlockReaching(changedAt); number <= blocks.openNumber(); number++) {
-            for (RecordedChange change : block(number)) {
-                if (change.revision() > changedAt) {
-                    return null;
-                }
-                if (change.revision() == changedAt && change.isOf(key)) {
-                    return change;
-                }
+        long first = blocks.firstBlockReaching(changedAt);
+        Long known = locations.isEmpty() ? null : locations.get(new ChangeId(changedAt, key.hashCode()));
+        RecordedChange found = known == null ? null : findIn(block(known), key, changedAt);
+        for (long number = first; found == null && number <= blocks.openNumber(); number++) {
+            List<RecordedChange> changes = block(number);
+            if (number > first) {
+                remember(changes, changedAt, number);
+            }
+            found = findIn(changes, key, changedAt);
+            if (!changes.isEmpty() && changes.get(changes.size() - 1).revision() > changedAt) {
+                break;
+            }
+        }
+        return found;
+    }
+
+    private static @Nullable RecordedChange findIn(List<RecordedChange> changes, Key key, long changedAt) {
+        for (RecordedChange change : changes) {
+            if (change.revision() == changedAt && change.isOf(key)) {
+                return change;
             }
         }
         return null;
+    }
+
+    private void remember(List<RecordedChange> changes, long changedAt, long number) {
+        for (RecordedChange change : changes) {
+            if (change.revision() == changedAt && !change.isDelete() && locations.size() < locationsMax) {
+                locations.put(new ChangeId(changedAt, change.key().hashCode()), number);
+            }
+        }
     }
 
     /** Returns the size of the blocks read so far, which is the same on every server. */

@@ -4,7 +4,6 @@ import io.balsa.kv.Access;
 import io.balsa.kv.Holder;
 import io.balsa.kv.IdempotencyLookup;
 import io.balsa.kv.Key;
-import io.balsa.kv.KeyRange;
 import io.balsa.kv.Query;
 import io.balsa.kv.QueryResult;
 import io.balsa.kv.State;
@@ -228,17 +227,6 @@ final class Queries implements Query.Handler<QueryResult> {
     @Override
     public QueryResult onEarlierAttempt(Query.EarlierAttempt query) {
         return new QueryResult.EarlierAttempt(revision.last(), precedents.apply(query));
-    }
-
-    /** Visits the records of the keys table that belong to the range, in order, without reading their values. */
-    void scanKeys(KeyRange range, Predicate<byte[]> visitor) {
-        scan(
-                state,
-                Tables.keysFrom(range.start()),
-                Tables.keysTo(range.end()),
-                false,
-                0,
-                (record, none) -> visitor.test(record));
     }
 
     /** As {@link State#scanHeads}, for bounds in any order: a range that ends before it begins is empty. */

@@ -77,6 +77,9 @@ public final class Tables {
     private static final byte HISTORY_SLOTS = 11;
     private static final byte TOMBSTONES = 12;
 
+    /** Follows the last slot. It belongs to the tables of history, so that a restore removes it in every release. */
+    static final byte[] HISTORY_FREEZE = {HISTORY_SLOTS, (byte) 0xff};
+
     /** Occurs in no UTF-8 text. */
     private static final byte USER_SEPARATOR = (byte) 0xff;
 

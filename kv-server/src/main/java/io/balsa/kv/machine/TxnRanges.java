@@ -79,7 +79,7 @@ final class TxnRanges {
 
     /** Returns the keys that a range had at a retained revision, in order. */
     List<KeyValue> past(KeyRange range, long at, boolean withValues) {
-        PastReader reader = new PastReader(state, history.blocks, at);
+        PastReader reader = PastReader.ofCommand(state, history.blocks, at);
         PastRange scan =
                 new PastRange(state, reader, Tables.keysFrom(range.start()), Tables.keysTo(range.end()), false);
         PastReader.Need need = withValues ? PastReader.Need.VALUE : PastReader.Need.METADATA;

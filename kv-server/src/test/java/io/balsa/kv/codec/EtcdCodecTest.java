@@ -103,4 +103,18 @@ final class EtcdCodecTest {
             }
         }
     }
+
+    @Test
+    void onlyTheNewCommandsRequireVersion7() throws Exception {
+        KeyRange all = KeyRange.ofPrefix(new byte[0]);
+        for (Command command : List.of(
+                new HistoryCommand.Freeze(),
+                new HistoryCommand.AdvanceForEtcd(),
+                new Command.DeleteRange(all, Command.DeleteRange.KEYS_MAX + 1))) {
+            assertThat(CommandCodec.version(CommandCodec.encode(command))).isEqualTo(7);
+            assertThat(CommandCodec.decode(CommandCodec.encode(command))).isEqualTo(command);
+        }
+        assertThat(new Command.DeleteRange(all, Command.DeleteRange.KEYS_MAX).version())
+                .isOne();
+    }
 }

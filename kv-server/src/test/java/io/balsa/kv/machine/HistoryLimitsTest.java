@@ -17,6 +17,7 @@ import io.balsa.kv.Query;
 import io.balsa.kv.QueryResult;
 import io.balsa.kv.QueryResult.NoHistory.Reason;
 import io.balsa.kv.Role;
+import io.balsa.kv.TxnOperation;
 import io.balsa.kv.codec.CommandCodec;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -246,7 +247,7 @@ class HistoryLimitsTest {
         delete("a");
         put("b", 1);
 
-        machine.beginAnew(machine.lastApplied() + 1, 1_000);
+        machine.beginAnew(machine.lastApplied() + 1, 1_000, false);
 
         assertThat(historyRecords()).isZero();
         assertThat(machine.stateHash()).isEqualTo(StateHash.of(state));
@@ -299,5 +300,84 @@ class HistoryLimitsTest {
         machine.applyMembership(1, ByteBuffer.allocate(0), HistoryCommand.VERSION);
 
         assertThat(state.get(Tables.CORRECTED_RULES)).isNotNull();
+    }
+
+    @Test
+    void aFrozenHistoryDoesNotGrowUntilTheNextPut() {
+        for (int i = 0; i < 30; i++) {
+            put("k" + i, 500_000);
+        }
+        apply(ENABLE);
+        long deleted = 0;
+        for (int i = 0; i < 20; i++) {
+            apply(new HistoryCommand.Freeze());
+            machine.reload();
+            deleted = delete("k" + i);
+            assertThat(machine.history().bytes()).isLessThanOrEqualTo(History.FROZEN_SLACK_BYTES);
+        }
+        assertThat(get("k15", deleted - 5))
+                .as("recent deletes are still recorded")
+                .isNotNull();
+
+        long oldest = machine.history().oldestRevision();
+        put("a", 1);
+        for (int i = 20; i < 30; i++) {
+            delete("k" + i);
+        }
+        assertThat(machine.history().oldestRevision()).isEqualTo(oldest);
+    }
+
+    @Test
+    void anEmptyRevisionIsAddedOnlyIfTheCurrentOneCannotBeWatched() {
+        long written = put("a", 1);
+        for (int i = 0; i < 2; i++) {
+            assertThat(apply(new HistoryCommand.AdvanceForEtcd()).revision()).isEqualTo(written + 1);
+        }
+        assertThat(changesAfter(written)).isEqualTo(new QueryResult.Changes(written + 1, List.of(), written + 1, 0));
+        assertThat(changesAfter(written - 1)).isInstanceOf(QueryResult.NoHistory.class);
+    }
+
+    @Test
+    void theFirstRevisionAfterARestoreCanBeWatchedIfItFollowsAGap() {
+        apply(ENABLE);
+        put("a", 1);
+        machine.beginAnew(machine.lastApplied() + 1, 1_000, true);
+        assertThat(changesAfter(999)).isEqualTo(new QueryResult.Changes(1_000, List.of(), 1_000, 0));
+        assertThat(changesAfter(998)).isInstanceOf(QueryResult.NoHistory.class);
+        assertThat(machine.history().oldestRevision()).isEqualTo(1_000);
+
+        machine.beginAnew(machine.lastApplied() + 1, 2_000, false);
+        assertThat(changesAfter(1_999)).isInstanceOf(QueryResult.NoHistory.class);
+    }
+
+    private QueryResult changesAfter(long revision) {
+        return machine.query(new Query.Changes(revision, 0, List.of(ALL), List.of(), 1_000, false));
+    }
+
+    @Test
+    void aPastReadDoesNotSlowDownWithTheSizeOfTransactions() {
+        apply(ENABLE);
+        assertThat(workOfPastRead(128)).isLessThan(3 * workOfPastRead(8));
+    }
+
+    private long workOfPastRead(int putsPerTransaction) {
+        long first = 0;
+        for (int round = 0; round < 10; round++) {
+            for (int from = 0; from < 128; from += putsPerTransaction) {
+                List<TxnOperation> puts = new ArrayList<>();
+                for (int i = from; i < from + putsPerTransaction; i++) {
+                    puts.add(new TxnOperation.Put(Key.of("k" + (100 + i)), ByteBuffer.allocate(2_000), 0));
+                }
+                apply(new Command.Txn(List.of(), puts, List.of()));
+            }
+            first = round == 0 ? machine.revision() : first;
+        }
+        long before = machine.work();
+        long revision = first;
+        assertThat(((QueryResult.Page) read(revision, page(null))).items())
+                .hasSize(128)
+                .allMatch(item ->
+                        item.modRevision() <= revision && item.modRevision() > revision - 128 / putsPerTransaction);
+        return machine.work() - before;
     }
 }

@@ -146,6 +146,7 @@ class HistoryModelTest {
                 case 21 ->
                     new HistoryCommand.Compact(Math.max(Query.At.NOW, model.revision() + 3 - random.nextInt(60)));
                 case 22, 23, 24, 25 -> new HistoryCommand.Trim(random.nextInt(600));
+                case 27 -> new HistoryCommand.Freeze();
                 case 26 -> new Command.Put(hot, ByteBuffer.allocate(random.nextInt(40_000)), Precondition.NONE, false);
                 default -> {
                     if (kind < 50) {

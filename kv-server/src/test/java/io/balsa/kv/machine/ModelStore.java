@@ -99,7 +99,8 @@ final class ModelStore {
         }
         boolean isOfServers = command instanceof LeaseCommand.Elapsed
                 || (command instanceof LeaseCommand.KeepAlive renewal && !renewal.etcd())
-                || command instanceof HistoryCommand.Trim;
+                || command instanceof HistoryCommand.Trim
+                || command instanceof HistoryCommand.Freeze;
         if (access.isOn() && !isOfServers) {
             return new Outcome.Denied(revision, false);
         }

@@ -3,6 +3,7 @@ package io.balsa.kv.machine;
 import io.balsa.kv.Command;
 import io.balsa.kv.Key;
 import io.balsa.kv.KeyRange;
+import io.balsa.kv.LeaseCommand;
 import io.balsa.kv.MalformedCommandException;
 import io.balsa.kv.TxnCondition;
 import io.balsa.kv.TxnOperation;
@@ -12,12 +13,14 @@ import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Reads the keys of a long transaction in slices before it is applied. They may hold hundreds of megabytes, and the transaction itself
- * cannot be divided. This changes neither the state nor any result. Owned by the state machine's thread.
+ * Does the long reads of the next entry in slices before it is applied: the keys of a transaction, which may hold hundreds of megabytes,
+ * the range of a large delete, and the lease IDs that a new lease must skip. This changes neither the state nor any result. Owned by the
+ * state machine's thread.
  */
-final class TxnReadAhead {
+final class ReadAhead {
     private static final long LARGEST_VALUE_WORK = 1 << 20;
 
     /** Enough for both branches of a transaction. */
@@ -25,14 +28,20 @@ final class TxnReadAhead {
 
     private final MeteredState state;
     private final Records records;
+    private final LeaseTable leases;
+    private final Revision revision;
     private final ArrayDeque<Key> unread = new ArrayDeque<>();
 
     /** The entry that {@link #unread} belongs to. */
     private long index;
 
     private int scanned;
+    private @Nullable DeletedKeys largeDelete;
+    private boolean needsLeaseId;
 
-    TxnReadAhead(MeteredState state, Records records) {
+    ReadAhead(MeteredState state, Records records, LeaseTable leases, Revision revision) {
+        this.leases = leases;
+        this.revision = revision;
         this.state = state;
         this.records = records;
     }
@@ -46,6 +55,12 @@ final class TxnReadAhead {
             index = state.lastApplied() + 1;
             findKeys(command, workMax);
         }
+        if (largeDelete != null) {
+            return largeDelete.proceed(workMax);
+        }
+        if (needsLeaseId) {
+            return leases.findUnusedId(revision.last() + 1, workMax);
+        }
         long before = state.work();
         while (!unread.isEmpty() && state.work() - before < workMax) {
             records.summarize(Tables.keyRecord(unread.remove()));
@@ -53,20 +68,54 @@ final class TxnReadAhead {
         return unread.isEmpty();
     }
 
-    private void findKeys(ByteBuffer command, long workMax) {
+    /** Returns the keys of the range delete that is being applied, including any that were found ahead. */
+    DeletedKeys keysOf(Command.DeleteRange delete) {
+        return largeDelete != null ? largeDelete : new DeletedKeys(state, delete);
+    }
+
+    /** Discards what was read, because the entry was applied or the state was replaced. */
+    void forget() {
+        index = 0;
         unread.clear();
+        largeDelete = null;
+        needsLeaseId = false;
+        leases.forgetUsedIds();
+    }
+
+    private void findKeys(ByteBuffer encoded, long workMax) {
         scanned = 0;
         try {
-            if (CommandCodec.decode(command).unwrapped() instanceof Command.Txn txn) {
+            Command decoded = CommandCodec.decode(encoded);
+            Command command = decoded.unwrapped();
+            if (command instanceof Command.DeleteRange delete && delete.isLarge()) {
+                largeDelete = new DeletedKeys(state, delete);
+            } else if (command instanceof Command.Txn txn) {
                 Set<Key> keys = new TreeSet<>();
                 collect(txn, keys);
                 if (keys.size() * LARGEST_VALUE_WORK > workMax) {
                     unread.addAll(keys);
                 }
+            } else {
+                needsLeaseId = grantsLease(decoded);
             }
         } catch (MalformedCommandException malformed) {
             // Applying it reads nothing.
         }
+    }
+
+    private static boolean grantsLease(Command command) {
+        if (command instanceof Command.By by) {
+            return grantsLease(by.command());
+        }
+        if (command instanceof Command.Once once) {
+            return grantsLease(once.command());
+        }
+        if (command instanceof Command.Fenced fenced) {
+            return grantsLease(fenced.command());
+        }
+        return command instanceof LeaseCommand.Grant
+                || command instanceof LeaseCommand.Acquire
+                || (command instanceof Command.Attached attached && attached.lease() == 0);
     }
 
     /** Range reads are left out: they read only a bounded number of bytes. */

@@ -1,0 +1,147 @@
+package io.balsa.compatibility;
+
+import io.balsa.process.KvHttp;
+import io.balsa.process.ServerProcess;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Random;
+
+/** Fills a small file system through a server, and frees it by deleting keys. Mounting the file system requires root. */
+final class FullDiskCheck implements AutoCloseable {
+    private static final int DISK_MIB = 400;
+    private static final int VALUE_BYTES = 100 << 10;
+    private static final String CHECKPOINT_WAITS = "Retrying until disk space is available";
+
+    private final KvHttp http = new KvHttp();
+    private final Path disk;
+    private final Path log;
+    private int keys;
+
+    FullDiskCheck(Path work) throws IOException {
+        disk = Files.createDirectories(work.resolve("disk"));
+        log = work.resolve("full-disk.log");
+    }
+
+    /** Returns false if the file system cannot be mounted. */
+    boolean mount() throws IOException {
+        return run("mount", "-t", "tmpfs", "-o", "size=" + DISK_MIB + "m", "tmpfs", disk.toString());
+    }
+
+    /** Lets a release block its own checkpoints by deleting keys, and requires today's build to recover that data directory. */
+    static void recoverFrom(Build released, Build today, Path work) throws IOException, InterruptedException {
+        try (FullDiskCheck check = new FullDiskCheck(work)) {
+            if (!check.mount()) {
+                throw new AssertionError("cannot mount a tmpfs; this check requires root");
+            }
+            ServerProcess old = check.start(released);
+            check.fill(old, true);
+            int deleted = 0;
+            while (check.http.delete(old.http(), key(deleted)) == KvHttp.Outcome.APPLIED) {
+                if (++deleted == check.keys) {
+                    throw new AssertionError(released.name() + " was not blocked by the deletes");
+                }
+            }
+            if (!check.hasWaitedForSpace()) {
+                throw new AssertionError(released.name() + " failed for another reason than a full disk");
+            }
+            old.kill();
+            ServerProcess server = check.start(today);
+            int kept = check.keys / 8;
+            check.delete(server, deleted, check.keys - kept);
+            check.awaitWrites(server);
+            check.verify(server, check.keys - kept, check.keys);
+            check.fillAgain(server);
+            server.kill();
+        }
+    }
+
+    ServerProcess start(Build build) throws IOException, InterruptedException {
+        ServerProcess server = build.server("n1", disk.resolve("data"), log);
+        Build.start(server);
+        return server;
+    }
+
+    /** Writes new keys until a write is rejected for lack of space, and returns their number. */
+    int fill(ServerProcess server, boolean withHistory) throws IOException, InterruptedException {
+        if (withHistory) {
+            Exchange.of("PUT /v1/history", "{\"enabled\":true}").succeedAt(server);
+        }
+        keys = 0;
+        while (put(server, key(keys), value(keys))) {
+            keys++;
+        }
+        return keys;
+    }
+
+    /** Shows that the recovered space is really usable, and that a second shortage is a rejection too. */
+    void fillAgain(ServerProcess server) throws InterruptedException {
+        int written = 0;
+        while (put(server, "again/" + written, value(written))) {
+            written++;
+        }
+        if (written == 0) {
+            throw new AssertionError("no space was recovered");
+        }
+    }
+
+    private boolean put(ServerProcess server, String key, String value) {
+        int refusals = http.refusals("space_quota");
+        KvHttp.Outcome outcome = http.put(server.http(), key, value);
+        if (outcome != KvHttp.Outcome.APPLIED && http.refusals("space_quota") == refusals) {
+            throw new AssertionError("the put of " + key + " failed: " + outcome);
+        }
+        return outcome == KvHttp.Outcome.APPLIED;
+    }
+
+    void delete(ServerProcess server, int from, int to) throws IOException, InterruptedException {
+        for (int i = from; i < to; i++) {
+            String key = key(i);
+            if (http.delete(server.http(), key) != KvHttp.Outcome.APPLIED) {
+                Build.await(key + " is deleted", () -> http.delete(server.http(), key) == KvHttp.Outcome.APPLIED);
+            }
+        }
+    }
+
+    void awaitWrites(ServerProcess server) throws IOException, InterruptedException {
+        Build.await("writes resume", () -> http.put(server.http(), "resumed", "x") == KvHttp.Outcome.APPLIED);
+    }
+
+    /** Requires these keys to have their values, which cleaning has moved. */
+    void verify(ServerProcess server, int from, int to) {
+        for (int i = from; i < to; i++) {
+            if (!http.get(server.http(), key(i), "linearizable").join().body().contains(value(i))) {
+                throw new AssertionError(key(i) + " has lost its value");
+            }
+        }
+    }
+
+    boolean hasWaitedForSpace() throws IOException {
+        return Files.readString(log).contains(CHECKPOINT_WAITS);
+    }
+
+    private static String key(int number) {
+        return "k/" + (1_000_000 + number);
+    }
+
+    private static String value(int number) {
+        return Long.toHexString(new Random(number).nextLong() | Long.MIN_VALUE).repeat(VALUE_BYTES / 16);
+    }
+
+    private static boolean run(String... command) throws IOException {
+        return new ProcessBuilder(List.of(command))
+                        .redirectErrorStream(true)
+                        .redirectOutput(ProcessBuilder.Redirect.DISCARD)
+                        .start()
+                        .onExit()
+                        .join()
+                        .exitValue()
+                == 0;
+    }
+
+    @Override
+    public void close() throws IOException {
+        boolean unused = run("umount", "-l", disk.toString());
+    }
+}

@@ -1,0 +1,106 @@
+package io.balsa.kv.machine;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.balsa.kv.Command;
+import io.balsa.kv.HistoryCommand;
+import io.balsa.kv.Key;
+import io.balsa.kv.KeyRange;
+import io.balsa.kv.LeaseCommand;
+import io.balsa.kv.MemoryState;
+import io.balsa.kv.Outcome;
+import io.balsa.kv.Precondition;
+import io.balsa.kv.Query;
+import io.balsa.kv.QueryResult;
+import io.balsa.kv.codec.CommandCodec;
+import java.nio.ByteBuffer;
+import org.junit.jupiter.api.Test;
+
+/** Entries that touch very many records are applied in bounded slices. */
+final class LongEntriesTest {
+    private static final long SLICE_WORK = 1 << 20;
+    private static final KeyRange ALL = KeyRange.ofPrefix(new byte[0]);
+    private static final Command LARGE_DELETE = new Command.DeleteRange(ALL, Command.DeleteRange.LARGE_KEYS_MAX);
+
+    private final ChangeLog ring = new ChangeLog(1 << 20);
+    private final KvStateMachine machine = new KvStateMachine(new MemoryState(), ring);
+
+    private Outcome apply(Command command) {
+        return machine.apply(machine.lastApplied() + 1, CommandCodec.encode(command));
+    }
+
+    private Outcome applyInSlices(Command command) {
+        ByteBuffer bytes = CommandCodec.encode(command);
+        for (boolean prepared = false; !prepared; ) {
+            long before = machine.work();
+            prepared = machine.prepare(bytes, SLICE_WORK);
+            assertThat(machine.work() - before).isLessThan(2 * SLICE_WORK);
+        }
+        long before = machine.work();
+        Outcome outcome = machine.beginApply(machine.lastApplied() + 1, bytes);
+        assertThat(machine.work() - before).isLessThan(SLICE_WORK);
+        while (machine.isApplying()) {
+            machine.continueApply(SLICE_WORK);
+        }
+        return outcome;
+    }
+
+    private void putKeys(int count, int keyBytes) {
+        for (int i = 0; i < count; i++) {
+            Key key = Key.of("k".repeat(keyBytes - 7) + (1_000_000 + i));
+            apply(new Command.Put(key, ByteBuffer.allocate(150), Precondition.NONE, false));
+        }
+    }
+
+    private long workOfDeleting(int count) {
+        putKeys(count, 20);
+        long revision = machine.revision();
+        ring.publish(revision);
+        ChangeReader reader = new ChangeReader(ring);
+        reader.moveTo(ring.end());
+        long before = machine.work();
+
+        assertThat(applyInSlices(LARGE_DELETE)).isEqualTo(new Outcome.Deleted(revision + 1, count, null));
+
+        long work = machine.work() - before;
+        ring.publish(revision + 1);
+        int events = 0;
+        while (reader.next(ring.end())) {
+            events += reader.revision() == revision + 1 && reader.change().previous() != null ? 1 : 0;
+        }
+        assertThat(events).isEqualTo(count);
+        Query all = new Query.Count(ALL, 1_000_000);
+        assertThat(machine.query(all)).isEqualTo(new QueryResult.Count(revision + 1, 0, false));
+        assertThat(machine.query(new Query.At(revision, all)))
+                .isEqualTo(new QueryResult.At(revision + 1, new QueryResult.Count(revision, count, false)));
+        return work;
+    }
+
+    @Test
+    void aLargeDeleteIsOneRecordedRevisionAndTakesLinearWork() {
+        apply(new HistoryCommand.Enable(0, 0));
+        long small = workOfDeleting(10_000);
+        assertThat(workOfDeleting(100_000)).isLessThan(12 * small);
+    }
+
+    @Test
+    void aLargeDeleteOfLongKeysIsRefusedWithTheNumberThatFits() {
+        int fitting = Command.DeleteRange.LARGE_KEY_BYTES_MAX / Key.BYTES_MAX;
+        putKeys(fitting + 1, Key.BYTES_MAX);
+
+        assertThat(applyInSlices(LARGE_DELETE)).isEqualTo(new Outcome.RangeTooLarge(fitting + 1, fitting));
+        assertThat(machine.query(new Query.Count(ALL, 1_000_000)))
+                .isEqualTo(new QueryResult.Count(fitting + 1, fitting + 1, false));
+    }
+
+    @Test
+    void aNewLeaseSkipsTheIdsOfEtcdLeasesInSlices() {
+        int leases = 20_000;
+        for (int id = 1; id <= leases; id++) {
+            apply(new LeaseCommand.GrantEtcd(id, 60_000));
+        }
+
+        assertThat(applyInSlices(new LeaseCommand.Grant(60_000)))
+                .isEqualTo(new Outcome.Granted(leases + 1, leases + 1, 60_000));
+    }
+}
