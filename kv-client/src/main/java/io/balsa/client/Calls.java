@@ -17,6 +17,7 @@ import io.balsa.client.internal.routing.LeaderSearch;
 import io.balsa.client.internal.routing.MemberDiscovery;
 import io.balsa.client.internal.support.DaemonThreads;
 import io.balsa.client.internal.support.Scheduler;
+import io.balsa.client.internal.support.Supervisor;
 import io.balsa.client.internal.support.SuspendAwareClock;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -27,6 +28,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
@@ -61,6 +64,8 @@ final class Calls implements AutoCloseable {
     private final LeaderMonitor leaderMonitor;
     private final Watches watches;
     private final Leases leases;
+    private final Supervisor supervisor;
+    private final Runnable freeSlot;
     private volatile boolean closed;
 
     /**
@@ -95,6 +100,7 @@ final class Calls implements AutoCloseable {
         this.observers = observers;
         this.inFlightMax = inFlightMax;
         this.free = new Semaphore(inFlightMax);
+        this.freeSlot = free::release;
         this.timer = new ScheduledThreadPoolExecutor(1, new DaemonThreads(TIMER_THREAD));
         timer.setRemoveOnCancelPolicy(true);
         timer.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
@@ -108,8 +114,22 @@ final class Calls implements AutoCloseable {
         });
         this.leaderSearch = new LeaderSearch(endpoints, transport, this::guard);
         this.leaderMonitor = new LeaderMonitor(endpoints, leaderSearch, underWay, this::guard);
-        this.watches = new Watches(endpoints, transport, credentials, this::guard, watchSilenceMax);
-        this.leases = new Leases(this, this::guard, watches.threads, observers, SuspendAwareClock.SYSTEM);
+        ExecutorService threads = Executors.newCachedThreadPool(new DaemonThreads("balsa-client-watch"));
+        this.supervisor = new Supervisor(SuspendAwareClock.SYSTEM, threads);
+        this.watches =
+                new Watches(endpoints, transport, credentials, this::guard, threads, supervisor, watchSilenceMax);
+        this.leases = new Leases(this, this::guard, threads, observers, supervisor);
+        supervisor.add(new OverdueCalls(supervisor, underWay));
+        supervisor.add(new Supervisor.Task() {
+            @Override
+            protected void repair(long nowNanos) {
+                if (!timer.getQueue().isEmpty()) {
+                    timer.prestartCoreThread(); // The executor cannot replace its thread while the heap is full.
+                }
+                leaderMonitor.resumeIfStalled();
+                discovery.refreshIfDue();
+            }
+        });
     }
 
     private static Sender sender(BatchingSender.Opener opener, boolean batching, Scheduler guard) {
@@ -161,7 +181,7 @@ final class Calls implements AutoCloseable {
 
     private <T> CompletableFuture<T> startOwn(Call<T> call, Sender own) {
         ObservedCall observed = observers.begins(call.operation(), true);
-        return reported(observed, begin(invocation(call, endpoints, own, observed), () -> {}));
+        return begin(invocation(call, endpoints, own, observed), observed, () -> {});
     }
 
     /** Writes a large answer to {@code out} as it comes; returns how many bytes it had. Blocks. */
@@ -181,7 +201,7 @@ final class Calls implements AutoCloseable {
 
     private <T> CompletableFuture<T> start(Call<T> call, Endpoints asked) {
         ObservedCall observed = observers.begins(call.operation(), false);
-        return reported(observed, run(invocation(call, asked, sender, observed), call));
+        return run(invocation(call, asked, sender, observed), observed, call);
     }
 
     <T> T await(Call<T> call) {
@@ -213,48 +233,62 @@ final class Calls implements AutoCloseable {
         return observed == null ? result : observed.reporting(result);
     }
 
-    private <T> CompletableFuture<T> run(Invocation<T> invocation, Call<T> call) {
+    private <T> CompletableFuture<T> run(Invocation<T> invocation, @Nullable ObservedCall observed, Call<T> call) {
         for (Lease lease : call.leases()) {
             if (!lease.isAlive()) {
                 String why = call.operation().name() + ": not applied: " + lease;
-                return CompletableFuture.failedFuture(
-                        lease instanceof Held
-                                ? new FenceLostException(why, List.of(), null)
-                                : new NotAppliedException("lease_lost", why, List.of(), null));
+                return reported(
+                        observed,
+                        CompletableFuture.failedFuture(
+                                lease instanceof Held
+                                        ? new FenceLostException(why, List.of(), null)
+                                        : new NotAppliedException("lease_lost", why, List.of(), null)));
             }
         }
         if (!free.tryAcquire()) {
-            return CompletableFuture.failedFuture(new NotAppliedException(
-                    "client_busy",
-                    call.operation().name() + ": not applied: the client has reached its limit of " + inFlightMax
-                            + (inFlightMax == 1 ? " call" : " calls")
-                            + " in flight (inFlightMax)",
-                    List.of(),
-                    null));
+            return reported(
+                    observed,
+                    CompletableFuture.failedFuture(new NotAppliedException(
+                            "client_busy",
+                            call.operation().name() + ": not applied: the client has reached its limit of "
+                                    + inFlightMax
+                                    + (inFlightMax == 1 ? " call" : " calls")
+                                    + " in flight (inFlightMax)",
+                            List.of(),
+                            null)));
         }
-        return begin(invocation, free::release);
+        return begin(invocation, observed, freeSlot);
     }
 
-    private <T> CompletableFuture<T> begin(Invocation<T> invocation, Runnable ended) {
-        underWay.add(invocation);
-        CallFuture<T> result = invocation.start();
+    private <T> CompletableFuture<T> begin(Invocation<T> invocation, @Nullable ObservedCall observed, Runnable ended) {
+        CallFuture<T> result = invocation.result();
         result.beforeCompletion(ended);
+        CompletableFuture<T> visible;
+        try {
+            visible = reported(observed, result);
+            invocation.deliversThrough(visible);
+            var unused = visible.whenComplete((value, error) -> {
+                result.release(); // It may have been cancelled.
+                underWay.remove(invocation);
+            });
+            underWay.add(invocation);
+        } catch (RuntimeException | Error notStarted) {
+            result.release();
+            throw notStarted;
+        }
+        invocation.start();
         leaderMonitor.callStarted();
-        var unused = result.whenComplete((value, error) -> {
-            underWay.remove(invocation);
-            result.release(); // It may have been cancelled.
-        });
         if (closed) {
             invocation.end("closed", "the client is closed");
         }
-        return result;
+        return visible;
     }
 
     private <T> T await(Call<T> call, Endpoints asked) {
         refuseToWait(call.operation().name());
         ObservedCall observed = observers.begins(call.operation(), false);
         Invocation<T> invocation = invocation(call, asked, sender, observed);
-        CompletableFuture<T> result = reported(observed, run(invocation, call));
+        CompletableFuture<T> result = run(invocation, observed, call);
         try {
             return result.get(call.options().deadline().toNanos() + TIMER_GRACE_NANOS, TimeUnit.NANOSECONDS);
         } catch (ExecutionException failed) {
@@ -320,6 +354,7 @@ final class Calls implements AutoCloseable {
     public void close() {
         leases.close();
         closed = true;
+        supervisor.close();
         watches.close();
         sender.stop();
         renewals.stop();

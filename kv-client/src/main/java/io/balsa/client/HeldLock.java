@@ -1,7 +1,7 @@
 package io.balsa.client;
 
 /** A lease that is the first in a lock's queue. */
-record HeldLock(String name, Lease lease) implements Held, LeaseView {
+record HeldLock(String name, RenewingLease lease) implements Held, LeaseView {
     /** For people, not for programs. */
     @Override
     public String toString() {

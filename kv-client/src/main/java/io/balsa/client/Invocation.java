@@ -41,6 +41,9 @@ final class Invocation<T> {
     /** An attempt that may be repeated gets half of the time that is left (a renewal a quarter), but not less than this. */
     private static final long ATTEMPT_MIN_NANOS = Duration.ofMillis(250).toNanos();
 
+    /** How many of the supervisor's checks a call may outlast its deadline or its result. */
+    private static final int LATE_TICKS_MAX = 10;
+
     private final Operation<T> operation;
     private final boolean repeatable;
     private final @Nullable IdempotencyKey once;
@@ -53,6 +56,12 @@ final class Invocation<T> {
     private final Duration deadline;
     private final long endNanos;
     private final CallFuture<T> result = new CallFuture<>();
+    /** What the caller has: the result, or a future derived from it. */
+    private volatile CompletableFuture<T> visible = result;
+    /** Why the call cannot continue; null if it can. */
+    private volatile @Nullable Throwable internalError;
+    /** Confined to the supervisor's thread. */
+    private int lateTicks;
 
     // Guarded by this.
     private final Attempts attempts = new Attempts();
@@ -96,20 +105,56 @@ final class Invocation<T> {
         this.endNanos = System.nanoTime() + deadline.toNanos();
     }
 
-    CallFuture<T> start() {
-        ScheduledFuture<?> deadlineTimer;
+    CallFuture<T> result() {
+        return result;
+    }
+
+    void deliversThrough(CompletableFuture<T> derived) {
+        visible = derived;
+    }
+
+    void start() {
         try {
-            deadlineTimer = timer.schedule(this::deadlinePassed, deadline.toNanos(), TimeUnit.NANOSECONDS);
+            ScheduledFuture<?> deadlineTimer =
+                    timer.schedule(this::deadlinePassed, deadline.toNanos(), TimeUnit.NANOSECONDS);
+            var unused = result.whenComplete((value, error) -> {
+                deadlineTimer.cancel(false);
+                release();
+            });
         } catch (RejectedExecutionException closed) {
             fail("closed", "the client is closed", null);
-            return result;
+            return;
         }
-        var unused = result.whenComplete((value, error) -> {
-            deadlineTimer.cancel(false);
-            release();
-        });
         attemptNext();
-        return result;
+    }
+
+    /** Returns whether the call needs {@link #forceEnd}. The supervisor asks once per tick. */
+    boolean isStuck() {
+        boolean isLate = result.isDone() || System.nanoTime() - endNanos > 0;
+        return (isLate && ++lateTicks % LATE_TICKS_MAX == 0) || (!isLate && internalError != null);
+    }
+
+    /** Ends the call if it has not ended, and does whatever should have followed its end. */
+    void forceEnd() {
+        Throwable cause = internalError;
+        if (cause == null) {
+            deadlinePassed();
+        } else {
+            giveUpAttempt(underWay(), "no response yet");
+            fail("no_answer", "the client failed internally: " + cause, cause);
+        }
+        release();
+        result.handle((value, error) -> error == null ? visible.complete(value) : visible.completeExceptionally(error))
+                .join();
+    }
+
+    /** Runs a step from a timer or callback, where an exception would go unnoticed. */
+    private void guarded(Runnable step) {
+        try {
+            step.run();
+        } catch (RuntimeException | Error failure) {
+            internalError = failure;
+        }
     }
 
     /** Ends the call if it has not ended: {@code closed}, {@code interrupted} or so, in {@code code}. */
@@ -218,16 +263,18 @@ final class Invocation<T> {
             attempt(chosen);
             return;
         }
-        var unused = leaderSearch.find().thenAccept(found -> {
-            Endpoint server = found.server();
-            if (server != null && found.leads()) {
-                endpoints.leaderIs(server);
-            }
-            synchronized (this) {
-                searches = false;
-            }
-            attempt(server == null ? chosen : server);
-        });
+        var unused = leaderSearch
+                .find()
+                .thenAccept(found -> guarded(() -> {
+                    Endpoint server = found.server();
+                    if (server != null && found.leads()) {
+                        endpoints.leaderIs(server);
+                    }
+                    synchronized (this) {
+                        searches = false;
+                    }
+                    attempt(server == null ? chosen : server);
+                }));
     }
 
     private void attempt(Endpoint endpoint) {
@@ -246,7 +293,16 @@ final class Invocation<T> {
                 attemptTimer = schedule(() -> attemptTooLong(started, nanos), nanos);
             }
         }
-        var unused = started.reply().whenComplete((reply, error) -> answered(started, endpoint, reply, error));
+        var unused = started.reply().whenComplete((reply, error) -> {
+            try {
+                answered(started, endpoint, reply, error);
+            } catch (RuntimeException | Error failure) {
+                synchronized (this) {
+                    maybeApplied |= !operation.reads(); // The response may have reported success.
+                }
+                internalError = failure;
+            }
+        });
         // Not under the lock: this may send other calls' operations too, and run the code of those that fail at once.
         started.start();
     }
@@ -254,7 +310,7 @@ final class Invocation<T> {
     /** Null when the client is closing: then this call is about to be ended anyway. */
     private @Nullable ScheduledFuture<?> schedule(Runnable task, long nanos) {
         try {
-            return timer.schedule(task, nanos, TimeUnit.NANOSECONDS);
+            return timer.schedule(() -> guarded(task), nanos, TimeUnit.NANOSECONDS);
         } catch (RejectedExecutionException closed) {
             return null;
         }
@@ -299,8 +355,8 @@ final class Invocation<T> {
             }
             exchange = null;
             before = maybeApplied;
-            attempts.addGivenUp(endpoint, why);
             noteUnserved(endpoint, true);
+            attempts.addGivenUp(endpoint, why);
             if (mayStayOpen && overdue == null && !result.isDone()) {
                 overdue = late;
                 return true;

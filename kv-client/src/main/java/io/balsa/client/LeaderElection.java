@@ -69,26 +69,59 @@ public final class LeaderElection implements AutoCloseable {
         notifyAll();
     }
 
+    /** Survives any failure, including one while it handles another. */
     private void stand() {
         while (true) {
-            CompletableFuture<Held> next;
-            synchronized (this) {
-                if (isClosed()) {
+            try {
+                if (!standOnce()) {
                     return;
                 }
-                next = lock.lead(() -> rejection = null);
-                coming = next;
+            } catch (Throwable failure) {
+                recover(failure);
             }
-            try {
-                lead(next.get());
-            } catch (InterruptedException closed) {
-                Futures.discard(next);
-            } catch (ExecutionException | RuntimeException failed) {
-                if (!isClosed()) {
-                    report(failed);
-                    pause();
-                }
+        }
+    }
+
+    /** Waits for one term and serves it. Returns false if the election is closed. */
+    private boolean standOnce() {
+        CompletableFuture<Held> next;
+        synchronized (this) {
+            withdraw();
+            if (isClosed()) {
+                return false;
             }
+            next = lock.lead(() -> rejection = null);
+            coming = next;
+        }
+        try {
+            lead(next.get());
+        } catch (InterruptedException closed) {
+            // The next round withdraws.
+        } catch (ExecutionException | RuntimeException failed) {
+            withdraw();
+            if (!isClosed()) {
+                report(failed);
+                pause();
+            }
+        }
+        return true;
+    }
+
+    /** Gives up the queue entry or leadership of the previous round, however that ended. */
+    private synchronized void withdraw() {
+        if (coming != null) {
+            Futures.discard(coming);
+            coming = null;
+        }
+    }
+
+    private void recover(Throwable failure) {
+        try {
+            pause();
+            withdraw();
+            LOG.log(Level.WARNING, lock + ": the candidate failed; rejoining the election", failure);
+        } catch (Throwable again) {
+            // Memory is still short. The next round withdraws.
         }
     }
 
@@ -103,38 +136,33 @@ public final class LeaderElection implements AutoCloseable {
     }
 
     private void lead(Held won) {
+        RenewingLease lease = ((HeldLock) won).lease();
         synchronized (this) {
             if (isClosed()) {
-                won.close();
                 return;
             }
             held = won;
             leads = true;
         }
-        var unused = won.lost().thenRun(() -> interrupt(won));
-        boolean failed = false;
+        Throwable failure = null;
         try {
+            lease.interruptOnLoss(thread);
             work.lead(won);
         } catch (InterruptedException asked) {
             // By interrupt, or by somebody else: leadership ends in any case.
-        } catch (Exception | Error failure) {
-            failed = true;
-            LOG.log(Level.WARNING, lock + ": the leader's task failed; resigning leadership", failure);
+        } catch (Throwable thrown) {
+            failure = thrown;
         }
+        lease.interruptOnLoss(null);
         synchronized (this) {
             leads = false;
             held = null;
         }
         boolean unusedFlag = Thread.interrupted(); // Meant for the work that is over.
         won.close();
-        if (failed) {
+        if (failure != null) {
+            LOG.log(Level.WARNING, lock + ": the leader's task failed; resigning leadership", failure);
             pause(); // Others come first, and the log stays readable.
-        }
-    }
-
-    private synchronized void interrupt(Held lost) {
-        if (leads && held == lost) {
-            thread.interrupt();
         }
     }
 

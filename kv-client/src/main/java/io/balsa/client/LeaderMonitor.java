@@ -24,11 +24,14 @@ final class LeaderMonitor {
 
     private static final Duration GRACE_MAX = Duration.ofSeconds(2);
 
+    private static final long STALLED_NANOS = Duration.ofSeconds(1).toNanos();
+
     private final Endpoints endpoints;
     private final LeaderSearch search;
     private final Set<Invocation<?>> underWay;
     private final Scheduler timer;
     private final AtomicBoolean armed = new AtomicBoolean();
+    private volatile long armedAtNanos = System.nanoTime();
     /** The silent servers for which another leader is being looked for. */
     private final Set<Endpoint> asking = ConcurrentHashMap.newKeySet();
 
@@ -43,7 +46,17 @@ final class LeaderMonitor {
     /** A call is under way; from now on there is something to look after, until there is none. */
     void callStarted() {
         if (endpoints.areSeveral() && !armed.get() && armed.compareAndSet(false, true)) {
+            armedAtNanos = System.nanoTime();
             timer.arm(EVERY, this::look);
+        }
+    }
+
+    /** Starts again if an internal error has dropped the timer. */
+    void resumeIfStalled() {
+        if (!underWay.isEmpty() && endpoints.areSeveral() && System.nanoTime() - armedAtNanos > STALLED_NANOS) {
+            asking.clear();
+            armed.set(false);
+            callStarted();
         }
     }
 
@@ -76,14 +89,19 @@ final class LeaderMonitor {
         if (!asking.add(silent)) {
             return;
         }
-        TimeLimit grace = new TimeLimit(gracePeriod(silent));
-        var unused = search.find().thenAccept(found -> {
+        try {
+            TimeLimit grace = new TimeLimit(gracePeriod(silent));
+            var unused = search.find().thenAccept(found -> {
+                asking.remove(silent);
+                Endpoint leader = found.server();
+                if (leader != null && found.leads() && !leader.equals(silent)) {
+                    moveFrom(silent, leader, found.term(), grace);
+                }
+            });
+        } catch (RuntimeException | Error failure) {
             asking.remove(silent);
-            Endpoint leader = found.server();
-            if (leader != null && found.leads() && !leader.equals(silent)) {
-                moveFrom(silent, leader, found.term(), grace);
-            }
-        });
+            throw failure;
+        }
     }
 
     /**

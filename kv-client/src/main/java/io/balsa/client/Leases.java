@@ -3,7 +3,7 @@ package io.balsa.client;
 import io.balsa.client.internal.call.Observers;
 import io.balsa.client.internal.support.OneLine;
 import io.balsa.client.internal.support.Scheduler;
-import io.balsa.client.internal.support.SuspendAwareClock;
+import io.balsa.client.internal.support.Supervisor;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.Set;
@@ -11,32 +11,28 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.BiFunction;
 import java.util.function.Consumer;
+import java.util.function.Function;
 
 /** Grants and tracks the leases that a client renews. Thread-safe. */
 final class Leases implements AutoCloseable {
-    private static final Duration SUSPEND_CHECK = Duration.ofSeconds(1);
-
     private final Calls calls;
     private final Scheduler timer;
     private final Executor threads;
     private final Observers observers;
-    private final SuspendAwareClock clock;
+    private final Supervisor supervisor;
     private final Lifecycle lifecycle;
     private final LeaseRevoker releases;
     private final Set<RenewingLease> kept = ConcurrentHashMap.newKeySet();
-    private final AtomicBoolean checksForSuspend = new AtomicBoolean();
     private volatile boolean releasesLocksOnClose;
 
     /** @param threads run what callers attach, which may block */
-    Leases(Calls calls, Scheduler timer, Executor threads, Observers observers, SuspendAwareClock clock) {
+    Leases(Calls calls, Scheduler timer, Executor threads, Observers observers, Supervisor supervisor) {
         this.calls = calls;
         this.timer = timer;
         this.threads = threads;
         this.observers = observers;
-        this.clock = clock;
+        this.supervisor = supervisor;
         this.lifecycle = new Lifecycle(calls.options().deadline());
         this.releases = new LeaseRevoker(calls, timer, lifecycle);
     }
@@ -49,9 +45,13 @@ final class Leases implements AutoCloseable {
         return releases;
     }
 
+    Supervisor supervisor() {
+        return supervisor;
+    }
+
     /** The time by which leases expire. */
     long nowNanos() {
-        return clock.nanos();
+        return supervisor.nowNanos();
     }
 
     Lease grant(Duration ttl, CallOptions options) {
@@ -59,11 +59,11 @@ final class Leases implements AutoCloseable {
     }
 
     CompletableFuture<Lease> grantAsync(Duration ttl, CallOptions options) {
-        return obtain(LeaseCalls.grant(ttl, options), this::keepObserved, Lease::close);
+        return obtain(LeaseCalls.grant(ttl, options), this::asLease, Lease::close);
     }
 
     CompletableFuture<RenewingLease> grantKept(Duration ttl) {
-        return obtain(LeaseCalls.grant(ttl, calls.options()), this::keepObserved, Lease::close);
+        return obtain(LeaseCalls.grant(ttl, calls.options()), this::asLease, Lease::close);
     }
 
     /** Keeps one alive that exists. */
@@ -73,43 +73,17 @@ final class Leases implements AutoCloseable {
 
     CompletableFuture<Lease> adoptAsync(long lease, CallOptions options) {
         // It is another's to end.
-        return obtain(LeaseCalls.keepAlive(lease, options), this::keepObserved, RenewingLease::stopRenewing);
+        return obtain(LeaseCalls.keepAlive(lease, options), this::asLease, RenewingLease::stopRenewing);
     }
 
-    private RenewingLease keepObserved(LeaseCalls.Granted granted, long askedAtNanos) {
-        return observed(LeaseLoss.Kind.LEASE, "", keep(granted, askedAtNanos));
+    private RenewingLease asLease(RenewingLease lease) {
+        return observed(LeaseLoss.Kind.LEASE, "", lease);
     }
 
-    /**
-     * Sends a request that yields a lease. Cancelling the result does not abort the request: only the response says which lease to release.
-     *
-     * @param keep takes the response and the time of the request
-     * @param unwanted disposes of a lease that arrives after a cancellation, or while the client closes
-     */
-    private <R, T, L extends T> CompletableFuture<T> obtain(
-            Calls.Call<R> call, BiFunction<R, Long, L> keep, Consumer<L> unwanted) {
-        String name = call.operation().name();
-        if (lifecycle.isClosed()) {
-            return CompletableFuture.failedFuture(Lifecycle.closed(name));
-        }
-        long askedAtNanos = nowNanos();
-        CompletableFuture<T> result = new CompletableFuture<>();
-        CompletableFuture<Boolean> settled = new CompletableFuture<>();
-        lifecycle.track(settled, () -> tell(() -> result.completeExceptionally(Lifecycle.closed(name))));
-        var unused = calls.start(call).whenComplete((response, failure) -> {
-            if (failure != null) {
-                settled.complete(true);
-                result.completeExceptionally(failure);
-                return;
-            }
-            L lease = keep.apply(response, askedAtNanos);
-            if (lifecycle.isClosed() || !result.complete(lease)) {
-                unwanted.accept(lease);
-                result.completeExceptionally(Lifecycle.closed(name));
-            }
-            settled.complete(true);
-        });
-        return result;
+    /** See {@link LeaseRequest}. */
+    private <T> CompletableFuture<T> obtain(
+            Calls.Call<LeaseCalls.Granted> call, Function<RenewingLease, T> wrap, Consumer<RenewingLease> unwanted) {
+        return new LeaseRequest<>(this, call, Function.identity(), wrap, unwanted).start(calls);
     }
 
     /** The lock, if nobody holds it. */
@@ -118,14 +92,12 @@ final class Leases implements AutoCloseable {
         String operation = "lock " + OneLine.of(name);
         calls.await(operation, () -> releases.pending(name));
         Calls.Call<LockCalls.Placed> call = LockCalls.acquire(name, lock.ttl(), lock.value(), false, newOnce());
-        BiFunction<LockCalls.Placed, Long, Held> hold = (placed, askedAtNanos) -> new HeldLock(
-                name,
-                observed(
-                        LeaseLoss.Kind.LOCK,
-                        name,
-                        keep(placed.lease(), askedAtNanos).forLock(name)));
+        Function<RenewingLease, Held> hold =
+                lease -> new HeldLock(name, observed(LeaseLoss.Kind.LOCK, name, lease.forLock(name)));
         try {
-            return Optional.of(calls.<Held>await(operation, () -> obtain(call, hold, Held::close)));
+            return Optional.of(calls.<Held>await(
+                    operation,
+                    () -> new LeaseRequest<>(this, call, LockCalls.Placed::lease, hold, Lease::close).start(calls)));
         } catch (NotAppliedException refused) {
             if (refused.code().equals("lock_held")) {
                 return Optional.empty();
@@ -149,27 +121,25 @@ final class Leases implements AutoCloseable {
         return calls.startLongPoll(call);
     }
 
-    /** @param askedAtNanos when it was asked for first */
+    /**
+     * Starts renewing a lease. If this method throws, the lease is not renewed.
+     *
+     * @param askedAtNanos when it was asked for first
+     */
     RenewingLease keep(LeaseCalls.Granted granted, long askedAtNanos) {
         RenewingLease lease = new RenewingLease(granted, askedAtNanos, this);
-        kept.add(lease);
-        lease.keep();
+        try {
+            supervisor.add(lease);
+            kept.add(lease);
+            lease.keep();
+        } catch (RuntimeException | Error failure) {
+            lease.stopRenewing();
+            throw failure;
+        }
         if (lifecycle.isClosed()) {
             lose(lease);
         }
-        if (checksForSuspend.compareAndSet(false, true)) {
-            checkForSuspend(clock.suspendedNanos());
-        }
         return lease;
-    }
-
-    /** Timers stop while the machine is suspended, so renewals and losses may be overdue afterwards. */
-    private void checkForSuspend(long knownNanos) {
-        long suspendedNanos = clock.suspendedNanos();
-        if (suspendedNanos != knownNanos) {
-            kept.forEach(RenewingLease::reschedule);
-        }
-        later(SUSPEND_CHECK, () -> checkForSuspend(suspendedNanos));
     }
 
     /**

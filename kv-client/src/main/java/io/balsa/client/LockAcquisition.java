@@ -2,16 +2,18 @@ package io.balsa.client;
 
 import io.balsa.client.internal.support.Backoff;
 import io.balsa.client.internal.support.OneLine;
+import io.balsa.client.internal.support.StepChain;
 import io.balsa.client.internal.support.TimeLimit;
 import java.time.Duration;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Acquires a lock asynchronously. It takes a place in the queue, which is a lease and is kept alive like any other, and then waits for it to
  * be the first. One call is under way at a time, each begun by the one before it. Whoever gives up ends the lease, and with it the place.
+ * After an internal error, {@link #recover} continues with the same place.
  */
 final class LockAcquisition {
     /** A server holds a request so long at most; it costs one question more. */
@@ -23,8 +25,13 @@ final class LockAcquisition {
     private final LeaseLoss.Kind kind;
     private final Runnable queued;
     private final CompletableFuture<Held> result = new CompletableFuture<>();
-    /** Set by the first of success and failure, so that a closing client never releases a lock that a caller has received. */
-    private final AtomicBoolean isDecided = new AtomicBoolean();
+    /**
+     * Completes the result, and may run twice. Set by the first of success and failure, so that a closing client never releases a
+     * lock that a caller has received.
+     */
+    private final AtomicReference<@Nullable Runnable> outcome = new AtomicReference<>();
+
+    private final StepChain steps;
 
     private final Backoff backoff = RecipeFailures.backoff();
 
@@ -45,6 +52,8 @@ final class LockAcquisition {
         this.kind = kind;
         this.queued = queued;
         this.once = home.newOnce();
+        this.askedAtNanos = home.nowNanos();
+        this.steps = new StepChain(home.supervisor(), this::recover);
     }
 
     CompletableFuture<Held> start() {
@@ -53,15 +62,43 @@ final class LockAcquisition {
             if (failure != null) {
                 leave(); // Cancelled, or out of time.
                 cancelPoll();
+                steps.end();
             }
         });
         home.lifecycle().track(settled, this::clientClosed);
+        steps.start(this::begin);
+        return result;
+    }
+
+    private void begin() {
         if (limit.isOver()) {
-            var unused = home.releases().pending(lock.name()).whenComplete((done, failure) -> askFirst());
+            CompletableFuture<Boolean> released = home.releases().pending(lock.name());
+            var unused = released.whenComplete(steps.after(released, once.deadline(), (done, failure) -> askFirst()));
         } else {
             askFirst();
         }
-        return result;
+    }
+
+    private void recover() {
+        Runnable decided = outcome.get();
+        RenewingLease taken = place;
+        cancelPoll();
+        if (decided != null) {
+            decided.run();
+        } else if (isOver()) {
+            leave();
+            steps.end();
+        } else {
+            retry("the client failed internally", taken == null ? this::ask : () -> resume(taken));
+        }
+    }
+
+    private void resume(RenewingLease taken) {
+        if (taken.isAlive()) {
+            waitInQueue(taken);
+        } else {
+            askAnew();
+        }
     }
 
     private void askFirst() {
@@ -74,7 +111,7 @@ final class LockAcquisition {
     }
 
     private boolean isOver() {
-        return isDecided.get() || result.isDone() || home.lifecycle().isClosed();
+        return outcome.get() != null || result.isDone() || home.lifecycle().isClosed();
     }
 
     private void leave() {
@@ -98,16 +135,15 @@ final class LockAcquisition {
         // What comes after half of the ttl would be about to be lost.
         Duration inTime = lock.ttl().dividedBy(2);
         Duration deadline = once.deadline().compareTo(inTime) > 0 ? inTime : once.deadline();
-        home.lifecycle()
-                .track(home.start(LockCalls.acquire(
-                                lock.name(), lock.ttl(), lock.value(), true, once.with(CallOption.deadline(deadline))))
-                        .whenComplete((placed, failure) -> {
-                            if (failure == null) {
-                                hasPlace(placed);
-                            } else {
-                                failed(failure, this::ask);
-                            }
-                        }));
+        CompletableFuture<LockCalls.Placed> response = home.start(LockCalls.acquire(
+                lock.name(), lock.ttl(), lock.value(), true, once.with(CallOption.deadline(deadline))));
+        home.lifecycle().track(response.whenComplete(steps.after(response, deadline, (placed, failure) -> {
+            if (failure == null) {
+                hasPlace(placed);
+            } else {
+                failed(failure, this::ask);
+            }
+        })));
     }
 
     private void hasPlace(LockCalls.Placed placed) {
@@ -121,16 +157,20 @@ final class LockAcquisition {
         } else if (placed.holds()) {
             hold(taken);
         } else {
-            var unused = taken.lost().thenRun(this::cancelPoll);
-            await(taken);
+            waitInQueue(taken);
         }
+    }
+
+    private void waitInQueue(RenewingLease taken) {
+        var unused = taken.lost().thenRun(this::cancelPoll);
+        await(taken);
     }
 
     /** The place is gone. */
     private void askAnew() {
         leave();
-        place = null;
         once = home.newOnce();
+        place = null;
         askFirst();
     }
 
@@ -143,18 +183,18 @@ final class LockAcquisition {
             giveUp("lock_held", why);
             return;
         }
-        CompletableFuture<Holder> next =
-                home.startLongPoll(LockCalls.await(lock.name(), taken.id(), TimeLimit.min(left, WAIT_MAX), once));
+        Calls.Call<Holder> call = LockCalls.await(lock.name(), taken.id(), TimeLimit.min(left, WAIT_MAX), once);
+        CompletableFuture<Holder> next = home.startLongPoll(call);
         poll = next;
         // The poll's own deadline is more than twice its wait, which in an outage is far beyond the caller's limit.
         Runnable disarm = home.later(left.plus(once.deadline()), () -> next.cancel(false));
         if (isOver() || !taken.isAlive()) {
             next.cancel(false);
         }
-        var unused = next.whenComplete((holder, failure) -> {
+        var unused = next.whenComplete(steps.after(next, call.options().deadline(), (holder, failure) -> {
             disarm.run();
             polled(taken, failure);
-        });
+        }));
     }
 
     private void polled(RenewingLease taken, @Nullable Throwable failure) {
@@ -190,7 +230,8 @@ final class LockAcquisition {
         if (limit.isOver()) {
             giveUp("deadline", why);
         } else {
-            home.later(TimeLimit.min(limit.left(), Duration.ofNanos(backoff.nextNanos(Duration.ZERO))), again);
+            Duration pause = TimeLimit.min(limit.left(), Duration.ofNanos(backoff.nextNanos(Duration.ZERO)));
+            home.later(pause, steps.next(pause, again));
         }
     }
 
@@ -201,21 +242,28 @@ final class LockAcquisition {
     }
 
     private void fail(Throwable failure) {
-        if (isDecided.compareAndSet(false, true)) {
+        Runnable report = () -> {
+            result.completeExceptionally(failure);
+            leave();
+            steps.end();
+        };
+        if (outcome.compareAndSet(null, report)) {
             leave(); // Before the caller can try again.
-            home.tell(() -> result.completeExceptionally(failure));
+            home.tell(report);
         }
     }
 
     private void hold(RenewingLease taken) {
-        if (!isDecided.compareAndSet(false, true)) {
-            return;
-        }
         HeldLock held = new HeldLock(lock.name(), home.observed(kind, lock.name(), taken));
-        home.tell(() -> {
-            if (!result.complete(held)) {
+        Runnable report = () -> {
+            result.complete(held);
+            if (result.isCompletedExceptionally()) {
                 held.close(); // Nobody has it who could.
             }
-        });
+            steps.end();
+        };
+        if (outcome.compareAndSet(null, report)) {
+            home.tell(report);
+        }
     }
 }

@@ -3,13 +3,15 @@ package io.balsa.client;
 import io.balsa.client.internal.protocol.Problem;
 import io.balsa.client.internal.support.Backoff;
 import io.balsa.client.internal.support.OneLine;
+import io.balsa.client.internal.support.Supervisor;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A lease that is renewed in the background. Either one call or one timer is under way, each begun by the one before it.
+ * A lease that is renewed in the background. Each renewal sets a timer for the next. Independently of that, the {@link Supervisor}
+ * restarts overdue renewals, detects the loss, and retries reporting it until that has succeeded.
  *
  * <pre>
  *   sent       1/4          2/4                2/3              whole ttl
@@ -21,11 +23,19 @@ import org.jspecify.annotations.Nullable;
  * <p>The servers count from when they applied the renewal, this client from when it was sent, which is earlier. So the lease is lost here
  * before it is over there, though the clocks may run a tenth apart.
  */
-final class RenewingLease implements Lease {
+final class RenewingLease extends Supervisor.Task implements Lease {
     /** What a call achieves counts from its begin, so it is given up for the next one before long. */
     private static final long CALL_NANOS_MAX = Duration.ofSeconds(5).toNanos();
 
     private static final long PAUSE_NANOS_MAX = Duration.ofSeconds(2).toNanos();
+
+    /** Stands for the full reason, which cannot be built while the heap is full. */
+    private static final String NOT_RENEWED = "the lease was not renewed";
+
+    private static final String CLOSED = "it was closed";
+
+    /** How long the supervisor leaves a renewal to the timer, or a report to its thread, before it tries again. */
+    private static final long RETRY_NANOS_MAX = Duration.ofSeconds(1).toNanos();
 
     private final long id;
     private final long quarterNanos;
@@ -37,6 +47,7 @@ final class RenewingLease implements Lease {
     private volatile Consumer<String> beforeLost = why -> {};
     private volatile @Nullable String lock;
     private volatile boolean isLeadership;
+    private volatile boolean areObserversTold;
 
     // Guarded by this.
     /** When the last successful renewal was sent. */
@@ -48,7 +59,18 @@ final class RenewingLease implements Lease {
     /** Why it is not alive; null: it is. */
     private @Nullable String over;
 
-    private boolean isRenewing;
+    /** When the next renewal is due; while one is in flight, its deadline. */
+    private long renewAtNanos;
+    /** The supervisor does not intervene before this time. */
+    private long repairAtNanos;
+
+    private boolean isLost;
+    /** The supervisor has seen the loss before. */
+    private boolean isLossOverdue;
+
+    private boolean isReporting;
+    private @Nullable Thread worker;
+
     private boolean isClosed;
     /** The servers have said so. */
     private boolean isGone;
@@ -60,6 +82,8 @@ final class RenewingLease implements Lease {
         this.aliveNanos = granted.ttl().toNanos() / 3 * 2;
         this.home = home;
         this.renewedAtNanos = grantedAtNanos;
+        this.renewAtNanos = grantedAtNanos + quarterNanos;
+        this.repairAtNanos = grantedAtNanos;
         this.backoff = newBackoff();
     }
 
@@ -72,20 +96,60 @@ final class RenewingLease implements Lease {
         renewIn(quarterNanos - (home.nowNanos() - renewedAtNanos));
     }
 
-    /** Sets the timer again after the clock has jumped, or reports the loss. */
-    synchronized void reschedule() {
-        if (isAlive() && !isRenewing) {
-            keep();
-        }
-    }
-
-    /** Leaves it to expire, without reporting a loss. It can still be closed. */
+    /** Leaves it to expire, without reporting a loss. It can still be closed. Does not need free memory to take effect. */
     void stopRenewing() {
         synchronized (this) {
-            over = over == null ? "it was closed" : over;
+            if (over != null) {
+                return;
+            }
+            over = CLOSED;
+            home.supervisor().remove(this);
             disarm.run();
         }
         home.ended(this);
+    }
+
+    /** Interrupts the thread once when the lease is lost, or now if it already is. Null cancels that. */
+    synchronized void interruptOnLoss(@Nullable Thread thread) {
+        worker = thread;
+        if (isLost) {
+            interruptWorker();
+        }
+    }
+
+    private synchronized void interruptWorker() {
+        Thread thread = worker;
+        if (thread != null) {
+            thread.interrupt();
+            worker = null;
+        }
+    }
+
+    /** The worker normally sees {@link #lost} complete first. It is not left waiting for a slow listener, or for memory. */
+    @Override
+    protected synchronized void enforce(long nowNanos) {
+        if (isLossOverdue) {
+            interruptWorker();
+        }
+        if (over == null && nowNanos - renewedAtNanos >= aliveNanos) {
+            markLost(NOT_RENEWED);
+        }
+        isLossOverdue = isLost;
+    }
+
+    /** Also covers a suspended machine, whose timers have stopped meanwhile. */
+    @Override
+    protected synchronized void repair(long nowNanos) {
+        if (nowNanos - repairAtNanos < 0) {
+            return;
+        }
+        if (isLost && !isReporting) {
+            home.supervisor().execute(this::reportLoss);
+            repairAtNanos = nowNanos + RETRY_NANOS_MAX;
+        } else if (over == null && nowNanos - renewAtNanos > Supervisor.TICK_NANOS) {
+            home.later(Duration.ZERO, this::renew);
+            repairAtNanos = nowNanos + Math.min(quarterNanos / 4, RETRY_NANOS_MAX);
+        }
     }
 
     /** Associates it with a lock, for {@link LeaseRevoker#pending}. */
@@ -103,14 +167,17 @@ final class RenewingLease implements Lease {
         return lock != null && !isLeadership;
     }
 
-    private synchronized boolean beginRenewal() {
-        boolean wasIdle = !isRenewing;
-        isRenewing = true;
-        return wasIdle;
+    /** Returns false if no renewal is due: the timer and the supervisor may both have asked for the same one. */
+    private synchronized boolean beginRenewal(long nowNanos, long deadlineNanos) {
+        if (nowNanos - renewAtNanos < 0) {
+            return false;
+        }
+        renewAtNanos = nowNanos + deadlineNanos;
+        return true;
     }
 
     private synchronized void renewIn(long nanos) {
-        isRenewing = false;
+        renewAtNanos = home.nowNanos() + nanos;
         disarm.run();
         if (over == null) {
             disarm = home.later(Duration.ofNanos(Math.max(0, nanos)), this::renew);
@@ -118,18 +185,34 @@ final class RenewingLease implements Lease {
     }
 
     private void renew() {
-        long left = remaining().toNanos();
-        if (left > 0 && beginRenewal()) {
+        try {
+            long left = remaining().toNanos();
             long sentAtNanos = home.nowNanos();
-            Duration deadline = Duration.ofNanos(Math.min(left, CALL_NANOS_MAX));
-            var unused = home.renew(id, deadline).whenComplete((granted, failure) -> {
-                if (failure == null) {
-                    renewed(sentAtNanos);
-                } else {
-                    failed(failure);
-                }
-            });
+            long deadlineNanos = Math.min(left, CALL_NANOS_MAX);
+            if (left > 0 && beginRenewal(sentAtNanos, deadlineNanos)) {
+                var unused = home.renew(id, Duration.ofNanos(deadlineNanos))
+                        .whenComplete((granted, failure) -> renewalEnded(sentAtNanos, failure));
+            }
+        } catch (Throwable internal) {
+            leaveToSupervisor(internal);
         }
+    }
+
+    private void renewalEnded(long sentAtNanos, @Nullable Throwable failure) {
+        try {
+            if (failure == null) {
+                renewed(sentAtNanos);
+            } else {
+                failed(failure);
+            }
+        } catch (Throwable internal) {
+            leaveToSupervisor(internal);
+        }
+    }
+
+    private synchronized void leaveToSupervisor(Throwable internal) {
+        renewAtNanos = home.nowNanos();
+        home.supervisor().report(internal);
     }
 
     private synchronized void renewed(long sentAtNanos) {
@@ -170,20 +253,63 @@ final class RenewingLease implements Lease {
         return over == null ? aliveNanos - (home.nowNanos() - renewedAtNanos) : 0;
     }
 
-    /** From now on it is not alive, whatever comes. */
+    /** From now on it is not alive, whatever comes. Never throws. */
     void lose(String why) {
         synchronized (this) {
             if (over != null) {
                 return;
             }
-            over = why;
-            disarm.run();
+            markLost(why);
+            repairAtNanos += RETRY_NANOS_MAX;
         }
-        home.ended(this);
-        home.tell(() -> {
-            beforeLost.accept(why);
+        try {
+            home.tell(this::reportLoss);
+        } catch (Throwable internal) {
+            home.supervisor().report(internal);
+        }
+    }
+
+    private synchronized void markLost(String why) {
+        over = why;
+        isLost = true;
+        repairAtNanos = home.nowNanos() - Supervisor.TICK_NANOS;
+    }
+
+    /** Completing the future again runs the callbacks that an error kept from running the first time. */
+    private void reportLoss() {
+        synchronized (this) {
+            if (isReporting) {
+                return;
+            }
+            isReporting = true;
+        }
+        try {
+            String why = reason();
+            synchronized (this) {
+                disarm.run();
+            }
+            home.ended(this);
+            if (!areObserversTold) {
+                beforeLost.accept(why);
+                areObserversTold = true;
+            }
             lost.complete(why);
-        });
+            interruptWorker();
+            home.supervisor().remove(this);
+        } catch (Throwable internal) {
+            home.supervisor().report(internal);
+            synchronized (this) {
+                isReporting = false;
+            }
+        }
+    }
+
+    /** Returns why it is not alive, or an empty string. */
+    private synchronized String reason() {
+        if (NOT_RENEWED.equals(over)) {
+            over = NOT_RENEWED + " within " + Duration.ofNanos(aliveNanos).toMillis() + " ms" + lastFailure;
+        }
+        return over == null ? "" : over;
     }
 
     /** Is told of the loss before anybody else, who may block. */
@@ -198,22 +324,20 @@ final class RenewingLease implements Lease {
 
     @Override
     public boolean isAlive() {
-        return !remaining().isZero();
+        return remainingNanos() > 0;
     }
 
     @Override
     public Duration remaining() {
-        synchronized (this) {
-            long left = leftNanos();
-            if (left > 0) {
-                return Duration.ofNanos(left);
-            }
-            if (over == null) {
-                lose("the lease was not renewed within "
-                        + Duration.ofNanos(aliveNanos).toMillis() + " ms" + lastFailure);
-            }
+        return Duration.ofNanos(remainingNanos());
+    }
+
+    private synchronized long remainingNanos() {
+        long left = leftNanos();
+        if (left <= 0) {
+            lose(NOT_RENEWED);
         }
-        return Duration.ZERO;
+        return Math.max(0, left);
     }
 
     @Override
@@ -242,10 +366,7 @@ final class RenewingLease implements Lease {
     /** For people, not for programs. */
     @Override
     public String toString() {
-        String why;
-        synchronized (this) {
-            why = over;
-        }
-        return "lease " + id + (why == null ? "" : " is no longer valid: " + why);
+        String why = reason();
+        return "lease " + id + (why.isEmpty() ? "" : " is no longer valid: " + why);
     }
 }

@@ -17,6 +17,9 @@ import org.jspecify.annotations.Nullable;
  * thread is interrupted or the client is closed. A closing client waits for {@link #close}, so cleanup belongs before that.
  */
 final class Waiter implements AutoCloseable {
+    /** An internal error may drop a wake-up. */
+    private static final Duration RECHECK = Duration.ofSeconds(1);
+
     private final Calls calls;
     private final Lifecycle lifecycle;
     private final String name;
@@ -54,7 +57,12 @@ final class Waiter implements AutoCloseable {
     /** Grants a lease, which the caller must close. */
     RenewingLease lease(Duration ttl) {
         RenewingLease lease = retry(() -> calls.leases().grantKept(ttl));
-        wakeOn(lease.lost());
+        try {
+            wakeOn(lease.lost());
+        } catch (RuntimeException | Error failure) {
+            lease.close();
+            throw failure;
+        }
         return lease;
     }
 
@@ -79,10 +87,10 @@ final class Waiter implements AutoCloseable {
 
     /** Waits for a future that has its own deadline. */
     <T> T get(CompletableFuture<T> future) {
-        wakeOn(future);
         try {
+            wakeOn(future);
             await(future::isDone, TimeLimit.FOREVER);
-        } catch (NotAppliedException aborted) {
+        } catch (RuntimeException | Error aborted) {
             Futures.discard(future);
             throw aborted;
         }
@@ -107,7 +115,8 @@ final class Waiter implements AutoCloseable {
                 return false;
             }
             try {
-                var unused = wakeUps.tryAcquire(step.left().toNanos(), TimeUnit.NANOSECONDS);
+                var unused =
+                        wakeUps.tryAcquire(TimeLimit.min(step.left(), RECHECK).toNanos(), TimeUnit.NANOSECONDS);
             } catch (InterruptedException interrupted) {
                 Thread.currentThread().interrupt();
             }

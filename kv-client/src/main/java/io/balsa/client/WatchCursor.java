@@ -48,6 +48,11 @@ final class WatchCursor {
         return next;
     }
 
+    /** Returns whether a new connection would begin at the present, without listing the keys. */
+    boolean hasNoPosition() {
+        return next < 0 && !initial;
+    }
+
     /** Writes may have been missed before the first event, so the listener gets a reset, on this connection or a later one. */
     void startedLate() {
         isLost = true;

@@ -11,6 +11,7 @@ import io.balsa.client.internal.protocol.WatchEvent;
 import io.balsa.client.internal.routing.Attempts;
 import io.balsa.client.internal.support.Backoff;
 import io.balsa.client.internal.support.OneLine;
+import io.balsa.client.internal.support.StepChain;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.time.Duration;
@@ -22,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Runs one watch, and reconnects it to another server after a failure. One task is under way at a time, each begun by the one before it: to connect, or to take
- * what was read; only {@link #close} comes from elsewhere.
+ * what was read; only {@link #close} comes from elsewhere. After an internal error, {@link #recover} reconnects.
  */
 final class WatchSession implements Watch {
     /** The first word comes at once, or soon: a watch begins like a linearizable read. */
@@ -38,6 +39,7 @@ final class WatchSession implements Watch {
     private final WatchCursor place;
     private final Watches home;
     private final Runnable ended;
+    private final StepChain steps;
     /**
      * Lets the caller of {@code watch()} continue: true if the starting point was fixed by then. Completed before any call of the listener,
      * which may wait for that caller.
@@ -72,10 +74,27 @@ final class WatchSession implements Watch {
         this.home = home;
         this.ended = ended;
         this.started = started;
+        this.steps = new StepChain(home.supervisor, this::recover);
+    }
+
+    void start() {
+        steps.start(() -> home.run(steps.next(Duration.ZERO, this::connect)));
+    }
+
+    private void recover() {
+        HttpTransport.Stream open = stream;
+        if (listener.isClosed()) {
+            close();
+            return;
+        }
+        if (open != null) {
+            open.close();
+        }
+        leave("the client failed internally");
     }
 
     /** Asks the next server, or starts over after a pause when each was tried. */
-    void connect() {
+    private void connect() {
         if (listener.isClosed()) {
             return;
         }
@@ -88,7 +107,8 @@ final class WatchSession implements Watch {
                 listener.disconnected(lastFailure);
             }
             isHeardThisRound = false;
-            home.runLater(backoff.nextNanos(Duration.ZERO), this::connect);
+            long pauseNanos = backoff.nextNanos(Duration.ZERO);
+            home.runLater(pauseNanos, steps.next(Duration.ofNanos(pauseNanos), this::connect));
             return;
         }
         tried.add(chosen);
@@ -97,6 +117,9 @@ final class WatchSession implements Watch {
         isHeard = false;
         lines = new LineSplitter();
         refusal.reset();
+        if (hasStartingPoint && place.hasNoPosition()) {
+            place.startedLate(); // The first event was dropped.
+        }
         HttpTransport.Stream opened = home.transport.stream(chosen, what.request(place.begin()));
         stream = opened;
         readOn(opened);
@@ -109,8 +132,9 @@ final class WatchSession implements Watch {
         }
         Duration silenceMax =
                 isHeard || home.silenceMax.compareTo(FIRST_WORD_MAX) < 0 ? home.silenceMax : FIRST_WORD_MAX;
-        var unused =
-                from.read(silenceMax).whenCompleteAsync((part, failure) -> took(from, part, failure), home.threads);
+        CompletableFuture<HttpTransport.Part> read = from.read(silenceMax);
+        var unused = read.whenCompleteAsync(
+                steps.after(read, silenceMax, (part, failure) -> took(from, part, failure)), home.threads);
     }
 
     private void took(HttpTransport.Stream from, HttpTransport.@Nullable Part part, @Nullable Throwable failure) {
@@ -188,16 +212,18 @@ final class WatchSession implements Watch {
         hasTriedNewToken = true;
         CompletableFuture<Boolean> isWorthwhile =
                 mayBeOld ? home.credentials.isNewerThan(askedAtNanos) : CompletableFuture.completedFuture(false);
-        var unused = isWorthwhile.thenAccept(again -> home.run(() -> {
-            if (again) {
-                tried.clear();
-                connect();
-            } else {
-                started.complete(false);
-                listener.refused(why);
-                close();
-            }
-        }));
+        var unused = isWorthwhile.whenCompleteAsync(
+                steps.after(isWorthwhile, home.silenceMax, (again, failure) -> {
+                    if (failure != null || again) {
+                        tried.clear();
+                        connect();
+                    } else {
+                        started.complete(false);
+                        listener.refused(why);
+                        close();
+                    }
+                }),
+                home.threads);
     }
 
     /** Goes to another server; that one comes last from now on. */
@@ -223,6 +249,7 @@ final class WatchSession implements Watch {
         home.isClosed(this);
         ended.run();
         started.complete(false);
+        steps.end();
     }
 
     /** For people, not for programs. */

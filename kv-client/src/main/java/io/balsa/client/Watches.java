@@ -3,8 +3,8 @@ package io.balsa.client;
 import io.balsa.client.internal.net.HttpTransport;
 import io.balsa.client.internal.net.TokenSource;
 import io.balsa.client.internal.routing.Endpoints;
-import io.balsa.client.internal.support.DaemonThreads;
 import io.balsa.client.internal.support.Scheduler;
+import io.balsa.client.internal.support.Supervisor;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.Set;
@@ -12,7 +12,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -30,7 +29,9 @@ final class Watches implements AutoCloseable {
     final TokenSource credentials;
     final Duration silenceMax;
     /** None while no server says anything. */
-    final ExecutorService threads = Executors.newCachedThreadPool(new DaemonThreads("balsa-client-watch"));
+    final ExecutorService threads;
+
+    final Supervisor supervisor;
 
     private final Scheduler timer;
     private final Set<WatchSession> open = ConcurrentHashMap.newKeySet();
@@ -42,11 +43,15 @@ final class Watches implements AutoCloseable {
             HttpTransport transport,
             TokenSource credentials,
             Scheduler timer,
+            ExecutorService threads,
+            Supervisor supervisor,
             Duration silenceMax) {
         this.endpoints = endpoints;
         this.transport = transport;
         this.credentials = credentials;
         this.timer = timer;
+        this.threads = threads;
+        this.supervisor = supervisor;
         this.silenceMax = silenceMax;
     }
 
@@ -105,7 +110,7 @@ final class Watches implements AutoCloseable {
             watching.close();
             throw Lifecycle.closed("watch");
         }
-        run(watching::connect);
+        watching.start();
         return watching;
     }
 

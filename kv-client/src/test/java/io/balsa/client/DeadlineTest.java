@@ -119,7 +119,8 @@ final class DeadlineTest {
                     TokenSource.NONE,
                     timer);
             call.set(invocation);
-            CompletableFuture<String> result = invocation.start();
+            CompletableFuture<String> result = invocation.result();
+            invocation.start();
             invocation.end("deadline", "the first");
             assertThatThrownBy(result::join)
                     .hasCauseInstanceOf(UnknownOutcomeException.class)

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.client.FakeServer.Answer;
 import io.balsa.client.internal.call.Observers;
+import io.balsa.client.internal.support.Supervisor;
 import io.balsa.client.internal.support.SuspendAwareClock;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
@@ -19,16 +20,20 @@ final class SuspendTest {
     private final FakeServer server =
             new FakeServer(request -> Answer.json(200, "{\"lease\":7,\"ttlMillis\":3600000}"));
     private final BalsaClient client = BalsaClient.connect(server.url());
+    private final Supervisor supervisor;
     private final Lease lease;
 
     SuspendTest() throws Exception {
         SuspendAwareClock clock = new SuspendAwareClock(() -> System.currentTimeMillis() + jumpMillis.get());
-        Leases leases = new Leases(client.calls, client.calls.watches()::guard, Runnable::run, Observers.NONE, clock);
+        supervisor = new Supervisor(clock, client.calls.watches().threads);
+        Leases leases =
+                new Leases(client.calls, client.calls.watches()::guard, Runnable::run, Observers.NONE, supervisor);
         lease = leases.keep(new LeaseCalls.Granted(7, Duration.ofHours(1)), clock.nanos());
     }
 
     @AfterEach
     void close() {
+        supervisor.close();
         client.close();
         server.close();
     }

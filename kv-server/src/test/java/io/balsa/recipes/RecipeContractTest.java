@@ -9,6 +9,7 @@ import io.balsa.client.ClientObserver;
 import io.balsa.client.Held;
 import io.balsa.client.LeaderElection;
 import io.balsa.client.Lease;
+import io.balsa.client.LeasePage;
 import io.balsa.client.ListQuery;
 import io.balsa.client.Right;
 import io.balsa.client.Role;
@@ -16,12 +17,26 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
+import java.util.logging.Level;
+import java.util.logging.Logger;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -38,6 +53,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 final class RecipeContractTest {
     private static final Duration FOREVER = ChronoUnit.FOREVER.getDuration();
     private static final Duration SHORT_TTL = Duration.ofSeconds(15);
+    private static final int CONCURRENT_RUNS = 160;
     private static final List<Recipe> BLOCKING = List.of(Recipe.LOCK, Recipe.SEMAPHORE, Recipe.BARRIER);
     /** The permissions that the documentation names. */
     private static final Role APP = Role.named("app")
@@ -202,6 +218,77 @@ final class RecipeContractTest {
                 .exceptionally(interrupted -> false)
                 .join();
         assertThat(peer.get("barriers/" + name + "/open").isPresent()).isEqualTo(passed);
+    }
+
+    /** Each step of the client's threads fails once by itself, and once with all steps that follow it shortly. */
+    @Test
+    @Tag("slow")
+    void errorAtEachStep() throws Exception {
+        Set<String> steps = new HashSet<>();
+        Map<String, Future<Boolean>> runs = new TreeMap<>();
+        ExecutorService threads = Executors.newFixedThreadPool(CONCURRENT_RUNS);
+        Logger log = Logger.getLogger("io.balsa.client");
+        log.setLevel(Level.SEVERE);
+        try {
+            Map<Recipe, Future<Set<String>>> rehearsals = new EnumMap<>(Recipe.class);
+            for (Recipe recipe : Recipe.values()) {
+                rehearsals.put(recipe, threads.submit(() -> lifeCycle(recipe, "", 0).reached));
+            }
+            for (Recipe recipe : Recipe.values()) {
+                for (String step :
+                        Objects.requireNonNull(rehearsals.get(recipe)).get()) {
+                    for (int shortageMillis : steps.add(step) ? List.of(0, 300) : List.<Integer>of()) {
+                        runs.put(
+                                recipe + " at " + step + " for " + shortageMillis + " ms",
+                                threads.submit(() ->
+                                        lifeCycle(recipe, step, shortageMillis).hasFailed()));
+                    }
+                }
+            }
+            List<String> problems = new ArrayList<>();
+            int injected = 0;
+            for (Map.Entry<String, Future<Boolean>> run : runs.entrySet()) {
+                try {
+                    injected += run.getValue().get() ? 1 : 0;
+                } catch (ExecutionException failed) {
+                    problems.add(run.getKey() + ": " + failed.getCause());
+                }
+            }
+            assertThat(problems).as("of %d runs", runs.size()).isEmpty();
+            assertThat(injected).as("runs that reached their step").isGreaterThan(runs.size() / 2);
+        } finally {
+            threads.shutdownNow();
+            log.setLevel(null);
+        }
+        // A barrier's lease lasts a day, also if the response that granted it was dropped.
+        peer.listLeases(null).items().stream()
+                .map(LeasePage.Item::lease)
+                .filter(lease -> lease.keys() == 0)
+                .forEach(lease -> new RecipePeer(peer).revoke(lease.id()));
+    }
+
+    private AllocationFaults lifeCycle(Recipe recipe, String step, int shortageMillis) throws Exception {
+        AllocationFaults faults = new AllocationFaults(step, Duration.ofMillis(shortageMillis));
+        Callable<?> run = (Callable<?>) AllocationFaults.instrumented(RecipeLifeCycle.class)
+                .getConstructors()[0]
+                .newInstance(
+                        recipe.name(),
+                        "app/" + NAMES.incrementAndGet(),
+                        server.url,
+                        server.operatorToken,
+                        new RecipePeer(peer));
+        FutureTask<?> task = new FutureTask<>(run);
+        Thread thread = new Thread(() -> {
+            faults.apply();
+            task.run();
+        });
+        thread.start();
+        try {
+            task.get(RecipeLifeCycle.TIME_MAX.multipliedBy(2).toSeconds(), TimeUnit.SECONDS);
+        } finally {
+            thread.interrupt();
+        }
+        return faults;
     }
 
     @ParameterizedTest

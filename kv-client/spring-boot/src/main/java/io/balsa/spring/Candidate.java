@@ -4,7 +4,6 @@ import io.balsa.client.BalsaException;
 import io.balsa.client.DistributedLock;
 import io.balsa.client.Held;
 import io.balsa.client.LeaderElection;
-import java.lang.reflect.UndeclaredThrowableException;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -20,7 +19,8 @@ import org.springframework.context.ApplicationEventPublisher;
 final class Candidate {
     private static final Log LOG = LogFactory.getLog(Candidate.class);
     private static final Duration WARNING_INTERVAL = Duration.ofSeconds(10);
-    private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
+    private static final long POLL_MILLIS = 1_000;
+    private static final long MEMORY_PAUSE_MILLIS = 250;
 
     private final String name;
     private final ApplicationEventPublisher events;
@@ -59,38 +59,56 @@ final class Candidate {
             }
             election.close();
         };
-        return CompletableFuture.runAsync(resign, task -> daemon("stop", task).start());
+        return CompletableFuture.runAsync(resign, task -> {
+            Thread thread = new Thread(task, "balsa-election-stop-" + name);
+            thread.setDaemon(true);
+            thread.start();
+        });
     }
 
     /** Returning resigns, so this method returns only when no application code runs under the term. */
     private void lead(Held held) {
         Term current = new Term(held);
-        CompletableFuture<Term.Run> gained = new CompletableFuture<>();
-        CompletableFuture<String> lost = new CompletableFuture<>();
-        CompletableFuture<Boolean> published = new CompletableFuture<>();
-        Thread publisher = daemon("events", () -> {
-            publish(() -> gained.join().execute(() -> announce(held)));
-            publish(() -> events.publishEvent(new LeadershipLostEvent(name, held.fence(), lost.join())));
-            published.complete(true);
-        });
-        gained.complete(current.enter(publisher));
+        TermEvents listeners = new TermEvents(current, events);
         if (!begin(current)) {
             awaitEnd(held);
             return;
         }
-        LOG.info("Became the leader of election '" + name + "' with fencing token " + held.fence());
-        publisher.start();
-
-        awaitEnd(held);
-        current.end();
-        String reason = reason(held);
-        lost.complete(reason);
-        LOG.info("No longer the leader of election '" + name + "': " + reason);
-        while (!current.awaitIdle(WARNING_INTERVAL)) {
-            LOG.warn("A task of election '" + name + "' is still running after it was interrupted. This instance"
-                    + " neither resigns nor rejoins the election until the task ends.");
+        try {
+            listeners.start();
+            LOG.info("Became the leader of election '" + name + "' with fencing token " + held.fence());
+            awaitEnd(held);
+        } finally {
+            current.end();
+            while (!finish(current, listeners)) {
+                pauseForMemory();
+            }
         }
-        boolean unused = published.join();
+    }
+
+    /** Reports the end of a term, and waits for its tasks and listeners. Returns false if memory ran out. */
+    private boolean finish(Term ended, TermEvents listeners) {
+        try {
+            String reason = reason(ended.held());
+            listeners.lost(reason);
+            LOG.info("No longer the leader of election '" + name + "': " + reason);
+            while (!ended.awaitIdle(WARNING_INTERVAL)) {
+                LOG.warn("A task of election '" + name + "' is still running after it was interrupted. This instance"
+                        + " neither resigns nor rejoins the election until the task ends.");
+            }
+            listeners.await();
+            return true;
+        } catch (OutOfMemoryError full) {
+            return false;
+        }
+    }
+
+    static void pauseForMemory() {
+        try {
+            Thread.sleep(MEMORY_PAUSE_MILLIS);
+        } catch (InterruptedException | OutOfMemoryError interrupted) {
+            // The caller only tries again sooner.
+        }
     }
 
     private synchronized boolean begin(Term next) {
@@ -107,40 +125,14 @@ final class Candidate {
     private static void awaitEnd(Held held) {
         try {
             while (held.isAlive()) {
-                Thread.sleep(POLL_INTERVAL.toMillis());
+                Thread.sleep(POLL_MILLIS);
             }
-        } catch (InterruptedException expected) {
-            // The caller ends the term.
+        } catch (InterruptedException | OutOfMemoryError expected) {
+            // The caller ends the term. With a full heap, an interrupt arrives as the error.
         }
     }
 
     private synchronized String reason(Held held) {
         return held.lost().getNow(stopping ? "the application is stopping" : "the lease has expired or was closed");
-    }
-
-    /** Spring wraps the checked exceptions of listeners, which would make a normal interrupt look like a failure. */
-    private void announce(Held held) throws InterruptedException {
-        try {
-            events.publishEvent(new LeadershipGainedEvent(held));
-        } catch (UndeclaredThrowableException wrapped) {
-            if (wrapped.getCause() instanceof InterruptedException interrupt) {
-                throw interrupt;
-            }
-            throw wrapped;
-        }
-    }
-
-    private void publish(Term.Task<InterruptedException> publication) {
-        try {
-            publication.run();
-        } catch (Throwable failure) {
-            LOG.error("A listener for the leadership events of election '" + name + "' failed", failure);
-        }
-    }
-
-    private Thread daemon(String purpose, Runnable task) {
-        Thread thread = new Thread(task, "balsa-election-" + purpose + "-" + name);
-        thread.setDaemon(true);
-        return thread;
     }
 }

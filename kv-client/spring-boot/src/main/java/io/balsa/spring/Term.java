@@ -2,9 +2,9 @@ package io.balsa.spring;
 
 import io.balsa.client.Held;
 import java.time.Duration;
-import java.util.HashSet;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.apache.commons.logging.Log;
 import org.apache.commons.logging.LogFactory;
@@ -23,7 +23,7 @@ final class Term {
     private final Held held;
 
     // Guarded by this.
-    private final Set<Run> runs = new HashSet<>();
+    private final List<Run> runs = new ArrayList<>();
     private boolean draining;
     private boolean ended;
 
@@ -47,7 +47,9 @@ final class Term {
     synchronized Optional<Run> tryEnter() {
         Thread thread = Thread.currentThread();
         boolean admitted = isActive() && (!draining || runs.stream().anyMatch(run -> run.thread == thread));
-        return admitted ? Optional.of(enter(thread)) : Optional.empty();
+        Optional<Run> run = admitted ? Optional.of(new Run(thread)) : Optional.empty();
+        run.ifPresent(runs::add); // Last: a run that the caller never receives would never leave.
+        return run;
     }
 
     /** Admits a thread unconditionally. That thread must call {@link Run#execute}. */
@@ -62,10 +64,11 @@ final class Term {
         draining = true;
     }
 
-    /** Stops admitting runs, and interrupts the current ones. */
+    /** Stops admitting runs, and interrupts the current ones. Works with a full heap, so it uses no iterator. */
     synchronized void end() {
         ended = true;
-        for (Run run : runs) {
+        for (int i = 0; i < runs.size(); i++) {
+            Run run = runs.get(i);
             run.interrupted = true;
             run.thread.interrupt();
         }
@@ -89,7 +92,7 @@ final class Term {
         return true;
     }
 
-    private synchronized void leave(Run run) {
+    synchronized void leave(Run run) {
         runs.remove(run);
         notifyAll();
     }
@@ -110,9 +113,9 @@ final class Term {
 
         /** Runs the task. An {@link InterruptedException} caused by the end of the term is a normal way to stop. */
         <X extends Throwable> void execute(Task<X> task) throws X {
-            outer = INNERMOST.get();
-            INNERMOST.set(this);
             try {
+                outer = INNERMOST.get();
+                INNERMOST.set(this);
                 task.run();
             } catch (Throwable failure) {
                 if (!(interrupted && failure instanceof InterruptedException)) {

@@ -41,6 +41,9 @@ public final class BatchLane {
     /** A slow renewal stays open, and must not block its own retry. */
     private static final Duration RENEWAL_REQUEST_MAX = Duration.ofMillis(250);
 
+    /** A slot's timer gives it back much sooner, unless an internal error has dropped that. */
+    private static final long SLOT_NANOS_MAX = 2 * REQUEST_MAX.toNanos();
+
     private final Endpoint endpoint;
     private final BatchEntry.Queue queue;
     private final BatchingSender.Opener transport;
@@ -50,7 +53,9 @@ public final class BatchLane {
     // Guarded by this.
     private final Deque<BatchedExchange> waiting = new ArrayDeque<>();
     private long waitingBytes;
-    private int requests;
+    /** Oldest first. */
+    private final Deque<Slot> slots = new ArrayDeque<>();
+
     private boolean sending;
     /** The server does not know batches. */
     private boolean onlyAlone;
@@ -84,22 +89,37 @@ public final class BatchLane {
             }
             sending = true;
         }
-        while (true) {
-            List<BatchedExchange> next;
+        try {
+            while (sendNext()) {
+                // Others may have queued more meanwhile.
+            }
+        } catch (RuntimeException | Error failure) {
             synchronized (this) {
-                next = take();
-                if (next.isEmpty()) {
-                    sending = false;
-                    return;
-                }
-                requests++;
+                sending = false;
             }
-            if (next.size() == 1) {
-                sendAlone(next.get(0), new Slot());
-            } else {
-                new SentBatch(next, new Slot()).send();
-            }
+            throw failure;
         }
+    }
+
+    /** Returns false, and ends this thread's turn, if nothing may be sent. */
+    private boolean sendNext() {
+        List<BatchedExchange> next;
+        Slot slot;
+        synchronized (this) {
+            next = take();
+            if (next.isEmpty()) {
+                sending = false;
+                return false;
+            }
+            slot = new Slot();
+            slots.add(slot);
+        }
+        if (next.size() == 1) {
+            sendAlone(next.get(0), slot);
+        } else {
+            new SentBatch(next, slot).send();
+        }
+        return true;
     }
 
     private synchronized List<BatchedExchange> take() {
@@ -129,6 +149,10 @@ public final class BatchLane {
 
     // Guarded by this.
     private boolean mayGo() {
+        while (!slots.isEmpty() && System.nanoTime() - slots.element().takenAtNanos > SLOT_NANOS_MAX) {
+            slots.remove();
+        }
+        int requests = slots.size();
         if (queue == BatchEntry.Queue.RENEWALS) {
             // One stalled request must not delay the renewals of other leases.
             return onlyAlone || requests < (waiting.size() >= RENEWALS_MAX ? RENEWAL_REQUESTS_MAX : REQUESTS_MAX);
@@ -159,15 +183,16 @@ public final class BatchLane {
         return queue == BatchEntry.Queue.RENEWALS ? RENEWAL_REQUEST_MAX : REQUEST_MAX;
     }
 
-    private void requestEnded() {
+    private void requestEnded(Slot slot) {
         synchronized (this) {
-            requests--;
+            slots.remove(slot);
         }
         sendWhatMayGo();
     }
 
     /** The right to have one request under way. It is given back once, by itself when that takes too long. */
     private final class Slot {
+        private final long takenAtNanos = System.nanoTime();
         private Runnable disarm = () -> {};
         private boolean givenBack;
 
@@ -184,7 +209,7 @@ public final class BatchLane {
                 }
                 givenBack = true;
             }
-            requestEnded();
+            requestEnded(this);
         }
     }
 

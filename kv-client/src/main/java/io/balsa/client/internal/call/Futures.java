@@ -42,7 +42,7 @@ public final class Futures {
                 } else {
                     mapped.completeExceptionally(failure);
                 }
-            } catch (RuntimeException last) {
+            } catch (RuntimeException | Error last) {
                 mapped.completeExceptionally(last);
             }
         });

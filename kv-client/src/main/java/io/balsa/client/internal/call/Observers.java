@@ -74,7 +74,7 @@ public final class Observers implements ConnectionListener {
         for (O observer : observers) {
             try {
                 event.accept(observer);
-            } catch (RuntimeException broken) {
+            } catch (RuntimeException | Error broken) {
                 complain("observer " + observer + " failed; further observer errors are not logged", broken);
             }
         }

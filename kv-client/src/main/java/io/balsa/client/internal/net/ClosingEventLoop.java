@@ -3,19 +3,36 @@ package io.balsa.client.internal.net;
 import io.netty.channel.SingleThreadIoEventLoop;
 import io.netty.channel.nio.NioIoHandler;
 import java.util.concurrent.ThreadFactory;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 
 /**
  * An event loop that always closes its channels when it shuts down. Netty's own loop skips that step if a shutdown without a
- * quiet period begins while it is running tasks, which leaks the sockets.
+ * quiet period begins while it is running tasks, which leaks the sockets. It also survives an error while Netty logs another,
+ * as happens when the heap is full.
  */
 final class ClosingEventLoop extends SingleThreadIoEventLoop {
+    private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+
     ClosingEventLoop(ThreadFactory threads) {
         super(null, threads, NioIoHandler.newFactory());
+        LockSupport.parkNanos(0); // Linking this call later would need memory.
     }
 
     @Override
     protected void run() {
-        super.run();
+        while (!runUntilShutdown() && !isShuttingDown()) {
+            LockSupport.parkNanos(PAUSE_NANOS);
+        }
         ioHandler().prepareToDestroy();
+    }
+
+    private boolean runUntilShutdown() {
+        try {
+            super.run();
+            return true;
+        } catch (Throwable unloggable) {
+            return false;
+        }
     }
 }

@@ -51,8 +51,8 @@ final class Connection extends ChannelInboundHandlerAdapter {
     private final long openedAtNanos = System.nanoTime();
     private int redirects;
     private long idleSinceNanos;
-    /** The exchange has its answer; {@link ConnectionPool} still counts it as running. */
-    private boolean isEnding;
+    /** An exchange that has its response, but that {@link ConnectionPool} still counts as running. */
+    private @Nullable NettyExchange ending;
 
     // Of the exchange under way.
     private @Nullable NettyExchange exchange;
@@ -180,7 +180,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
         // connection.
         boolean stays = HttpUtil.isKeepAlive(answer) && written != null && written.isSuccess();
         forget(answered);
-        isEnding = true;
+        ending = answered;
         connections.received(answer);
         if (!stays || isDeadEnd(answered.request, answer)) {
             close();
@@ -213,10 +213,11 @@ final class Connection extends ChannelInboundHandlerAdapter {
     /** Only now is it certain that no surplus bytes followed the answer, which the next exchange would take for its own. */
     @Override
     public void channelReadComplete(ChannelHandlerContext context) {
-        if (isEnding && channel.isActive()) {
-            isEnding = false;
+        NettyExchange finished = ending;
+        if (finished != null && channel.isActive()) {
+            ending = null;
             idleSinceNanos = System.nanoTime();
-            connections.isFree(this);
+            connections.isFree(this, finished);
         }
     }
 
@@ -233,7 +234,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
         NettyExchange failed = exchange;
         if (failed != null) {
             forget(failed);
-            connections.isGone(this, true);
+            connections.isGone(this, failed);
             failed.fails(why, cause);
         }
         close();
@@ -253,8 +254,8 @@ final class Connection extends ChannelInboundHandlerAdapter {
         if (exchange != null) {
             fail("the connection was closed", null);
         } else {
-            connections.isGone(this, isEnding);
-            isEnding = false;
+            connections.isGone(this, ending);
+            ending = null;
         }
     }
 }

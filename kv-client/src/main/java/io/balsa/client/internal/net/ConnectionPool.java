@@ -4,6 +4,9 @@ import io.netty.channel.Channel;
 import io.netty.channel.EventLoop;
 import io.netty.handler.codec.http.HttpResponse;
 import java.util.ArrayDeque;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongConsumer;
@@ -18,6 +21,8 @@ final class ConnectionPool {
     /** Well below the servers' own patience with an idle connection, so that none is used as it is being closed. */
     private static final long IDLE_NANOS_MAX = TimeUnit.SECONDS.toNanos(20);
 
+    private static final long RECLAIM_NANOS = TimeUnit.SECONDS.toNanos(5);
+
     private final EventLoop loop;
     private final Connector connector;
     private final int connectionsMax;
@@ -27,7 +32,12 @@ final class ConnectionPool {
     /** Most recently used first, so that surplus connections grow old and are closed. */
     private final ArrayDeque<Connection> idle = new ArrayDeque<>();
 
-    private int busy;
+    /** The exchanges that use a connection or wait for a new one. */
+    private final Set<NettyExchange> busy = new HashSet<>();
+    /** Those of them that had already ended at {@link #checkedAtNanos}. */
+    private List<NettyExchange> suspects = List.of();
+
+    private long checkedAtNanos = System.nanoTime();
     private boolean looksAfterIdle;
 
     ConnectionPool(Connector connector, EventLoop loop, int connectionsMax, LongConsumer onResponse) {
@@ -71,19 +81,32 @@ final class ConnectionPool {
     }
 
     private void serve() {
+        if (busy.size() >= connectionsMax) {
+            reclaim();
+        }
         NettyExchange next;
-        while (busy < connectionsMax && (next = waiting.poll()) != null) {
+        while (busy.size() < connectionsMax && (next = waiting.poll()) != null) {
             if (next.isOver()) {
                 continue;
             }
-            busy++;
+            busy.add(next);
             Connection ready = newestIdle();
             if (ready == null) {
                 connector.connect(new Waiting(next));
             } else if (!ready.carry(next)) {
                 idle.addFirst(ready);
-                busy--;
+                busy.remove(next);
             }
+        }
+    }
+
+    /** Frees the places of exchanges that ended long ago. An internal error must not shrink the pool permanently. */
+    private void reclaim() {
+        long now = System.nanoTime();
+        if (now - checkedAtNanos > RECLAIM_NANOS + connector.timeoutNanos()) {
+            suspects.forEach(busy::remove);
+            suspects = busy.stream().filter(NettyExchange::isOver).toList();
+            checkedAtNanos = now;
         }
     }
 
@@ -110,7 +133,7 @@ final class ConnectionPool {
             Connection connection = new Connection(channel, hostHeader, ConnectionPool.this);
             return () -> {
                 if (!connection.carry(exchange)) {
-                    isFree(connection);
+                    isFree(connection, exchange);
                 }
             };
         }
@@ -118,7 +141,7 @@ final class ConnectionPool {
         @Override
         public void notConnected(String why, @Nullable Throwable cause) {
             exchange.fails(why, cause);
-            placeIsFree();
+            placeIsFree(exchange);
         }
     }
 
@@ -128,30 +151,30 @@ final class ConnectionPool {
     }
 
     /** The connection has finished its exchange and can be used for the next. */
-    void isFree(Connection connection) {
+    void isFree(Connection connection, NettyExchange finished) {
         idle.addFirst(connection);
         if (!looksAfterIdle) {
             looksAfterIdle = true;
             var unused = loop.schedule(this::lookAfterIdle, IDLE_NANOS_MAX, TimeUnit.NANOSECONDS);
         }
-        placeIsFree();
+        placeIsFree(finished);
     }
 
     /**
      * The connection has closed, or is about to.
      *
-     * @param hadPlace it had an exchange, which counts as running until now
+     * @param last its exchange, which counts as running until now; null if it was idle
      */
-    void isGone(Connection connection, boolean hadPlace) {
-        if (hadPlace) {
-            placeIsFree();
+    void isGone(Connection connection, @Nullable NettyExchange last) {
+        if (last != null) {
+            placeIsFree(last);
         } else {
             idle.remove(connection);
         }
     }
 
-    private void placeIsFree() {
-        busy--;
+    private void placeIsFree(NettyExchange ended) {
+        busy.remove(ended);
         serve();
     }
 

@@ -75,6 +75,10 @@ final class Connector {
         this.hostHeader = endpoint.authority();
     }
 
+    long timeoutNanos() {
+        return TimeUnit.MILLISECONDS.toNanos(connectMillisMax);
+    }
+
     void connect(Caller caller) {
         if (endpoint.isTls()) {
             var unused =

@@ -7,7 +7,6 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 
 /** Resolves host names on dedicated threads, because the JVM's resolver blocks. Thread-safe. */
@@ -41,20 +40,21 @@ public final class HostResolver {
         if (earlier != null) {
             return earlier;
         }
-        String name = anew ? inOtherLetters(host, TimeUnit.NANOSECONDS.toSeconds(System.nanoTime())) : host;
         try {
+            String name = anew ? inOtherLetters(host, TimeUnit.NANOSECONDS.toSeconds(System.nanoTime())) : host;
             threads.execute(() -> {
                 try {
                     List<InetAddress> addresses = List.of(resolver.allByName(name));
-                    underWay.remove(question);
+                    underWay.remove(question, begun);
                     begun.complete(addresses);
-                } catch (UnknownHostException | RuntimeException unknown) {
-                    underWay.remove(question);
+                } catch (UnknownHostException | RuntimeException | Error unknown) {
+                    underWay.remove(question, begun);
                     begun.completeExceptionally(unknown);
                 }
             });
-        } catch (RejectedExecutionException closed) {
-            begun.completeExceptionally(closed);
+        } catch (RuntimeException | Error notStarted) {
+            underWay.remove(question, begun);
+            begun.completeExceptionally(notStarted);
         }
         return begun;
     }

@@ -45,19 +45,27 @@ public final class LongPoll implements HttpTransport.Exchange {
 
     private void read(HttpTransport.Stream from) {
         var unused = from.read(silenceMax).whenComplete((part, failure) -> {
-            if (part == null) {
-                reply.completeExceptionally(
-                        failure == null ? new TransportException("cancelled", true, null) : failure);
-                return;
-            }
-            body.writeBytes(part.bytes());
-            if (part.isLast()) {
-                reply.complete(new HttpTransport.Reply(part.status(), part.location(), "", body.toByteArray()));
+            try {
+                received(from, part, failure);
+            } catch (RuntimeException | Error internal) {
+                reply.completeExceptionally(internal);
                 from.close();
-            } else {
-                read(from);
             }
         });
+    }
+
+    private void received(HttpTransport.Stream from, HttpTransport.@Nullable Part part, @Nullable Throwable failure) {
+        if (part == null) {
+            reply.completeExceptionally(failure == null ? new TransportException("cancelled", true, null) : failure);
+            return;
+        }
+        body.writeBytes(part.bytes());
+        if (part.isLast()) {
+            reply.complete(new HttpTransport.Reply(part.status(), part.location(), "", body.toByteArray()));
+            from.close();
+        } else {
+            read(from);
+        }
     }
 
     @Override

@@ -37,6 +37,9 @@ public final class LeaderSearch {
     /** For a connection to an advertised address, which may be on another network. */
     private static final Duration UNVERIFIED_CONNECT_MAX = Duration.ofMillis(250);
 
+    /** A new caller restarts an older search, in case an internal error has dropped one of its requests. */
+    private static final long RESTART_NANOS = Duration.ofSeconds(3).toNanos();
+
     private static final String NO_CONNECTION = "connection timed out";
     private static final RequestTarget STATUS = RequestTarget.path("/v1/status");
 
@@ -65,10 +68,10 @@ public final class LeaderSearch {
     public CompletableFuture<Found> find() {
         Round begun;
         synchronized (this) {
-            if (round != null) {
+            if (round != null && System.nanoTime() - round.begunAtNanos < RESTART_NANOS) {
                 return round.found;
             }
-            begun = new Round();
+            begun = new Round(round == null ? new CompletableFuture<>() : round.found);
             round = begun;
         }
         begun.begin(endpoints.all());
@@ -92,8 +95,12 @@ public final class LeaderSearch {
         }
     }
 
+    private synchronized boolean isCurrent(Round candidate) {
+        return round == candidate;
+    }
+
     private synchronized void ended(Round over) {
-        if (round == over) {
+        if (round != null && round.found == over.found) {
             round = null;
         }
     }
@@ -109,13 +116,18 @@ public final class LeaderSearch {
     private final class Round {
         private static final String NO_ANSWER = "no response yet";
 
-        private final CompletableFuture<Found> found = new CompletableFuture<>();
+        private final CompletableFuture<Found> found;
         private final long begunAtNanos = System.nanoTime();
 
         // Guarded by this.
         private final Map<Endpoint, String> heard = new LinkedHashMap<>();
         private final Set<Endpoint> silent = new HashSet<>();
         private @Nullable Endpoint alive;
+
+        /** @param found shared with the round that this one replaces */
+        Round(CompletableFuture<Found> found) {
+            this.found = found;
+        }
 
         void begin(List<Endpoint> servers) {
             synchronized (this) {
@@ -126,7 +138,7 @@ public final class LeaderSearch {
         }
 
         private void ask(Endpoint server) {
-            if (found.isDone()) {
+            if (!isCurrent(this)) {
                 return;
             }
             HttpTransport.Exchange question = transport.open(server, Operation.getRequest(STATUS));

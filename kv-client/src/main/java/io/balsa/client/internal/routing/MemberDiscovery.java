@@ -26,6 +26,9 @@ import org.jspecify.annotations.Nullable;
 public final class MemberDiscovery {
     private static final Duration FIRST_DELAY = Duration.ofSeconds(1);
     private static final Duration INTERVAL = Duration.ofSeconds(5);
+    /** A refresh without progress for this long was dropped by an internal error. */
+    private static final long STALLED_NANOS = TimeUnit.SECONDS.toNanos(10);
+
     private static final Duration REQUEST_MAX = Duration.ofSeconds(3);
     private static final long PAUSE_NANOS_MIN = TimeUnit.SECONDS.toNanos(1);
     private static final long PAUSE_NANOS_MAX = TimeUnit.MINUTES.toNanos(1);
@@ -37,10 +40,12 @@ public final class MemberDiscovery {
     private final HttpTransport authenticated;
     private final HttpTransport anonymous;
     private final Scheduler timer;
-    private final AtomicBoolean started = new AtomicBoolean();
     private final AtomicBoolean refreshing = new AtomicBoolean();
     private final Map<Endpoint, Probe> probes = new ConcurrentHashMap<>();
     private volatile long notBeforeNanos = System.nanoTime();
+    private volatile long askedAtNanos = System.nanoTime();
+    private volatile long dueNanos;
+    private volatile boolean started;
 
     public MemberDiscovery(Endpoints endpoints, HttpTransport authenticated, HttpTransport anonymous, Scheduler timer) {
         this.endpoints = endpoints;
@@ -49,16 +54,24 @@ public final class MemberDiscovery {
         this.timer = timer;
     }
 
-    /** Starts the periodic refresh, once. It ends with the client's timer. */
+    /** Starts the periodic refresh, once. */
     public void start() {
-        if (!started.get() && endpoints.learns() && started.compareAndSet(false, true)) {
-            timer.arm(FIRST_DELAY, this::repeat);
+        if (!started && endpoints.learns()) {
+            dueNanos = System.nanoTime() + FIRST_DELAY.toNanos();
+            started = true;
         }
     }
 
-    private void repeat() {
-        timer.arm(INTERVAL, this::repeat);
-        refresh();
+    /** Call it periodically. Does not block. */
+    public void refreshIfDue() {
+        long now = System.nanoTime();
+        if (started && now - dueNanos >= 0) {
+            dueNanos = now + INTERVAL.toNanos();
+            if (now - askedAtNanos > STALLED_NANOS) {
+                refreshing.set(false);
+            }
+            timer.arm(Duration.ZERO, this::refresh);
+        }
     }
 
     /** Checks whether the leader can be reached directly, unless that was tried recently. */
@@ -88,6 +101,7 @@ public final class MemberDiscovery {
             return;
         }
         tried.add(server);
+        askedAtNanos = System.nanoTime();
         get(authenticated, server, "/v1/status", view -> {
             view.members.forEach(member -> probe(member, view.clusterId));
             if (view.isDenied) {

@@ -1,0 +1,114 @@
+package io.balsa.spring;
+
+import io.balsa.client.Held;
+import java.lang.reflect.UndeclaredThrowableException;
+import org.apache.commons.logging.Log;
+import org.apache.commons.logging.LogFactory;
+import org.jspecify.annotations.Nullable;
+import org.springframework.context.ApplicationEventPublisher;
+
+/** Publishes the two events of one term in order, on a dedicated thread. */
+final class TermEvents {
+    private static final Log LOG = LogFactory.getLog(TermEvents.class);
+
+    private final Term term;
+    private final Held held;
+    private final ApplicationEventPublisher events;
+    private final Thread thread;
+    private final Term.Run gained;
+
+    // Guarded by this.
+    private @Nullable String reason;
+
+    TermEvents(Term term, ApplicationEventPublisher events) {
+        this.term = term;
+        this.held = term.held();
+        this.events = events;
+        this.thread = new Thread(this::publishBoth, "balsa-election-events-" + held.name());
+        thread.setDaemon(true);
+        this.gained = term.enter(thread);
+    }
+
+    /** Publishes the gained event, as a run of the term. If this method throws, neither event is published. */
+    void start() {
+        try {
+            thread.start();
+        } catch (RuntimeException | Error notStarted) {
+            term.leave(gained);
+            throw notStarted;
+        }
+    }
+
+    /** Publishes the lost event, once the listeners of the gained event have returned. */
+    synchronized void lost(String why) {
+        reason = reason == null ? why : reason;
+        notifyAll();
+    }
+
+    /** Waits until all listeners have returned, even if the thread is interrupted. */
+    void await() {
+        while (thread.isAlive()) {
+            try {
+                thread.join();
+            } catch (InterruptedException ignored) {
+                // The candidate must not resign yet.
+            }
+        }
+    }
+
+    private void publishBoth() {
+        try {
+            gained.execute(this::publishGained);
+        } catch (Throwable failure) {
+            log(failure);
+        } finally {
+            term.leave(gained);
+        }
+        while (!publishLost()) {
+            Candidate.pauseForMemory();
+        }
+    }
+
+    /** Spring wraps the checked exceptions of listeners, which would make a normal interrupt look like a failure. */
+    private void publishGained() throws InterruptedException {
+        try {
+            events.publishEvent(new LeadershipGainedEvent(held));
+        } catch (UndeclaredThrowableException wrapped) {
+            if (wrapped.getCause() instanceof InterruptedException interrupt) {
+                throw interrupt;
+            }
+            throw wrapped;
+        }
+    }
+
+    /** Returns false if memory ran out. A listener that stops work had better be called twice than not at all. */
+    private boolean publishLost() {
+        try {
+            events.publishEvent(new LeadershipLostEvent(held.name(), held.fence(), awaitReason()));
+        } catch (OutOfMemoryError full) {
+            return false;
+        } catch (Throwable failure) {
+            log(failure);
+        }
+        return true;
+    }
+
+    private synchronized String awaitReason() {
+        while (reason == null) {
+            try {
+                wait();
+            } catch (InterruptedException ignored) {
+                // It was meant for a listener.
+            }
+        }
+        return reason;
+    }
+
+    private void log(Throwable failure) {
+        try {
+            LOG.error("A listener for the leadership events of election '" + held.name() + "' failed", failure);
+        } catch (OutOfMemoryError full) {
+            // The lost event matters more than this message.
+        }
+    }
+}

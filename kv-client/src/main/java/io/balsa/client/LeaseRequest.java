@@ -1,0 +1,92 @@
+package io.balsa.client;
+
+import io.balsa.client.internal.support.StepChain;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A request that yields a lease. Cancelling the result does not abort the request: only the response says which lease
+ * to release. A lease is renewed only if the caller receives it.
+ *
+ * @param <R> the response
+ * @param <T> what the caller receives
+ */
+final class LeaseRequest<R, T> {
+    private final Leases home;
+    private final Calls.Call<R> call;
+    private final Function<R, LeaseCalls.Granted> granted;
+    private final Function<RenewingLease, T> wrap;
+    private final Consumer<RenewingLease> unwanted;
+    private final long askedAtNanos;
+    private final StepChain steps;
+    private final CompletableFuture<T> result = new CompletableFuture<>();
+    private final CompletableFuture<Boolean> settled = new CompletableFuture<>();
+    private volatile @Nullable RenewingLease lease;
+
+    /** @param unwanted disposes of a lease that arrives after a cancellation, or while the client closes */
+    LeaseRequest(
+            Leases home,
+            Calls.Call<R> call,
+            Function<R, LeaseCalls.Granted> granted,
+            Function<RenewingLease, T> wrap,
+            Consumer<RenewingLease> unwanted) {
+        this.home = home;
+        this.call = call;
+        this.granted = granted;
+        this.wrap = wrap;
+        this.unwanted = unwanted;
+        this.askedAtNanos = home.nowNanos();
+        this.steps = new StepChain(home.supervisor(), this::recover);
+    }
+
+    CompletableFuture<T> start(Calls calls) {
+        if (home.lifecycle().isClosed()) {
+            return CompletableFuture.failedFuture(closed());
+        }
+        home.lifecycle().track(settled, () -> home.tell(() -> result.completeExceptionally(closed())));
+        steps.start(() -> {
+            CompletableFuture<R> response = calls.start(call);
+            var unused =
+                    response.whenComplete(steps.after(response, call.options().deadline(), this::responded));
+        });
+        return result;
+    }
+
+    private NotAppliedException closed() {
+        return Lifecycle.closed(call.operation().name());
+    }
+
+    private void responded(R response, @Nullable Throwable failure) {
+        if (failure != null) {
+            settled.complete(true);
+            result.completeExceptionally(failure);
+        } else {
+            RenewingLease kept = home.keep(granted.apply(response), askedAtNanos);
+            lease = kept;
+            T wrapped = wrap.apply(kept);
+            if (home.lifecycle().isClosed() || !result.complete(wrapped)) {
+                unwanted.accept(kept);
+                result.completeExceptionally(closed());
+            }
+        }
+        settle();
+    }
+
+    private void recover() {
+        String message = call.operation().name() + ": outcome unknown: the client failed internally";
+        result.completeExceptionally(new UnknownOutcomeException("no_answer", message, List.of(), null));
+        RenewingLease kept = lease;
+        if (kept != null && result.isCompletedExceptionally()) {
+            unwanted.accept(kept);
+        }
+        settle();
+    }
+
+    private void settle() {
+        settled.complete(true);
+        steps.end();
+    }
+}

@@ -1,0 +1,45 @@
+package io.balsa.client;
+
+import io.balsa.client.internal.support.Supervisor;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+
+/** Ends the calls that an internal error, or a blocked timer thread, has kept from ending. */
+final class OverdueCalls extends Supervisor.Task {
+    private final Supervisor supervisor;
+    private final Set<Invocation<?>> underWay;
+
+    OverdueCalls(Supervisor supervisor, Set<Invocation<?>> underWay) {
+        this.supervisor = supervisor;
+        this.underWay = underWay;
+    }
+
+    @Override
+    protected void repair(long nowNanos) {
+        if (underWay.isEmpty()) {
+            return;
+        }
+        List<Invocation<?>> overdue = new ArrayList<>();
+        for (Invocation<?> call : underWay) {
+            if (call.isStuck()) {
+                overdue.add(call);
+            }
+        }
+        if (!overdue.isEmpty()) {
+            supervisor.execute(() -> end(overdue));
+        }
+    }
+
+    /** Runs the callers' code. If that blocks, the remaining calls are found again. */
+    private void end(List<Invocation<?>> overdue) {
+        try {
+            for (Invocation<?> call : overdue) {
+                call.forceEnd();
+                underWay.remove(call);
+            }
+        } catch (Throwable failure) {
+            supervisor.report(failure);
+        }
+    }
+}

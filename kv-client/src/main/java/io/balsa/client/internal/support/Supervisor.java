@@ -1,0 +1,174 @@
+package io.balsa.client.internal.support;
+
+import java.util.Arrays;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import java.util.logging.Level;
+import java.util.logging.Logger;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Checks all deadlines of a client periodically, on a dedicated thread. Timers and callbacks do the regular work, but an
+ * {@link Error} can drop any of them without a trace. The supervisor looks only at state, so it needs none of them.
+ *
+ * <p>It survives any {@link Throwable} and never runs application code. Thread-safe.
+ */
+public final class Supervisor implements AutoCloseable {
+    public static final long TICK_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+
+    private static final Logger LOG = Logger.getLogger("io.balsa.client.BalsaClient");
+    private static final long LOG_INTERVAL_NANOS = TimeUnit.MINUTES.toNanos(1);
+
+    /** Each failed allocation costs the application a full garbage collection. */
+    private static final int TICKS_AFTER_OUT_OF_MEMORY = 3;
+
+    /** Something with a deadline. Both methods run on the supervisor's thread, and must not block. */
+    public abstract static class Task {
+        /** The position in {@link #tasks}, or -1. Guarded by the supervisor. */
+        private int index = -1;
+
+        /** Does what cannot wait for free memory. Must not allocate. */
+        protected void enforce(long nowNanos) {}
+
+        /** Restarts overdue work. If it throws, it is called again later. */
+        protected abstract void repair(long nowNanos);
+    }
+
+    private final SuspendAwareClock clock;
+    private final Executor threads;
+    private final Thread thread;
+    private volatile boolean closed;
+    private volatile @Nullable Throwable unlogged;
+
+    // Guarded by this. An array, because iterating over a collection allocates.
+    private @Nullable Task[] tasks = new Task[16];
+    private int size;
+
+    // Confined to the thread.
+    private int ticksToSkip;
+    private int resumeAt = Integer.MAX_VALUE;
+    private long logAtNanos;
+
+    /**
+     * Starts the supervisor.
+     *
+     * @param threads run whatever may block
+     */
+    public Supervisor(SuspendAwareClock clock, Executor threads) {
+        this.clock = clock;
+        this.threads = threads;
+        this.logAtNanos = clock.nanos();
+        this.thread = new DaemonThreads("balsa-client-supervisor").newThread(this::run);
+        thread.start();
+    }
+
+    /** Returns the time that tasks are given. */
+    public long nowNanos() {
+        return clock.nanos();
+    }
+
+    /** Runs work that may block on another thread. */
+    public void execute(Runnable work) {
+        threads.execute(work);
+    }
+
+    public synchronized void add(Task task) {
+        if (size == tasks.length) {
+            tasks = Arrays.copyOf(tasks, 2 * size);
+        }
+        task.index = size;
+        tasks[size++] = task;
+    }
+
+    /** Removes a task if it is present. Does not allocate. */
+    public synchronized void remove(Task task) {
+        Task last = task.index < 0 ? null : tasks[size - 1];
+        if (last != null) {
+            tasks[task.index] = last;
+            last.index = task.index;
+            tasks[--size] = null;
+            task.index = -1;
+        }
+    }
+
+    /** Logs an internal failure later, at most one per minute. Does not allocate. */
+    public void report(Throwable failure) {
+        unlogged = failure;
+    }
+
+    private void run() {
+        while (!closed) {
+            try {
+                LockSupport.parkNanos(TICK_NANOS);
+                boolean unused = Thread.interrupted(); // It would end each later pause immediately.
+                long nowNanos = clock.nanos();
+                enforceAll(nowNanos);
+                if (ticksToSkip > 0) {
+                    ticksToSkip--;
+                } else {
+                    repairAll(nowNanos);
+                    log(nowNanos);
+                }
+            } catch (Throwable failure) {
+                ticksToSkip = TICKS_AFTER_OUT_OF_MEMORY;
+                report(failure);
+            }
+        }
+    }
+
+    /** Goes downward, so that a concurrent removal never moves an unvisited task out of reach. */
+    private void enforceAll(long nowNanos) {
+        for (int i = size() - 1; i >= 0; i--) {
+            Task task = taskAt(i);
+            try {
+                if (task != null) {
+                    task.enforce(nowNanos);
+                }
+            } catch (Throwable failure) {
+                report(failure);
+            }
+        }
+    }
+
+    /** Stops when memory runs out. The next pass resumes after that task, so that it cannot starve the others. */
+    private void repairAll(long nowNanos) {
+        for (int i = Math.min(resumeAt, size()) - 1; i >= 0; i--) {
+            Task task = taskAt(i);
+            try {
+                if (task != null) {
+                    task.repair(nowNanos);
+                }
+            } catch (OutOfMemoryError full) {
+                resumeAt = i;
+                throw full;
+            } catch (Throwable failure) {
+                report(failure);
+            }
+        }
+        resumeAt = Integer.MAX_VALUE;
+    }
+
+    private void log(long nowNanos) {
+        Throwable failure = unlogged;
+        if (failure != null && nowNanos - logAtNanos >= 0 && !closed) {
+            threads.execute(() -> LOG.log(Level.WARNING, "the client is recovering from an internal error", failure));
+            unlogged = null;
+            logAtNanos = nowNanos + LOG_INTERVAL_NANOS;
+        }
+    }
+
+    private synchronized int size() {
+        return size;
+    }
+
+    private synchronized @Nullable Task taskAt(int index) {
+        return tasks[index];
+    }
+
+    @Override
+    public void close() {
+        closed = true;
+        LockSupport.unpark(thread);
+    }
+}
