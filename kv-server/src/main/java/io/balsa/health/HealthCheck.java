@@ -59,6 +59,7 @@ public final class HealthCheck {
 
     private ClusterHealth run(Instant now) {
         String observer = seen.observer();
+        seen.duplicates().stream().map(HealthCheck::duplicate).distinct().forEach(findings::add);
         if (seen.members().isEmpty()) {
             findings.add(new Finding(
                     "no-leader",
@@ -85,6 +86,19 @@ public final class HealthCheck {
         }
         ServerChecks.authentication(seen.reports().values()).ifPresent(findings::add);
         return verdict();
+    }
+
+    private static Finding duplicate(Observations.Duplicate duplicate) {
+        return new Finding(
+                "duplicate-server",
+                duplicate.id(),
+                "the process at " + duplicate.rejected() + " is rejected, because it has the same ID"
+                        + (duplicate.isCopy() ? " and a copy of the same data directory" : "") + " as the server at "
+                        + duplicate.accepted(),
+                duplicate.isCopy()
+                        ? "Stop the rejected process, and do not start it with that directory again. To clone a"
+                                + " cluster, use 'balsa backup' and 'balsa restore'."
+                        : "Stop the rejected process. A new server needs a new --id.");
     }
 
     private boolean hasMembersOf(Report leading) {

@@ -8,9 +8,29 @@ import java.util.Map;
  *
  * @param observer the server whose membership this is
  * @param failures why servers did not respond
+ * @param duplicates from all servers, so one process may occur several times
  */
 public record Observations(
-        String observer, List<Member> members, Map<String, Report> reports, Map<String, String> failures) {
+        String observer,
+        List<Member> members,
+        Map<String, Report> reports,
+        Map<String, String> failures,
+        List<Duplicate> duplicates) {
+    /** Observations of servers that do not report duplicates. */
+    public Observations(
+            String observer, List<Member> members, Map<String, Report> reports, Map<String, String> failures) {
+        this(observer, members, reports, failures, List.of());
+    }
+
+    /**
+     * A process that a server rejects, because another process has the same server ID.
+     *
+     * @param rejected where it runs
+     * @param accepted where the other one runs
+     * @param isCopy whether both have the same data directory ID
+     */
+    public record Duplicate(String id, String rejected, String accepted, boolean isCopy) {}
+
     /**
      * An entry of the membership.
      *

@@ -215,7 +215,7 @@ public final class Server implements AutoCloseable {
 
     /** What other servers ask beside Raft's messages. On a thread that may wait. */
     private byte[] answer(byte[] question) {
-        byte[] answer = asked.answer(api, etcd.url(), question);
+        byte[] answer = asked.answer(api, peers.transport(), etcd.url(), question);
         return answer == null ? TransportJournals.answer(leadership.journal(), question) : answer;
     }
 

@@ -10,6 +10,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
@@ -19,6 +20,10 @@ import org.jspecify.annotations.Nullable;
  * of one read together. Owned by the event loop.
  */
 final class AcceptedConnection {
+    /** A peer pings more often than this, or gives the connection up. */
+    private static final long SILENCE_NANOS_MAX =
+            TimeUnit.MILLISECONDS.toNanos(PeerConnection.TICK_MILLIS + PeerConnection.PONG_TIMEOUT_MILLIS);
+
     private final Vertx vertx;
     private final NetSocket socket;
     private final Acceptor acceptor;
@@ -26,6 +31,9 @@ final class AcceptedConnection {
     private final String address;
     private @Nullable NodeId peer;
     private String directoryId = "";
+    private @Nullable Hello hello;
+    private long heardAtNanos;
+    private long pings;
     private boolean closedHere;
     private long helloTimer;
     /** Questions that this server works on. */
@@ -62,6 +70,20 @@ final class AcceptedConnection {
         return socket.remoteAddress() == null ? address : socket.remoteAddress().host();
     }
 
+    /** Returns the peer's hello, or null before it has been accepted. */
+    @Nullable
+    Hello hello() {
+        return hello;
+    }
+
+    boolean isResponsive() {
+        return System.nanoTime() - heardAtNanos < SILENCE_NANOS_MAX;
+    }
+
+    long pings() {
+        return pings;
+    }
+
     void start() {
         helloTimer = vertx.setTimer(
                 PeerConnection.HELLO_TIMEOUT_MILLIS,
@@ -83,6 +105,7 @@ final class AcceptedConnection {
         if (closedHere) {
             return;
         }
+        heardAtNanos = System.nanoTime();
         List<Envelope> envelopes = new ArrayList<>();
         try {
             reader.add(chunk);
@@ -90,6 +113,7 @@ final class AcceptedConnection {
                 if (peer == null) {
                     greet(Hello.decode(frame));
                 } else if (isPing(frame)) {
+                    pings++;
                     pong();
                 } else if (isQuestion(frame)) {
                     answer(frame);
@@ -103,7 +127,7 @@ final class AcceptedConnection {
             acceptor.malformed(this, peer, String.valueOf(malformed.getMessage()));
         } catch (RefusedException refused) {
             // Of another version, so who it is is not known; it reads no further than the refusal.
-            Hello answer = acceptor.helloTo(acceptor.self());
+            Hello answer = acceptor.helloTo(acceptor.self(), false);
             sendAway(answer.refusing(answer.to(), String.valueOf(refused.getMessage())));
         }
         if (!envelopes.isEmpty()) {
@@ -114,12 +138,13 @@ final class AcceptedConnection {
 
     private void greet(Hello hello) {
         String refusal = acceptor.judge(this, hello);
-        Hello answer = acceptor.helloTo(hello.from());
+        Hello answer = acceptor.helloTo(hello.from(), !hello.processId().isEmpty());
         if (refusal != null) {
             sendAway(answer.refusing(hello.from(), refusal));
             return;
         }
         vertx.cancelTimer(helloTimer);
+        this.hello = hello;
         peer = hello.from();
         directoryId = hello.dataDirectoryId();
         reader.lengthMax(Frame.LENGTH_MAX);

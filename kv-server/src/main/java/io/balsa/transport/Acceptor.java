@@ -13,11 +13,10 @@ import java.util.List;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The connections that others opened to this server: at most one established per peer, the newest, and at most {@link
+ * The connections that others opened to this server: at most one established per peer ({@link IdentityClaims}), and at most {@link
  * #GREETING_MAX} that have not said who they are. When there are more of those, the oldest must go: a peer says hello in its
  * first packet, so only strangers grow old here. Owned by the event loop.
  */
@@ -29,7 +28,8 @@ final class Acceptor {
 
     private final Vertx vertx;
     private final NodeId self;
-    private final Function<NodeId, Hello> hellos;
+    private final Responses hellos;
+    private final IdentityClaims claims;
     private final SpaceStatus room;
     private final Listener listener;
     private final Counters counters;
@@ -39,6 +39,11 @@ final class Acceptor {
     private final Set<AcceptedConnection> greeting = new LinkedHashSet<>();
     private final SortedMap<NodeId, AcceptedConnection> established = new TreeMap<>();
     private boolean closed;
+
+    /** Creates this server's response to a peer's hello. */
+    interface Responses {
+        Hello to(NodeId peer, boolean withProcessId);
+    }
 
     /** Told what happens on accepted connections. */
     interface Listener extends AcceptedConnection.Receiver, PeerConnection.Acquaintances {
@@ -50,6 +55,9 @@ final class Acceptor {
 
         /** The peer's established connection was closed, not by this server, and no newer one had replaced it. */
         void disconnected(NodeId peer);
+
+        /** This server has closed the peer's established connection, because it came from another process. */
+        void replaced(NodeId peer);
     }
 
     /**
@@ -60,7 +68,8 @@ final class Acceptor {
     Acceptor(
             Vertx vertx,
             NodeId self,
-            Function<NodeId, Hello> hellos,
+            Responses hellos,
+            IdentityClaims claims,
             SpaceStatus room,
             Listener listener,
             Counters counters,
@@ -69,6 +78,7 @@ final class Acceptor {
         this.vertx = vertx;
         this.self = self;
         this.hellos = hellos;
+        this.claims = claims;
         this.room = room;
         this.listener = listener;
         this.counters = counters;
@@ -109,6 +119,9 @@ final class Acceptor {
         if (reason == null && established.size() >= ESTABLISHED_MAX && !established.containsKey(hello.from())) {
             reason = "more than " + ESTABLISHED_MAX + " servers are connected to " + self;
         }
+        if (reason == null) {
+            reason = claims.objectionToDialler(hello, connection.host(), established.get(hello.from()));
+        }
         if (reason != null) {
             return reason;
         }
@@ -121,6 +134,25 @@ final class Acceptor {
         return null;
     }
 
+    /**
+     * Decides between a process that this server has dialled and another that is connected with the same ID, and
+     * disconnects that one if it loses.
+     *
+     * @return why the dialled process is rejected, or null
+     */
+    @Nullable
+    String admitResponder(Hello response) {
+        AcceptedConnection holder = established.get(response.from());
+        String objection = claims.objectionToResponder(response, holder);
+        Hello held = holder == null ? null : holder.hello();
+        if (objection == null && holder != null && held != null && !held.isSameProcess(response)) {
+            established.remove(response.from());
+            holder.close();
+            listener.replaced(response.from());
+        }
+        return objection;
+    }
+
     /** The answer to {@code hello} has been written. */
     void welcomed(Hello hello) {
         listener.connected(hello);
@@ -130,8 +162,8 @@ final class Acceptor {
         return self;
     }
 
-    Hello helloTo(NodeId peer) {
-        return hellos.apply(peer);
+    Hello helloTo(NodeId peer, boolean withProcessId) {
+        return hellos.to(peer, withProcessId);
     }
 
     AcceptedConnection.Receiver receiver() {

@@ -23,6 +23,9 @@ import org.jspecify.annotations.Nullable;
  * Magic and refusal stay where they are in every version of the protocol, so that a server of another version can say, and
  * understand, why it is refused; what follows may change with the frame's version byte.
  *
+ * <p>A hello without a refusal may carry {@value #PROCESS_PREFIX} and a process ID in that field. Older releases accept no
+ * additional field, but ignore a dialler's refusal. A response has a process ID only if the dialler sent one.
+ *
  * <p>Servers of the first release know commands of version 1 and say nothing of it. They read all but 1 as a server that does not
  * only dial back. So who does is told as they know it, unless it is known that the other end reads more.
  *
@@ -36,6 +39,7 @@ import org.jspecify.annotations.Nullable;
  * @param dialsBack the sender dials only since {@code to} dials it: no reason for {@code to} to keep that up
  * @param commandVersion the newest version of commands that the sender knows; 1 to {@value #COMMAND_VERSION_MAX}
  * @param refusal why the dialler is sent away; empty: it is welcome, or this is the dialler's own hello
+ * @param processId random for each start of the sender; empty: not sent
  */
 record Hello(
         NodeId from,
@@ -48,7 +52,8 @@ record Hello(
         long lastLogIndex,
         boolean dialsBack,
         int commandVersion,
-        String refusal) {
+        String refusal,
+        String processId) {
     /** The largest length of a hello's frame. */
     static final int LENGTH_MAX = 4096;
 
@@ -58,12 +63,42 @@ record Hello(
 
     private static final int MAGIC = 0x42414c53;
 
+    private static final String PROCESS_PREFIX = "process=";
+
     Hello {
         checkText("cluster id", clusterId);
         checkText("data-directory id", dataDirectoryId);
         checkText("address", raftAddress);
         checkText("HTTP URL", httpUrl);
         checkText("data-directory id", expects);
+    }
+
+    /** A hello without a process ID. */
+    Hello(
+            NodeId from,
+            NodeId to,
+            String clusterId,
+            String dataDirectoryId,
+            String raftAddress,
+            String httpUrl,
+            String expects,
+            long lastLogIndex,
+            boolean dialsBack,
+            int commandVersion,
+            String refusal) {
+        this(
+                from,
+                to,
+                clusterId,
+                dataDirectoryId,
+                raftAddress,
+                httpUrl,
+                expects,
+                lastLogIndex,
+                dialsBack,
+                commandVersion,
+                refusal,
+                "");
     }
 
     private static void checkText(String what, String text) {
@@ -86,7 +121,17 @@ record Hello(
                 lastLogIndex,
                 dialsBack,
                 commandVersion,
-                reason);
+                reason,
+                "");
+    }
+
+    /** Identifies the sending process, as well as its release allows. */
+    String process() {
+        return processId.isEmpty() ? dataDirectoryId + " " + raftAddress + " " + httpUrl : processId;
+    }
+
+    boolean isSameProcess(Hello other) {
+        return process().equals(other.process());
     }
 
     Greeting greeting() {
@@ -96,7 +141,7 @@ record Hello(
     void encode(ByteBuf out) {
         int start = Frame.begin(out, Frame.HELLO);
         out.writeInt(MAGIC);
-        writeText(out, refusal);
+        writeText(out, processId.isEmpty() ? refusal : PROCESS_PREFIX + processId);
         out.writeInt(from.value()).writeInt(to.value());
         writeText(out, clusterId);
         writeText(out, dataDirectoryId);
@@ -115,7 +160,9 @@ record Hello(
             if (kind != Frame.HELLO || frame.getInt() != MAGIC) {
                 throw new MalformedFrameException("the first frame is not a Balsa handshake");
             }
-            String refusal = readText(frame);
+            String note = readText(frame);
+            boolean hasProcessId = note.startsWith(PROCESS_PREFIX) && note.length() > PROCESS_PREFIX.length();
+            String refusal = hasProcessId ? "" : note;
             if (version != Frame.VERSION) {
                 throw new RefusedException(
                         "the peer uses protocol version " + version + ", but this server uses version " + Frame.VERSION
@@ -141,7 +188,8 @@ record Hello(
                     lastLogIndex,
                     last % 2 == 1,
                     Math.max(1, last / 2),
-                    refusal);
+                    refusal,
+                    hasProcessId ? note.substring(PROCESS_PREFIX.length()) : "");
             if (frame.hasRemaining()) {
                 throw new MalformedFrameException(frame.remaining() + " bytes left over after the handshake");
             }

@@ -40,7 +40,7 @@ final class PeerConnection {
     /** A ping is answered within this time, or the connection is given up. Counted in ticks, so that a pause of this process counts little. */
     static final int PONG_TIMEOUT_MILLIS = 2000;
 
-    private static final int TICK_MILLIS = 500;
+    static final int TICK_MILLIS = 500;
     /** From here on messages wait in the outbox, where they can be dropped. */
     private static final int SOCKET_QUEUE_BYTES = 1 << 20;
     /** What goes into one buffer and one write, unless a single frame is larger. */
@@ -81,6 +81,7 @@ final class PeerConnection {
 
     private @Nullable NetSocket socket;
     private @Nullable ForwardLink link;
+    private @Nullable Hello response;
     /** Why the socket closes when it does, as far as is known. */
     private String ending = "";
 
@@ -97,6 +98,10 @@ final class PeerConnection {
         /** Why the sender of a hello is not to be talked to; null: it is. */
         @Nullable
         String objection(Hello hello);
+
+        /** Admits the process that has responded as the peer. Returns why not, or null. */
+        @Nullable
+        String admit(Hello response);
 
         /** Told the hello of a peer that is who it should be. */
         void learn(Hello hello);
@@ -147,6 +152,12 @@ final class PeerConnection {
     /** Where the peer is now, or is tried next. Any thread. */
     HostAndPort address() {
         return address;
+    }
+
+    /** Returns the hello of the process at the other end, or null while there is no connection. */
+    @Nullable
+    Hello response() {
+        return established ? response : null;
     }
 
     boolean isEstablished() {
@@ -307,9 +318,13 @@ final class PeerConnection {
             throw new RefusedException("expected " + peer + ", but " + answer.from() + " responded");
         }
         String objection = acquaintances.objection(answer);
+        if (objection == null) {
+            objection = acquaintances.admit(answer);
+        }
         if (objection != null) {
             throw new RefusedException(objection);
         }
+        response = answer;
         cancelTimer();
         enter(State.ESTABLISHED);
         plainWillDo = false;

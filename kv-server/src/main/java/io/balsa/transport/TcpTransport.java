@@ -29,6 +29,7 @@ import java.util.SortedMap;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.ScheduledExecutorService;
@@ -73,6 +74,9 @@ public final class TcpTransport implements Transport {
     private final Dialler dialler;
     private final Arrivals arrivals = new Arrivals();
     private final Acceptor acceptor;
+    private final IdentityClaims claims;
+    private final OutdatedPeers outdated;
+    private final String processId = UUID.randomUUID().toString();
     /** Changed on the event loop only. */
     private final ConcurrentSkipListMap<NodeId, PeerConnection> connections = new ConcurrentSkipListMap<>();
 
@@ -113,8 +117,10 @@ public final class TcpTransport implements Transport {
                 .setTcpNoDelay(true)
                 .setTcpKeepAlive(true));
         this.dialler = new Dialler(client, context, tls, log);
-        this.acceptor =
-                new Acceptor(vertx, config.self(), this::answerTo, local::shortage, arrivals, counters, log, tls);
+        this.outdated = new OutdatedPeers(config);
+        this.claims = new IdentityClaims(this::member, this::responder, log);
+        this.acceptor = new Acceptor(
+                vertx, config.self(), this::answerTo, claims, local::shortage, arrivals, counters, log, tls);
     }
 
     /**
@@ -126,19 +132,42 @@ public final class TcpTransport implements Transport {
         clusterId.allowAdoption(persist);
     }
 
+    /**
+     * Keeps the outdated entries of {@code --peers} across restarts. Call before {@link #membership}.
+     *
+     * @param persist stores all entries; called when one is added
+     */
+    public void rememberOutdatedPeers(List<String> stored, Consumer<List<String>> persist) {
+        outdated.restore(stored, persist);
+    }
+
+    private @Nullable Member member(NodeId peer) {
+        return membership.member(peer);
+    }
+
+    private @Nullable Hello responder(NodeId peer) {
+        PeerConnection connection = connections.get(peer);
+        return connection == null ? null : connection.response();
+    }
+
+    /** Returns the running processes that this server rejects because another has their ID. Thread-safe. */
+    public List<Duplicate> duplicates() {
+        return claims.duplicates();
+    }
+
     /** This server's hello to {@code peer}, which it dials. */
     private Hello helloTo(NodeId peer) {
         boolean dialsBack = !ownPeers().containsKey(peer);
         // Who is dialled back has said before how much of a hello it reads.
-        return hello(peer, dialsBack, dialsBack && commandVersionOf(peer) == 1 ? 1 : config.commandVersion());
+        return hello(peer, dialsBack, dialsBack && commandVersionOf(peer) == 1 ? 1 : config.commandVersion(), true);
     }
 
     /** This server's answer to the hello of {@code peer}. */
-    private Hello answerTo(NodeId peer) {
-        return hello(peer, false, config.commandVersion());
+    private Hello answerTo(NodeId peer, boolean withProcessId) {
+        return hello(peer, false, config.commandVersion(), withProcessId);
     }
 
-    private Hello hello(NodeId peer, boolean dialsBack, int commandVersion) {
+    private Hello hello(NodeId peer, boolean dialsBack, int commandVersion, boolean withProcessId) {
         Member known = membership.member(peer);
         return new Hello(
                 config.self(),
@@ -151,12 +180,14 @@ public final class TcpTransport implements Transport {
                 local.lastLogIndex(),
                 dialsBack,
                 commandVersion,
-                "");
+                "",
+                withProcessId ? processId : "");
     }
 
     /** Connections to the members follow. Any thread, but one call at a time. */
     @Override
     public void membership(Membership now) {
+        outdated.membershipChanged(membership, now);
         membership = now; // At once, also for the next hello.
         context.runOnContext(go -> connectToPeers());
     }
@@ -178,7 +209,7 @@ public final class TcpTransport implements Transport {
             config.peers().forEach((peer, address) -> peers.put(peer, List.of(address)));
         }
         for (Member member : known.members()) {
-            List<HostAndPort> places = config.dialled(member, heardOf(member.id()));
+            List<HostAndPort> places = config.dialled(member, heardOf(member.id()), outdated.contains(member));
             if (!places.isEmpty()) {
                 peers.put(member.id(), places);
             }
@@ -404,12 +435,23 @@ public final class TcpTransport implements Transport {
 
         @Override
         public @Nullable String objection(Hello hello) {
-            String mismatch = answerTo(hello.from()).mismatch(hello);
+            String mismatch = answerTo(hello.from(), false).mismatch(hello);
             int required = membership.commandVersion();
             return mismatch != null || hello.commandVersion() >= required
                     ? mismatch
                     : "this cluster uses commands of version " + required + ", but " + hello.from()
                             + " supports only up to version " + hello.commandVersion() + "; upgrade that server";
+        }
+
+        @Override
+        public @Nullable String admit(Hello response) {
+            return acceptor.admitResponder(response);
+        }
+
+        @Override
+        public void replaced(NodeId peer) {
+            visitors.remove(peer);
+            context.runOnContext(go -> connectToPeers());
         }
 
         @Override

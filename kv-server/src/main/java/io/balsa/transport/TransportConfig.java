@@ -39,27 +39,25 @@ public record TransportConfig(
     private static final Set<String> EVERYWHERE = Set.of("0.0.0.0", "::", "[::]");
 
     /**
-     * Where to look for a member, one place after the other. First where this server was told at its start, unless the member has
-     * moved since the first membership: then where the membership says, and what was told comes next, in case all have moved
-     * once more and an operator tells the new places. A server that has formed the cluster since its start does not know whether
-     * a member has moved, and looks at both. At last where the member itself says that it listens. That may be a place which only
-     * its own machine can reach, so it counts only where the others lead nowhere.
+     * Returns the addresses to dial for a member, in order. An address in {@link #peers} replaces the one in the
+     * membership: this data directory may be a copy, whose membership leads to the original cluster. Only if the member
+     * is known to have moved away from that address does the membership come first.
+     *
+     * <p>The address that the member itself reports comes last, because it may be reachable only from its own machine.
      *
      * @param heard as the member's last hello says; null: it was not heard from
+     * @param isOutdated whether this server has seen the member leave its address in {@link #peers}
      */
-    List<HostAndPort> dialled(Member member, @Nullable String heard) {
+    List<HostAndPort> dialled(Member member, @Nullable String heard, boolean isOutdated) {
         Set<HostAndPort> places = new LinkedHashSet<>();
         HostAndPort told = peers.get(member.id());
         String first = firstAddresses.get(member.id());
-        boolean hasMoved = first != null && !first.equals(member.address());
-        if (told == null || hasMoved) {
+        if (told == null || isOutdated || told.toString().equals(first)) {
             add(places, parse(member.address()));
         }
         add(places, told);
-        if (first == null) {
-            add(places, parse(member.address()));
-        }
-        if (heard != null && !heard.equals(member.address())) {
+        // If a founder never moved, the operator has overridden its address on purpose, for example with a proxy.
+        if (heard != null && !(heard.equals(first) && heard.equals(member.address()))) {
             add(places, parse(heard));
         }
         return List.copyOf(places);

@@ -13,8 +13,8 @@
  *                      ── hello, pongs, answers ─────────────▶
  * </pre>
  *
- * <p>Both ends first send a {@link Hello}, which checks the cluster id, protocol version and server id. Raft messages
- * follow in {@link Frame}s ({@link MessageCodec}). Raft handles retransmission, so a message that cannot be sent is
+ * <p>Both ends first send a {@link Hello}, which checks the cluster id, protocol version and server id, and identifies
+ * the process ({@link IdentityClaims}). Raft messages follow in {@link Frame}s ({@link MessageCodec}). Raft handles retransmission, so a message that cannot be sent is
  * dropped and counted ({@link TransportStats}). A slow or unreachable peer never delays Raft or other peers:
  * {@link TcpTransport#send} writes what the sockets accept and keeps the rest in bounded queues ({@link Outbox}). One
  * event loop runs both the transport and Raft, and owns all mutable state unless noted otherwise.

@@ -8,6 +8,7 @@ import io.vertx.core.net.HostAndPort;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 /** In which order a member is looked for where. */
@@ -16,15 +17,15 @@ final class TransportConfigTest {
     private static final String FIRST = "first:1";
     private static final HostAndPort TOLD = HostAndPort.create("told", 1);
 
-    private static List<String> places(Map<NodeId, HostAndPort> told, String address, String heard) {
+    private static List<String> places(Map<NodeId, HostAndPort> told, String address, @Nullable String heard) {
         return places(told, Map.of(N2, FIRST), address, heard);
     }
 
     private static List<String> places(
-            Map<NodeId, HostAndPort> told, Map<NodeId, String> first, String address, String heard) {
+            Map<NodeId, HostAndPort> told, Map<NodeId, String> first, String address, @Nullable String heard) {
         TransportConfig config =
                 new TransportConfig(new NodeId(1), "home", "", "", "", TOLD, new TreeMap<>(told), first, 1);
-        return config.dialled(new Member(N2, Member.Standing.VOTER, "", address), heard).stream()
+        return config.dialled(new Member(N2, Member.Standing.VOTER, "", address), heard, false).stream()
                 .map(HostAndPort::toString)
                 .toList();
     }
@@ -36,12 +37,20 @@ final class TransportConfigTest {
     }
 
     @Test
-    void aMemberThatHasMovedIsWhereTheMembershipSaysOrElseWhereThisServerWasTold() {
-        assertThat(places(Map.of(N2, TOLD), "second:1", "second:1")).containsExactly("second:1", "told:1");
+    void aFounderThatHasLeftTheConfiguredAddressIsWhereTheMembershipSays() {
+        assertThat(places(Map.of(N2, TOLD), Map.of(N2, "told:1"), "second:1", "second:1"))
+                .containsExactly("second:1", "told:1");
+    }
+
+    /** The membership of a copied data directory leads to the original cluster. */
+    @Test
+    void anyOtherConfiguredAddressReplacesTheStoredOne() {
+        assertThat(places(Map.of(N2, TOLD), "second:1", null)).containsExactly("told:1");
+        assertThat(places(Map.of(N2, TOLD), Map.of(), "second:1", null)).containsExactly("told:1");
     }
 
     @Test
-    void aServerThatHasFormedTheClusterSinceItsStartLooksAtBothPlaces() {
+    void theStoredAddressIsDialledOnceTheMemberHasConnectedFromThere() {
         assertThat(places(Map.of(N2, TOLD), Map.of(), "second:1", "second:1")).containsExactly("told:1", "second:1");
     }
 

@@ -25,6 +25,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
@@ -69,18 +70,24 @@ abstract class TransportFixture {
         /** @param told where the others are, as this one is told at its start */
         Server(NodeId id, String clusterId, HostAndPort address, SortedMap<NodeId, HostAndPort> told)
                 throws IOException {
+            this(id, clusterId, "data-" + id, address.toString(), address, told, transport -> {});
+        }
+
+        /** @param prepare runs before the transport starts */
+        Server(
+                NodeId id,
+                String clusterId,
+                String directory,
+                String advertised,
+                HostAndPort address,
+                SortedMap<NodeId, HostAndPort> told,
+                Consumer<TcpTransport> prepare)
+                throws IOException {
             this.id = id;
             TransportConfig config = new TransportConfig(
-                    id,
-                    clusterId,
-                    "data-" + id,
-                    address.toString(),
-                    "http://" + id,
-                    address,
-                    told,
-                    Map.of(),
-                    commandVersion);
+                    id, clusterId, directory, advertised, "http://" + id, address, told, Map.of(), commandVersion);
             transport = new TcpTransport(vertx, config, this, tls);
+            prepare.accept(transport);
             servers.add(this);
             port = get(transport.start());
         }

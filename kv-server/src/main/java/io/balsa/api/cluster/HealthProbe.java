@@ -11,6 +11,7 @@ import io.balsa.node.NodeStatus;
 import io.balsa.raft.Member;
 import io.balsa.raft.NodeId;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -18,6 +19,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import java.util.function.LongSupplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -63,6 +65,7 @@ public final class HealthProbe {
         private final Map<NodeId, CompletableFuture<Answer>> pending = new HashMap<>();
         private final Map<String, Observations.Report> reports = new HashMap<>();
         private final Map<String, String> failures = new HashMap<>();
+        private final List<CompletableFuture<List<Observations.Duplicate>>> rejections = new ArrayList<>();
         private final CompletableFuture<Void> ended;
         private boolean isCollected;
 
@@ -74,9 +77,13 @@ public final class HealthProbe {
                     CompletableFuture<Answer> answer = new CompletableFuture<>();
                     pending.put(member.id(), answer.completeOnTimeout(late, WAIT_MILLIS, TimeUnit.MILLISECONDS));
                     others.ask(member.id(), answer::complete);
+                    CompletableFuture<List<Observations.Duplicate>> found = new CompletableFuture<>();
+                    rejections.add(found.completeOnTimeout(List.of(), WAIT_MILLIS, TimeUnit.MILLISECONDS));
+                    others.askForDuplicates(member.id(), found::complete);
                 }
             }
-            ended = CompletableFuture.allOf(pending.values().toArray(CompletableFuture<?>[]::new));
+            ended = CompletableFuture.allOf(Stream.concat(pending.values().stream(), rejections.stream())
+                    .toArray(CompletableFuture<?>[]::new));
         }
 
         Observations observations(NodeStatus status) {
@@ -93,7 +100,9 @@ public final class HealthProbe {
                             member.directoryId(),
                             member.address()))
                     .toList();
-            return new Observations(status.id().toString(), members, reports, failures);
+            List<Observations.Duplicate> duplicates = new ArrayList<>(others.duplicates());
+            rejections.forEach(found -> duplicates.addAll(found.join()));
+            return new Observations(status.id().toString(), members, reports, failures, duplicates);
         }
 
         private void collect(NodeId id, Answer answer) {

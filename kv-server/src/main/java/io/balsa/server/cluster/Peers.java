@@ -67,6 +67,8 @@ public final class Peers implements SpaceStatus {
         this.listeners = listeners;
         this.node = node;
         transport = new TcpTransport(vertx, transportConfig(), new Here(store.space(), answers), tls);
+        OutdatedPeersFile outdated = new OutdatedPeersFile(config.dataDirectory());
+        transport.rememberOutdatedPeers(outdated.read(), outdated::write);
         transport.membership(membership); // Before the first hello: it says by which directory a peer is known.
         // A server that has just joined has no membership in its state yet, but must not found a cluster.
         boolean hasJoined = directory.knowsMembers()

@@ -2,14 +2,17 @@ package io.balsa.server.cluster;
 
 import io.balsa.admission.node.LeaderTransfer;
 import io.balsa.api.Api;
+import io.balsa.api.cluster.DuplicatesJson;
 import io.balsa.api.cluster.RemoteServers;
 import io.balsa.forward.SingleWrites;
+import io.balsa.health.Observations;
 import io.balsa.node.Node;
 import io.balsa.raft.NodeId;
 import io.balsa.transport.TcpTransport;
 import io.vertx.core.Future;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -23,6 +26,8 @@ public record TransportRemoteServers(TcpTransport transport, Node forwardingNode
     /** A variant of {@link #REPORT}, so that an older server responds, with its report, instead of logging an unknown request. The transport uses variant 1. */
     private static final byte[] ETCD_URL = {REPORT, 2};
 
+    private static final byte[] DUPLICATES = {REPORT, 3};
+
     private static final int REPORT_MILLIS_MAX = 1_000;
 
     @Override
@@ -31,6 +36,27 @@ public record TransportRemoteServers(TcpTransport transport, Node forwardingNode
                 .ask(server, new byte[] {REPORT}, REPORT_MILLIS_MAX)
                 .<Answer>map(Answer.Told::new)
                 .otherwise(failure -> new Answer.Unreachable(String.valueOf(failure.getMessage())))
+                .onSuccess(reply::accept);
+    }
+
+    @Override
+    public List<Observations.Duplicate> duplicates() {
+        return duplicates(transport);
+    }
+
+    private static List<Observations.Duplicate> duplicates(TcpTransport transport) {
+        return transport.duplicates().stream()
+                .map(found -> new Observations.Duplicate(
+                        found.id().toString(), found.rejected(), found.accepted(), found.isCopy()))
+                .toList();
+    }
+
+    @Override
+    public void askForDuplicates(NodeId server, Consumer<List<Observations.Duplicate>> reply) {
+        transport
+                .ask(server, DUPLICATES, REPORT_MILLIS_MAX)
+                .map(DuplicatesJson::read)
+                .otherwise(List.of())
                 .onSuccess(reply::accept);
     }
 
@@ -47,9 +73,12 @@ public record TransportRemoteServers(TcpTransport transport, Node forwardingNode
         private final SingleWrites writes = new SingleWrites();
 
         /** Null: this is no question of these kinds. On a thread that may wait. */
-        public byte @Nullable [] answer(Api api, String etcdUrl, byte[] question) {
+        public byte @Nullable [] answer(Api api, TcpTransport transport, String etcdUrl, byte[] question) {
             if (question.length == 0 || question[0] >= 0) {
                 return null;
+            }
+            if (Arrays.equals(question, DUPLICATES)) {
+                return DuplicatesJson.write(duplicates(transport));
             }
             return switch (question[0]) {
                 case REPORT ->

@@ -1,0 +1,36 @@
+package io.balsa.api.cluster;
+
+import io.balsa.health.JsonObject;
+import io.balsa.health.Observations.Duplicate;
+import io.balsa.http.JsonBuffer;
+import java.util.List;
+
+/** The format in which servers report duplicate processes to each other. */
+public final class DuplicatesJson {
+    private DuplicatesJson() {}
+
+    public static byte[] write(List<Duplicate> duplicates) {
+        JsonBuffer json = new JsonBuffer();
+        json.beginObject();
+        json.beginArray("duplicates");
+        for (Duplicate duplicate : duplicates) {
+            json.beginObject();
+            json.field("id", duplicate.id());
+            json.field("rejected", duplicate.rejected());
+            json.field("accepted", duplicate.accepted());
+            json.field("copy", duplicate.isCopy());
+            json.endObject();
+        }
+        json.endArray();
+        json.endObject();
+        return json.between("", "").array();
+    }
+
+    /** Returns none for an older server, which responds with its status. */
+    public static List<Duplicate> read(byte[] json) {
+        return JsonObject.parse(json).objects("duplicates").stream()
+                .map(item -> new Duplicate(
+                        item.text("id"), item.text("rejected"), item.text("accepted"), item.isTrue("copy")))
+                .toList();
+    }
+}

@@ -1,0 +1,188 @@
+package io.balsa.transport;
+
+import io.balsa.logging.QuietLog;
+import io.balsa.raft.Member;
+import io.balsa.raft.NodeId;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Lets only one process at a time act as each peer. Two copies of a data directory could vote twice in one term.
+ *
+ * <p>A second process is rejected while the first is connected and responsive, unless it matches the membership better.
+ * That rule lets all members choose the same process, whichever reaches them first. The rejection is provisional,
+ * because the first process may just have died without closing its connection. Once both are proven to run at the same
+ * time, the second is reported. If it is a copy, its data is outdated from then on, so it stays rejected even after the
+ * first has stopped.
+ *
+ * <p>Owned by the event loop, except for {@link #duplicates}.
+ */
+final class IdentityClaims {
+    /** A peer sends a ping only after the response to the previous one, so this many cannot all have been in flight. */
+    private static final int PINGS_AS_PROOF = 3;
+
+    /** A rejected process dials about once a second. */
+    private static final long GONE_NANOS = TimeUnit.SECONDS.toNanos(10);
+
+    private static final int RIVALS_MAX = 64;
+
+    private final Function<NodeId, @Nullable Member> members;
+    private final Function<NodeId, @Nullable Hello> responders;
+    private final QuietLog log;
+
+    /** By process, least recently seen first. Guarded by this. */
+    private final Map<String, Rival> rivals = new LinkedHashMap<>(16, 0.75f, true);
+
+    /** A process that has been rejected. */
+    private static final class Rival {
+        @Nullable
+        AcceptedConnection holder;
+        /** The holder's count at the first rejection. */
+        long pings;
+
+        long seenAtNanos;
+
+        @Nullable
+        Duplicate proven;
+
+        boolean isGone() {
+            return System.nanoTime() - seenAtNanos > GONE_NANOS;
+        }
+    }
+
+    /**
+     * Creates an instance without claims.
+     *
+     * @param responders the response on this server's own connection to a peer; null while there is none
+     */
+    IdentityClaims(
+            Function<NodeId, @Nullable Member> members, Function<NodeId, @Nullable Hello> responders, QuietLog log) {
+        this.members = members;
+        this.responders = responders;
+        this.log = log;
+    }
+
+    /**
+     * Checks a process that dials this server.
+     *
+     * @param host where its connection comes from
+     * @param holder the established connection with the same server ID, if any
+     * @return why it is rejected, or null
+     */
+    synchronized @Nullable String objectionToDialler(Hello claim, String host, @Nullable AcceptedConnection holder) {
+        Rival known = rival(claim);
+        if (known != null && known.proven != null && known.proven.isCopy()) {
+            known.seenAtNanos = System.nanoTime();
+            return report(known.proven);
+        }
+        Hello responder = responders.apply(claim.from());
+        Hello held = liveRival(holder, claim);
+        if (holder != null && held != null && rank(held, responder) >= rank(claim, responder)) {
+            return reject(claim, host, holder, held);
+        }
+        if (responder != null && rank(responder, responder) > rank(claim, responder)) {
+            return inUse(responder);
+        }
+        rivals.remove(key(claim));
+        return null;
+    }
+
+    /** Checks a process that this server has dialled. Returns why it is rejected, or null. */
+    synchronized @Nullable String objectionToResponder(Hello response, @Nullable AcceptedConnection holder) {
+        Rival known = rival(response);
+        if (known != null && known.proven != null && known.proven.isCopy()) {
+            return reason(known.proven);
+        }
+        Hello held = liveRival(holder, response);
+        return held != null && rank(held, response) > rank(response, response) ? inUse(held) : null;
+    }
+
+    /** Returns the proven duplicates that are still running. Thread-safe. */
+    synchronized List<Duplicate> duplicates() {
+        return rivals.values().stream()
+                .filter(rival -> !rival.isGone())
+                .<Duplicate>mapMulti((rival, out) -> {
+                    if (rival.proven != null) {
+                        out.accept(rival.proven);
+                    }
+                })
+                .toList();
+    }
+
+    /** An older release sends no process ID, so after a pause the same hello may come from a new process. */
+    private @Nullable Rival rival(Hello hello) {
+        Rival known = rivals.get(key(hello));
+        if (known != null && known.isGone() && hello.processId().isEmpty()) {
+            rivals.remove(key(hello));
+            return null;
+        }
+        return known;
+    }
+
+    private static @Nullable Hello liveRival(@Nullable AcceptedConnection holder, Hello hello) {
+        Hello held = holder == null || !holder.isResponsive() ? null : holder.hello();
+        return held == null || held.isSameProcess(hello) ? null : held;
+    }
+
+    /** The member's data directory counts most, then its address, then being found where this server dials. */
+    private int rank(Hello hello, @Nullable Hello responder) {
+        Member member = members.apply(hello.from());
+        boolean hasDirectory = member != null && member.directoryId().equals(hello.dataDirectoryId());
+        boolean hasAddress = member != null && member.address().equals(hello.raftAddress());
+        boolean responds = responder != null && responder.isSameProcess(hello);
+        return (hasDirectory ? 4 : 0) + (hasAddress ? 2 : 0) + (responds ? 1 : 0);
+    }
+
+    private String reject(Hello claim, String host, AcceptedConnection holder, Hello held) {
+        Rival rival = rivals.computeIfAbsent(key(claim), process -> new Rival());
+        if (rivals.size() > RIVALS_MAX) {
+            rivals.remove(rivals.keySet().iterator().next());
+        }
+        rival.seenAtNanos = System.nanoTime();
+        if (rival.holder != holder) {
+            rival.holder = holder;
+            rival.pings = holder.pings();
+        }
+        if (holder.pings() - rival.pings < PINGS_AS_PROOF) {
+            return inUse(held);
+        }
+        Duplicate proven = new Duplicate(
+                claim.from(),
+                location(claim, host),
+                location(held, holder.host()),
+                claim.dataDirectoryId().equals(held.dataDirectoryId()));
+        rival.proven = proven;
+        return report(proven);
+    }
+
+    private String report(Duplicate duplicate) {
+        String reason = reason(duplicate);
+        log.warn("duplicate " + duplicate.id(), reason);
+        return reason;
+    }
+
+    private static String reason(Duplicate duplicate) {
+        return "two processes run as " + duplicate.id()
+                + (duplicate.isCopy() ? " with copies of one data directory" : "") + ": " + duplicate.accepted()
+                + " and " + duplicate.rejected() + "; the second is rejected and must be stopped";
+    }
+
+    private static String inUse(Hello held) {
+        return "another process is still connected as " + held.from() + ", with the address " + held.raftAddress();
+    }
+
+    /** Two clones of one machine may advertise the same address. */
+    private static String location(Hello hello, String host) {
+        return hello.raftAddress().startsWith(host + ":")
+                ? hello.raftAddress()
+                : hello.raftAddress() + " (connecting from " + host + ")";
+    }
+
+    private static String key(Hello hello) {
+        return hello.from() + " " + hello.process();
+    }
+}
