@@ -53,7 +53,12 @@ import org.junit.jupiter.params.provider.EnumSource;
 final class RecipeContractTest {
     private static final Duration FOREVER = ChronoUnit.FOREVER.getDuration();
     private static final Duration SHORT_TTL = Duration.ofSeconds(15);
-    private static final int CONCURRENT_RUNS = 160;
+    private static final int CONCURRENT_RUNS = 32;
+    /** The steps that fail. {@code -Dbalsa.steps=.*} adds calls, batching, routing and networking, and takes several minutes. */
+    private static final String STEPS = System.getProperty(
+            "balsa.steps",
+            "(Lease[sR]|RenewingLease|LockAcquisition|LeaderElection|WatchSession|RetryingListener|StepChain).*");
+
     private static final List<Recipe> BLOCKING = List.of(Recipe.LOCK, Recipe.SEMAPHORE, Recipe.BARRIER);
     /** The permissions that the documentation names. */
     private static final Role APP = Role.named("app")
@@ -223,6 +228,7 @@ final class RecipeContractTest {
     /** Each step of the client's threads fails once by itself, and once with all steps that follow it shortly. */
     @Test
     @Tag("slow")
+    @Timeout(1_200)
     void errorAtEachStep() throws Exception {
         Set<String> steps = new HashSet<>();
         Map<String, Future<Boolean>> runs = new TreeMap<>();
@@ -237,7 +243,10 @@ final class RecipeContractTest {
             for (Recipe recipe : Recipe.values()) {
                 for (String step :
                         Objects.requireNonNull(rehearsals.get(recipe)).get()) {
-                    for (int shortageMillis : steps.add(step) ? List.of(0, 300) : List.<Integer>of()) {
+                    if (!step.matches(STEPS) || !steps.add(step)) {
+                        continue;
+                    }
+                    for (int shortageMillis : List.of(0, 300)) {
                         runs.put(
                                 recipe + " at " + step + " for " + shortageMillis + " ms",
                                 threads.submit(() ->

@@ -18,12 +18,14 @@ import io.balsa.client.WatchListener;
 import io.balsa.client.Watched;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.awaitility.Awaitility;
@@ -217,22 +219,23 @@ public final class RecipeLifeCycle implements Callable<Boolean> {
     }
 
     private static <T> T retry(Supplier<T> call) {
-        long end = System.nanoTime() + TIME_MAX.toNanos();
-        while (true) {
+        AtomicReference<T> result = new AtomicReference<>();
+        await("a call succeeds", () -> {
             try {
-                return call.get();
+                result.set(call.get());
+                return true;
             } catch (BalsaException | IllegalStateException failed) {
-                if (System.nanoTime() - end > 0 || Thread.currentThread().isInterrupted()) {
-                    throw failed;
-                }
+                return false;
             }
-        }
+        });
+        return Objects.requireNonNull(result.get());
     }
 
     private static void await(String what, BooleanSupplier condition) {
         Awaitility.await(what)
                 .dontCatchUncaughtExceptions()
                 .pollInSameThread()
+                .pollDelay(Duration.ZERO)
                 .pollInterval(Duration.ofMillis(100))
                 .atMost(TIME_MAX)
                 .until(condition::getAsBoolean);
