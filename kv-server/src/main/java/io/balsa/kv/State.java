@@ -65,4 +65,9 @@ public interface State {
     default boolean isDiskLow() {
         return false;
     }
+
+    /** Returns about how much more can safely be stored now; it may be negative. Like {@link #isDiskLow}, it must affect no result. */
+    default long spareBytes() {
+        return Long.MAX_VALUE;
+    }
 }

@@ -1,6 +1,7 @@
 package io.balsa.node;
 
 import io.balsa.kv.HistoryCommand;
+import io.balsa.kv.MalformedCommandException;
 import io.balsa.kv.codec.CommandCodec;
 import io.balsa.kv.machine.KvStateMachine;
 import io.balsa.raft.Member;
@@ -20,6 +21,12 @@ final class Proposals {
     private static final ByteBuffer ENABLE_FOR_ETCD = CommandCodec.encode(new HistoryCommand.EnableForEtcd());
     private static final ByteBuffer ADVANCE_FOR_ETCD = CommandCodec.encode(new HistoryCommand.AdvanceForEtcd());
 
+    /** Smaller commands fill a disk slowly enough for {@link SpaceGuard}, which learns of a shortage only periodically. */
+    private static final int LARGE_COMMAND_BYTES = 2 << 10;
+
+    /** History stores a second copy of each value. */
+    private static final int STORED_COPIES = 2;
+
     private final Raft raft;
     private final Transport transport;
     private final LeaseClock time;
@@ -34,6 +41,9 @@ final class Proposals {
 
     /** As {@link Raft#propose}; {@link Proposal.NotKnownToAll} while a member does not know the command's version. */
     Proposal propose(ByteBuffer requested) {
+        if (mayOverfillDisk(requested)) {
+            return new Proposal.Busy(raft.replication().unappliedBytes(), stateMachine.spareBytes());
+        }
         ByteBuffer command = needsEmptyRevision(requested) ? ADVANCE_FOR_ETCD.duplicate() : requested;
         int version = CommandCodec.version(command);
         if (version >= CommandCodec.FIRST_VERSION_WITH_LEASES) {
@@ -45,6 +55,21 @@ final class Proposals {
         return version <= raft.membership().commandVersion() || !raft.isLeader()
                 ? raft.propose(command)
                 : proposeFirst(command, version);
+    }
+
+    /** A committed entry that does not fit on the disk would block all later ones, including the deletes that make room. */
+    private boolean mayOverfillDisk(ByteBuffer command) {
+        if (command.remaining() < LARGE_COMMAND_BYTES
+                || !raft.isLeader()
+                || STORED_COPIES * (raft.replication().unappliedBytes() + command.remaining())
+                        <= stateMachine.spareBytes()) {
+            return false;
+        }
+        try {
+            return CommandCodec.decode(command).grows();
+        } catch (MalformedCommandException changesNothing) {
+            return false;
+        }
     }
 
     /** Raising the version rules out a downgrade, so it waits for a command that needs it. In a mixed cluster the old rules apply. */

@@ -102,8 +102,10 @@ public final class DiskSpace implements SpaceStatus {
                     "cannot determine the free space in " + directory.path() + ": " + failure, failure);
         }
         reserve.keep(free, limits.minFreeBytes());
-        long reusable =
-                Math.max(0, state.usedBytes() - state.liveBytes()) + Math.max(0, log.usedBytes() - log.liveBytes());
+        long ofState = Math.max(0, state.usedBytes() - state.liveBytes());
+        long ofLog = Math.max(0, log.usedBytes() - log.liveBytes());
+        // The state cannot use the log's pages, so they count only for the log's share of the minimum.
+        long reusable = ofState + Math.min(ofLog, limits.minFreeBytes() / FILE_SYSTEM_FREE_DIVISOR);
         roomBytes = free + reusable;
         long logSpare = directory.log().resolve(StoredState.FILE).toFile().length() - log.liveBytes();
         boolean hasSparePages = logSpare >= LOG_SPARE_BYTES_MIN && state.freePageBytes() >= STATE_SPARE_BYTES_MIN;

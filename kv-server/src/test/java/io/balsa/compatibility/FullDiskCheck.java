@@ -7,11 +7,14 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Random;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 
 /** Fills a small file system through a server, and frees it by deleting keys. Mounting the file system requires root. */
 final class FullDiskCheck implements AutoCloseable {
     private static final int DISK_MIB = 400;
     private static final int VALUE_BYTES = 100 << 10;
+    private static final int BURST_PUTS = 32;
     private static final String CHECKPOINT_WAITS = "Retrying until disk space is available";
 
     private final KvHttp http = new KvHttp();
@@ -75,8 +78,24 @@ final class FullDiskCheck implements AutoCloseable {
         return keys;
     }
 
+    /** Sends bursts of large puts until one is rejected for lack of space. Returns the number of keys that may exist. */
+    int flood(ServerProcess server) throws IOException, InterruptedException {
+        String value = "x".repeat(1_000_000);
+        int refusals = http.refusals("space_quota");
+        keys = 0;
+        Build.await("the disk is full", () -> {
+            List<CompletableFuture<KvHttp.Outcome>> burst = Stream.generate(
+                            () -> http.putLater(server.http(), key(keys++), value))
+                    .limit(BURST_PUTS)
+                    .toList();
+            burst.forEach(CompletableFuture::join);
+            return http.refusals("space_quota") > refusals;
+        });
+        return keys;
+    }
+
     /** Shows that the recovered space is really usable, and that a second shortage is a rejection too. */
-    void fillAgain(ServerProcess server) throws InterruptedException {
+    void fillAgain(ServerProcess server) throws IOException, InterruptedException {
         int written = 0;
         while (put(server, "again/" + written, value(written))) {
             written++;
@@ -86,13 +105,14 @@ final class FullDiskCheck implements AutoCloseable {
         }
     }
 
-    private boolean put(ServerProcess server, String key, String value) {
+    /** Retries a put while the server is busy. Returns false if it is rejected for lack of space. */
+    private boolean put(ServerProcess server, String key, String value) throws IOException, InterruptedException {
         int refusals = http.refusals("space_quota");
-        KvHttp.Outcome outcome = http.put(server.http(), key, value);
-        if (outcome != KvHttp.Outcome.APPLIED && http.refusals("space_quota") == refusals) {
-            throw new AssertionError("the put of " + key + " failed: " + outcome);
-        }
-        return outcome == KvHttp.Outcome.APPLIED;
+        Build.await(
+                key + " is written or rejected",
+                () -> http.put(server.http(), key, value) == KvHttp.Outcome.APPLIED
+                        || http.refusals("space_quota") > refusals);
+        return http.refusals("space_quota") == refusals;
     }
 
     void delete(ServerProcess server, int from, int to) throws IOException, InterruptedException {

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import io.balsa.process.ServerProcess;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -31,6 +32,25 @@ final class FullDiskTest {
                 disk.awaitWrites(server);
                 disk.fillAgain(server);
                 disk.verify(server, 0, kept);
+            } finally {
+                server.kill();
+            }
+        }
+    }
+
+    @Test
+    @Timeout(600)
+    void burstsOfLargeValuesLeaveRoomForDeletes(@TempDir Path work) throws Exception {
+        try (FullDiskCheck disk = new FullDiskCheck(work)) {
+            assumeTrue(disk.mount(), "needs root");
+            ServerProcess server = disk.start(new Build("today", ServerProcess.java()));
+            try {
+                Exchange.of("PUT /v1/history", "{\"enabled\":true}").succeedAt(server);
+                // The second round starts with files that have grown, and a disk that has little free space.
+                for (int round = 0; round < 2; round++) {
+                    disk.delete(server, 0, disk.flood(server));
+                    disk.awaitWrites(server);
+                }
             } finally {
                 server.kill();
             }

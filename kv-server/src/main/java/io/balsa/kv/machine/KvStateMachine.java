@@ -417,6 +417,11 @@ public final class KvStateMachine {
         return state.isDiskLow();
     }
 
+    /** See {@link State#spareBytes}. */
+    public long spareBytes() {
+        return state.spareBytes();
+    }
+
     /** See {@link State#liveBytes}. */
     public long stateBytes() {
         return state.liveBytes();

@@ -90,4 +90,9 @@ final class MeteredState implements State {
     public boolean isDiskLow() {
         return state.isDiskLow();
     }
+
+    @Override
+    public long spareBytes() {
+        return state.spareBytes();
+    }
 }

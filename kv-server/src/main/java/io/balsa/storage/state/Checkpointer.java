@@ -61,6 +61,7 @@ final class Checkpointer {
     private int idleCommitsLeft;
 
     private volatile boolean diskLow;
+    private volatile long spareBytes;
     private volatile long checkpointedIndex;
     private volatile long usedBytes;
     private volatile long liveBytes;
@@ -89,6 +90,7 @@ final class Checkpointer {
         }
         this.quotaBytes = withoutHistory(liveBytes);
         this.fill = PagePreallocator.open(file, usedBytes);
+        this.spareBytes = room().spareBytes(writer.garbageBytes());
     }
 
     private static Thread newThread(Runnable task) {
@@ -113,21 +115,22 @@ final class Checkpointer {
         }
         FileRoom room = room();
         diskLow = room.isDiskLow();
+        spareBytes = room.spareBytes(writer.garbageBytes()) - table.bytes();
         if (!room.fits(table.bytes()) && writer.garbageBytes() > tableBytes / 8 && makeRoom()) {
             return committed(false);
         }
         long copyBytesMax = room.copyBytesMax(table.bytes());
         StorageException full = commit(table, index, new Cleaning(copyBytesMax, room.isTight(), 0));
-        if (full != null && !reported) {
-            reported = true;
-            observer.waitsForRoom(full);
-        }
         while (full != null) {
-            if (impatient) {
-                throw full;
-            }
             if (makeRoom()) {
                 return committed(false);
+            }
+            if (!reported) {
+                reported = true;
+                observer.waitsForRoom(full);
+            }
+            if (impatient) {
+                throw full;
             }
             LockSupport.parkNanos(RETRY_NANOS);
             copyBytesMax = 0;
@@ -259,6 +262,11 @@ final class Checkpointer {
     /** Returns the size of the pages that checkpoints can reuse without cleaning. Thread-safe. */
     long freePageBytes() {
         return usedBytes - occupiedBytes;
+    }
+
+    /** Returns {@link FileRoom#spareBytes} after the last checkpoint that was started. Thread-safe. */
+    long spareBytes() {
+        return spareBytes;
     }
 
     /** Returns whether the file system was nearly full at the last checkpoint. Thread-safe. */

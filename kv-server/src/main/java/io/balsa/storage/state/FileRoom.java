@@ -33,6 +33,11 @@ record FileRoom(long inFile, long onDisk, long tableBytes) {
         return inFile + Math.max(0, onDisk - DISK_MARGIN_TABLES * tableBytes) < COMFORTABLE_TABLES * tableBytes;
     }
 
+    /** Returns how much more data can be stored while leaving the room that deleting it requires. It may be negative. */
+    long spareBytes(long garbageBytes) {
+        return inFile + onDisk + garbageBytes - DISK_MARGIN_TABLES * tableBytes;
+    }
+
     /** Returns whether these changes fit and leave enough room to clean afterwards. */
     boolean fits(long changeBytes) {
         return inFile + onDisk >= changeBytes + tableBytes / 2;

@@ -56,6 +56,9 @@ public final class LmdbState implements State, AutoCloseable {
      */
     private static final double DUE_SHARE_MIN = 0.75;
 
+    /** After this time without a checkpoint, space may have been freed, and only another checkpoint would find out. */
+    private static final long SPARE_RECENT_NANOS = TimeUnit.SECONDS.toNanos(1);
+
     private static final long CLOSE_MILLIS_MAX = 10_000;
 
     private final Path directory;
@@ -79,6 +82,7 @@ public final class LmdbState implements State, AutoCloseable {
     private long changedBytes;
     private long lastApplied;
     private long flushedIndex;
+    private long flushedAtNanos;
     private long dirtySinceNanos;
     private boolean dirty;
     private boolean inTheMiddle;
@@ -94,6 +98,7 @@ public final class LmdbState implements State, AutoCloseable {
         this.disk = StoredState.open(directory, null, options);
         this.lastApplied = disk.checkpointedIndex();
         this.flushedIndex = lastApplied;
+        this.flushedAtNanos = nanoClock.getAsLong();
     }
 
     /** Opens or creates the state with the default sizes. */
@@ -263,6 +268,7 @@ public final class LmdbState implements State, AutoCloseable {
                 }
                 flush = null;
                 flushing = null;
+                flushedAtNanos = nanoClock.getAsLong();
                 spare.clear(tableBytes + tableBytes / 4);
                 noteMemory();
             }
@@ -392,6 +398,13 @@ public final class LmdbState implements State, AutoCloseable {
     /** Returns the size of the pages that checkpoints can reuse without cleaning. Thread-safe. */
     public long freePageBytes() {
         return disk.freePageBytes();
+    }
+
+    @Override
+    public long spareBytes() {
+        long spare = disk.spareBytes() - active.bytes();
+        boolean isRecent = flush != null || nanoClock.getAsLong() - flushedAtNanos < SPARE_RECENT_NANOS;
+        return isRecent ? spare : Math.max(spare, tableBytes);
     }
 
     @Override

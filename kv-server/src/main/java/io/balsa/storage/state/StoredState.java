@@ -200,6 +200,11 @@ public final class StoredState {
         return checkpointer.freePageBytes();
     }
 
+    /** See {@link Checkpointer#spareBytes}. Thread-safe. */
+    long spareBytes() {
+        return checkpointer.spareBytes();
+    }
+
     /** See {@link Checkpointer#isDiskLow}. Thread-safe. */
     boolean isDiskLow() {
         return checkpointer.isDiskLow();
