@@ -6,6 +6,9 @@ import java.util.concurrent.atomic.AtomicLong;
 /** Counts the requests in flight and their memory, over all event loops of both ports. Thread-safe. */
 final class Admission {
     private static final int SMALL_BODY_BYTES = 4 << 10;
+    /** A small request with the objects that it is parsed into. */
+    private static final int SMALL_REQUEST_BYTES = 16 << 10;
+
     private static final String SPREAD_LOAD = "spread the clients over all servers, or set --client-requests-per-s";
     private static final String LIMIT_UPLOADS = "send fewer large requests at once, or set --client-mb-per-s";
 
@@ -30,8 +33,7 @@ final class Admission {
             throw overload("too many requests are in flight", requestsMax, now, SPREAD_LOAD);
         }
         try {
-            // Small requests have a reserve, so that large uploads cannot keep a lock from being taken or renewed.
-            grow(size, size <= SMALL_BODY_BYTES ? bytesMax + bytesMax / 16 : bytesMax);
+            grow(size, size <= SMALL_BODY_BYTES ? reserveBytesMax() : bytesMax);
         } catch (OverloadException tooMuch) {
             requests.decrementAndGet();
             throw tooMuch;
@@ -60,9 +62,19 @@ final class Admission {
         renewals.addAndGet(-count);
     }
 
-    /** More bytes of a body whose length was not announced. Throws {@link OverloadException}, having counted nothing. */
-    void grow(long size) {
-        grow(size, bytesMax);
+    /** Small requests have a reserve, so that large uploads cannot keep a lock from being taken or renewed. */
+    private long reserveBytesMax() {
+        return bytesMax + bytesMax / 16;
+    }
+
+    /** Adds to a request that has {@code held} bytes. Throws {@link OverloadException}, having counted nothing. */
+    void addBytes(long held, long size) {
+        grow(size, held + size <= SMALL_REQUEST_BYTES ? reserveBytesMax() : bytesMax);
+    }
+
+    /** Like {@link #addBytes}, for the requests that wait in a stream. They may be renewals, and get half of the reserve. */
+    void addBacklog(long size) {
+        grow(size, (bytesMax + reserveBytesMax()) / 2);
     }
 
     private void grow(long size, long max) {

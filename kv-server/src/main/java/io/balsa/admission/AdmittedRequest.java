@@ -22,15 +22,28 @@ public final class AdmittedRequest {
     }
 
     public void addBytes(long more) {
-        admission.grow(more);
+        admission.addBytes(bytes, more);
         client.transfers(more);
         bytes += more;
     }
 
     /** Counts heap that the parsed request occupies beyond its body. It is not charged to the client's transfer rate. */
     public void addHeapBytes(long more) {
-        admission.grow(more);
+        admission.addBytes(bytes, more);
         bytes += more;
+    }
+
+    /** Sets the memory of a stream's requests that have arrived but have not been handled yet. */
+    public void setBacklog(long total) {
+        if (total != bytes) {
+            admission.addBacklog(total - bytes);
+            bytes = total;
+        }
+    }
+
+    /** Returns the memory that is charged to this request. */
+    public long bytes() {
+        return bytes;
     }
 
     public void addRequests(int more) {
@@ -50,7 +63,7 @@ public final class AdmittedRequest {
             admission.leaveRenewals(renewals);
             renewals = 0;
         }
-        if (requests > 0) {
+        if (requests > 0 || bytes > 0) {
             admission.leave(requests, bytes);
             requests = 0;
             bytes = 0;

@@ -28,13 +28,22 @@ public final class ClientBudget {
         return new AdmittedRequest(budgets.admission, client);
     }
 
-    /** Counts a request against the client's rate limit, without rejecting it. */
-    public void countRequest() {
-        client.hasMore(1);
+    /**
+     * Counts one request of a stream against the client's rate limit.
+     *
+     * @return false, having counted nothing, if the client has to wait
+     */
+    public boolean tryCountRequest() {
+        try {
+            client.begins();
+            return true;
+        } catch (OverloadException tooFast) {
+            return false;
+        }
     }
 
     /**
-     * Counts a response against the client's bandwidth limit.
+     * Counts a message against the client's bandwidth limit.
      *
      * @param bytes its size
      */

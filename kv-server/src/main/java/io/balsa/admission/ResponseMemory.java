@@ -80,6 +80,11 @@ public final class ResponseMemory {
         return unsent.get() > unsentBytesMax;
     }
 
+    /** Returns whether large responses that can wait, such as watch events, should do so. */
+    public boolean isShort() {
+        return unsent.get() > unsentBytesMax / 4 * 3;
+    }
+
     void releaseUnsent(int bytes) {
         unsent.addAndGet(-bytes);
     }

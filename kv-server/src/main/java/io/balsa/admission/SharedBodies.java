@@ -5,6 +5,7 @@ import io.netty.buffer.UnpooledByteBufAllocator;
 import io.netty.buffer.UnpooledDirectByteBuf;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.function.IntPredicate;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
@@ -27,6 +28,18 @@ public final class SharedBodies {
      * @param mayRetry see {@link ResponseMemory#tryAddUnsent}
      */
     public @Nullable ByteBuf hold(ByteBuf content, boolean mayRetry) {
+        return hold(content, bytes -> memory.tryAddUnsent(bytes, mayRetry));
+    }
+
+    /** Like {@link #hold(ByteBuf, boolean)}, for content that already counts against the budget, and that the result replaces. */
+    public @Nullable ByteBuf share(ByteBuf content) {
+        return hold(content, bytes -> {
+            memory.addUnsent(bytes);
+            return true;
+        });
+    }
+
+    private @Nullable ByteBuf hold(ByteBuf content, IntPredicate charge) {
         crc.reset();
         crc.update(content.nioBuffer());
         long checksum = crc.getValue();
@@ -34,7 +47,7 @@ public final class SharedBodies {
         if (known != null && known.nioBuffer().equals(content.nioBuffer())) {
             return known.retainedDuplicate();
         }
-        if (!memory.tryAddUnsent(content.readableBytes(), mayRetry)) {
+        if (!charge.test(content.readableBytes())) {
             return null;
         }
         Body body;

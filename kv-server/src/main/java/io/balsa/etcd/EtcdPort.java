@@ -1,7 +1,6 @@
 package io.balsa.etcd;
 
 import io.balsa.admission.Budgets;
-import io.balsa.admission.ResponseMemory;
 import io.balsa.audit.AuditLog;
 import io.balsa.etcd.cluster.AuthService;
 import io.balsa.etcd.cluster.ClusterService;
@@ -10,10 +9,12 @@ import io.balsa.etcd.kv.KvService;
 import io.balsa.etcd.lease.LeaseService;
 import io.balsa.etcd.lock.LockService;
 import io.balsa.etcd.rpc.Handlers;
+import io.balsa.etcd.rpc.ServerState;
 import io.balsa.etcd.rpc.Service;
 import io.balsa.etcd.server.EtcdServer;
 import io.balsa.etcd.server.ServerEnvironment;
 import io.balsa.etcd.support.EtcdNode;
+import io.balsa.etcd.support.NodeState;
 import io.balsa.etcd.support.StoreSetup;
 import io.balsa.etcd.watch.WatchService;
 import io.balsa.metrics.Metrics;
@@ -33,7 +34,7 @@ public final class EtcdPort {
 
     private final Backend backend;
     private final StoreSetup setup;
-    private final ResponseMemory memory;
+    private final Budgets budgets;
     private final EtcdServer server;
 
     private volatile Runnable cancelTimers = () -> {};
@@ -51,16 +52,9 @@ public final class EtcdPort {
         this.backend = backend;
         Node node = backend.node();
         setup = new StoreSetup(node);
-        memory = budgets.memory();
-        server = new EtcdServer(
-                new ServerEnvironment(
-                        budgets,
-                        tls,
-                        audit,
-                        metrics,
-                        credential -> node.access().userOf(credential),
-                        () -> node.status().leader() != null),
-                this::register);
+        this.budgets = budgets;
+        ServerState state = new NodeState(new EtcdNode(node, backend.clusterId(), setup), backend.isRemoved());
+        server = new EtcdServer(new ServerEnvironment(budgets, tls, audit, metrics, state), this::register);
     }
 
     /** Creates the services of one event loop, on that loop. */
@@ -68,9 +62,9 @@ public final class EtcdPort {
         EtcdNode gateway = new EtcdNode(backend.node(), backend.clusterId(), setup);
         WatchLoop watches = backend.watches().on(handlers.loop(), backend.node());
         List<Service> services = List.of(
-                new KvService(gateway, memory),
-                new LeaseService(gateway, memory),
-                new WatchService(gateway, watches, memory),
+                new KvService(gateway, budgets),
+                new LeaseService(gateway, budgets.memory()),
+                new WatchService(gateway, watches, budgets),
                 new LockService(gateway, watches),
                 new ClusterService(gateway, backend.urls()),
                 new MaintenanceService(gateway, backend.store(), backend.transfer()),

@@ -66,7 +66,7 @@ final class BodyReader {
         length += size;
     }
 
-    private void refuse(Problem problem) {
+    void refuse(Problem problem) {
         body = NOTHING;
         exchange.response().send(problem);
     }

@@ -30,6 +30,8 @@ import java.util.ArrayDeque;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * One connection of HTTP/1.1. A client need not wait for an answer before it sends the next request (RFC 9112, 9.3.2): reads go
@@ -41,6 +43,7 @@ import org.jspecify.annotations.Nullable;
  * request reaches Raft, and the answer the socket, without another thread in between. It waits for the disk there, as its writes do.
  */
 final class Connection extends ChannelInboundHandlerAdapter {
+    private static final Logger LOG = LoggerFactory.getLogger(Connection.class);
 
     /** Parsing a larger body would take the Raft thread far longer than the handover that a move saves. */
     private static final int MOVING_BODY_BYTES_MAX = 256 << 10;
@@ -337,6 +340,15 @@ final class Connection extends ChannelInboundHandlerAdapter {
                 && paced.stalledMillis() > StallTimeouts.SCARCE_MILLIS;
     }
 
+    /** Rejects the request that is arriving if its client has stopped sending the body, and so frees its memory. */
+    void rejectStalledUpload(long nowMillis) {
+        BodyReader body = arriving == null || arriving.response().isCommitted() ? null : arriving.body;
+        if (body != null && times.isUploadStalled(nowMillis)) {
+            body.refuse(Problem.of(Problem.BUSY, "the body stopped arriving while request memory is scarce")
+                    .thatMayPass());
+        }
+    }
+
     /** Sends a part of an answer, together with what else is written now. */
     void write(HttpObject part) {
         if (closed) {
@@ -379,6 +391,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
         }
         resuming = false;
         if (waiting.isEmpty() && !channel.config().isAutoRead()) {
+            times.readingResumed(dispatcher.nowMillis());
             channel.config().setAutoRead(true);
         }
     }
@@ -516,6 +529,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
     /** The client is gone, or sends what no decoder takes. */
     @Override
     public void exceptionCaught(ChannelHandlerContext handler, Throwable cause) {
+        LOG.debug("connection failed", cause); // An OutOfMemoryError must be logged, so that the server exits.
         close();
     }
 }

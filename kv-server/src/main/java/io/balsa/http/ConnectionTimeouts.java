@@ -12,6 +12,7 @@ final class ConnectionTimeouts {
     /** When the request that is arriving began to; negative: none is. */
     private long arrivingSince = -1;
 
+    private long lastReceivedMillis;
     private boolean inBody;
     /** Requests that have arrived and wait for an answer. */
     private int waiting;
@@ -34,6 +35,17 @@ final class ConnectionTimeouts {
             arrivingSince = nowMillis;
         }
         inBody = body;
+        lastReceivedMillis = nowMillis;
+    }
+
+    /** The server reads again after a pause, which does not count against the client. */
+    void readingResumed(long nowMillis) {
+        lastReceivedMillis = nowMillis;
+    }
+
+    /** Returns whether the client has sent nothing for longer than it may while request memory is scarce. */
+    boolean isUploadStalled(long nowMillis) {
+        return channel.config().isAutoRead() && nowMillis - lastReceivedMillis > StallTimeouts.SCARCE_MILLIS;
     }
 
     /** The last byte of a request came. */

@@ -147,6 +147,9 @@ final class Dispatcher {
         for (Connection connection : overdue) {
             connection.abort();
         }
+        if (server.budgets().isRequestMemoryScarce()) {
+            List.copyOf(connections).forEach(connection -> connection.rejectStalledUpload(now));
+        }
     }
 
     /** From now on every request is refused. */

@@ -14,6 +14,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -58,6 +59,21 @@ final class ResponseMemoryTest {
                 .mapToDouble(line -> Double.parseDouble(line.substring(name.length())))
                 .findFirst()
                 .orElseThrow();
+    }
+
+    @Test
+    @Tag("slow")
+    void anUploadThatStopsArrivingLosesScarceRequestMemory() throws IOException {
+        for (int i = 0; i < 5; i++) {
+            Socket socket = new Socket(InetAddress.getLoopbackAddress(), server.port);
+            stalled.add(socket);
+            socket.getOutputStream()
+                    .write(TestServer.utf8("PUT /v1/kv/a HTTP/1.1\r\nHost: h\r\nContent-Length: 1048576\r\n\r\nx"));
+        }
+        // Without the rule, the connection is closed after 20 s without a response.
+        assertThat(new String(stalled.get(0).getInputStream().readAllBytes(), StandardCharsets.UTF_8))
+                .startsWith("HTTP/1.1 429 ")
+                .contains("stopped arriving");
     }
 
     @Test

@@ -7,6 +7,10 @@ import io.balsa.etcd.rpc.Methods;
 import io.balsa.process.Ports;
 import io.balsa.server.auth.LocalNode;
 import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -19,6 +23,21 @@ public final class EtcdCluster implements AutoCloseable {
     public record Peer(LocalNode node, int port) {
         public EtcdClient connect() {
             return EtcdClient.connect(port);
+        }
+
+        /** Returns the value of a gauge without labels. */
+        public double metric(String name) {
+            try (InputStream metrics =
+                    URI.create("http://" + node.http + "/metrics").toURL().openStream()) {
+                return new String(metrics.readAllBytes(), StandardCharsets.UTF_8)
+                        .lines()
+                        .filter(line -> line.startsWith(name + " "))
+                        .mapToDouble(line -> Double.parseDouble(line.substring(name.length() + 1)))
+                        .findFirst()
+                        .orElseThrow();
+            } catch (IOException unreachable) {
+                throw new UncheckedIOException(unreachable);
+            }
         }
     }
 

@@ -19,6 +19,7 @@ import io.balsa.etcd.proto.LeaseKeepAliveRequest;
 import io.balsa.etcd.proto.LeaseRevokeRequest;
 import io.balsa.etcd.proto.LeaseStatus;
 import io.balsa.etcd.proto.LockRequest;
+import io.balsa.etcd.proto.RangeRequest;
 import io.balsa.etcd.proto.RequestOp;
 import io.balsa.etcd.proto.TxnRequest;
 import io.balsa.etcd.proto.WatchCreateRequest;
@@ -183,7 +184,7 @@ final class EtcdWithOtherFeaturesTest {
     }
 
     @Test
-    void aRangeBeyondTheMemoryLimitIsRefusedAndFreesItsMemory() throws Exception {
+    void aRangeBeyondTheMemoryLimitIsStreamedUnlessItMustBeSorted() throws Exception {
         try (EtcdCluster cluster = new EtcdCluster(directory, 1)) {
             cluster.peer(0).node().stop();
             cluster.peer(0).node().limitMemory(64 << 20);
@@ -194,9 +195,15 @@ final class EtcdWithOtherFeaturesTest {
                     client.call(Methods.PUT, put("big/" + i, MEBIBYTE).build());
                 }
                 for (int i = 0; i < 2; i++) {
-                    RpcError refusal =
-                            client.start(Methods.RANGE, prefix("big").build()).awaitEnd();
-                    assertThat(String.valueOf(refusal)).contains("RESOURCE_EXHAUSTED", "set a limit");
+                    RpcError refusal = client.start(
+                                    Methods.RANGE,
+                                    prefix("big")
+                                            .setSortTarget(RangeRequest.SortTarget.MOD)
+                                            .build())
+                            .awaitEnd();
+                    assertThat(String.valueOf(refusal)).contains("RESOURCE_EXHAUSTED", "set a limit", "BALSA_HEAP");
+                    assertThat(client.call(Methods.RANGE, prefix("big").build()).getKvsCount())
+                            .isEqualTo(20);
                     assertThat(client.call(
                                             Methods.RANGE,
                                             prefix("big").setLimit(5).build())

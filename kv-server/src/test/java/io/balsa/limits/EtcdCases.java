@@ -15,8 +15,7 @@ import java.util.stream.Stream;
 
 /** The most expensive requests of the etcd port, through its JSON gateway. They use the keys of {@link Cases} as well. */
 final class EtcdCases {
-    static final String BY_A_BUDGET =
-            "\\d+ (etcdserver: too many requests|balsa: the memory for responses is exhausted.*)";
+    static final String BY_A_BUDGET = "\\d+ (etcdserver: too many requests|balsa: too many requests)";
     static final String BY_AN_ELECTION = "\\d+ etcdserver: (no leader|leader changed|request timed out)";
 
     /** Leaves room for the key in a request of 1.5 MiB. */

@@ -25,7 +25,7 @@ public final class AuthService implements Service {
 
     @Override
     public void register(Handlers handlers) {
-        handlers.unary(Methods.AUTHENTICATE, (request, call) -> whenCurrent(call, () -> authenticate(request, call)));
+        handlers.unary(Methods.AUTHENTICATE, this::authenticate);
         handlers.unary(
                 Methods.AUTH_STATUS,
                 (request, call) -> whenCurrent(
@@ -48,23 +48,41 @@ public final class AuthService implements Service {
         });
     }
 
-    /** Returns the password as the token, so it is valid on every server, and for as long as the Balsa token is. */
+    /**
+     * Accepts a valid password even without a majority, because clients give up their watches when this call fails. That grants
+     * nothing: every request is authorized on its own.
+     */
     private void authenticate(AuthenticateRequest request, Call<AuthenticateResponse> call) {
+        node.awaitQuorum(call, refusal -> {
+            if (refusal == null || (node.access().isOn() && isValid(request))) {
+                check(request, call);
+            } else {
+                call.fail(refusal);
+            }
+        });
+    }
+
+    private boolean isValid(AuthenticateRequest request) {
+        Access access = node.access();
+        Credential credential = Tokens.credential(request.getPassword().strip());
+        return !access.hasExpired(credential, System::currentTimeMillis)
+                && request.getName().equals(access.userOf(credential));
+    }
+
+    /** Returns the password as the token, so it is valid on every server, and for as long as the Balsa token is. */
+    private void check(AuthenticateRequest request, Call<AuthenticateResponse> call) {
         Access access = node.access();
         if (!access.isOn()) {
             throw new RpcException(Errors.AUTHENTICATION_OFF);
         }
-        String token = request.getPassword().strip();
-        Credential credential = Tokens.credential(token);
-        if (access.hasExpired(credential, System::currentTimeMillis)
-                || !request.getName().equals(access.userOf(credential))) {
+        if (!isValid(request)) {
             // An unknown name may be a token in the wrong field, which must not be logged.
             call.auditTarget(() -> access.users().containsKey(request.getName()) ? request.getName() : "unknown user");
             throw new RpcException(Errors.AUTHENTICATION_FAILED);
         }
         call.reply(AuthenticateResponse.newBuilder()
                 .setHeader(header())
-                .setToken(token)
+                .setToken(request.getPassword().strip())
                 .build());
     }
 

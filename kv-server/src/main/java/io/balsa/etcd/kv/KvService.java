@@ -1,7 +1,7 @@
 package io.balsa.etcd.kv;
 
 import com.google.protobuf.Message;
-import io.balsa.admission.ResponseMemory;
+import io.balsa.admission.Budgets;
 import io.balsa.etcd.proto.CompactionRequest;
 import io.balsa.etcd.proto.CompactionResponse;
 import io.balsa.etcd.proto.DeleteRangeRequest;
@@ -49,7 +49,7 @@ public final class KvService implements Service {
     private static final int TXN_ENTRY_HEAP_BYTES = 2 << 10;
 
     private final EtcdNode node;
-    private final ResponseMemory memory;
+    private final Budgets budgets;
 
     @SuppressWarnings("serial") // Never serialized.
     private final Map<RangeScan.Counted, Long> counts = new LinkedHashMap<>() {
@@ -59,9 +59,9 @@ public final class KvService implements Service {
         }
     };
 
-    public KvService(EtcdNode node, ResponseMemory memory) {
+    public KvService(EtcdNode node, Budgets budgets) {
         this.node = node;
-        this.memory = memory;
+        this.budgets = budgets;
     }
 
     @Override
@@ -77,7 +77,7 @@ public final class KvService implements Service {
         RangeRead read = Requests.range(request);
         call.auditTarget(request.getKey()::toStringUtf8);
         Consistency consistency = request.getSerializable() ? Consistency.STALE : Consistency.LINEARIZABLE;
-        node.whenReady(call, () -> new RangeScan(node, memory, counts, call, read).start(consistency));
+        node.whenReady(call, () -> new RangeScan(new RangePages(node, call, read), budgets, counts).start(consistency));
     }
 
     private void put(PutRequest request, Call<PutResponse> call) {

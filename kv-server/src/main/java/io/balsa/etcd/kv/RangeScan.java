@@ -1,13 +1,10 @@
 package io.balsa.etcd.kv;
 
-import io.balsa.admission.ResponseMemory;
-import io.balsa.etcd.proto.RangeResponse;
-import io.balsa.etcd.rpc.Call;
+import io.balsa.admission.Budgets;
+import io.balsa.admission.RefusalLog;
 import io.balsa.etcd.rpc.Errors;
 import io.balsa.etcd.rpc.RpcException;
 import io.balsa.etcd.rpc.StatusCode;
-import io.balsa.etcd.support.EtcdNode;
-import io.balsa.etcd.support.Failures;
 import io.balsa.kv.Key;
 import io.balsa.kv.KeyRange;
 import io.balsa.kv.KeyValue;
@@ -20,137 +17,145 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
-import java.util.function.Consumer;
+import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
-/** Serves one Range request, in pages that are all read at one revision. Owned by the call's event loop. */
+/**
+ * Serves one Range request. It collects a small response, and hands a large one to a {@link StreamedRange}. A response that is not
+ * sorted by key must fit into memory. Owned by the call's event loop.
+ */
 final class RangeScan {
     /** Identifies the number of keys that a range had at a revision. */
     record Counted(KeyRange range, long revision) {}
 
-    private static final int PAGE_KEYS = 1_000;
-    private static final int PAGE_BYTES = 1 << 20;
+    /** A response in key order is streamed beyond this much heap. */
+    private static final int COLLECTED_BYTES_MAX = 4 << 20;
 
     /** The heap that an item and its message take, apart from the key and value. */
     private static final int ITEM_BYTES = 320;
 
-    private final EtcdNode node;
-    private final ResponseMemory memory;
-    private final Map<Counted, Long> counts;
-    private final Call<RangeResponse> call;
-    private final RangeRead read;
+    /** How often a read of the current revision starts if a compaction overtakes it. */
+    private static final int ATTEMPTS_MAX = 3;
 
-    /** Whether the first keys in scan order are the result, so that the scan can stop at the limit. */
-    private final boolean stopsAtLimit;
+    private final RangePages pages;
+    private final RangeRead read;
+    private final Budgets budgets;
+    private final Map<Counted, Long> counts;
+    private final long limit;
 
     private List<KeyValue> items = new ArrayList<>();
+    private @Nullable StreamedRange streamed;
     private long scanned;
+    private long matched;
     private long reservedBytes;
-
-    /** The store's revision at the first read; 0 before it. */
-    private long storeRevision;
+    private int attempts;
 
     /** @param counts remembers the size of the rest of a range, which Kubernetes asks for next; each page would count it again */
-    RangeScan(
-            EtcdNode node, ResponseMemory memory, Map<Counted, Long> counts, Call<RangeResponse> call, RangeRead read) {
-        this.node = node;
-        this.memory = memory;
+    RangeScan(RangePages pages, Budgets budgets, Map<Counted, Long> counts) {
+        this.pages = pages;
+        this.read = pages.read;
+        this.budgets = budgets;
         this.counts = counts;
-        this.call = call;
-        this.read = read;
-        this.stopsAtLimit = read.order() == RangeRead.Order.KEY
-                && read.modified().equals(RangeRead.Revisions.ALL)
-                && read.created().equals(RangeRead.Revisions.ALL);
+        this.limit = read.limit() == 0 ? Long.MAX_VALUE : read.limit();
     }
 
     void start(Consistency consistency) {
         Key single = read.range().singleKey();
         if (single != null) {
-            first(new Query.Get(single), consistency, result -> {
+            pages.first(new Query.Get(single), consistency, result -> {
                 KeyValue found = ((QueryResult.One) result).keyValue();
                 List<KeyValue> all = found == null ? List.of() : List.of(found);
-                items = read.content() == RangeRead.Content.COUNT ? List.of() : all;
+                items = read.content() == RangeRead.Content.COUNT
+                        ? List.of()
+                        : pages.isFiltered() ? read.arrange(all) : all;
                 reply(all.size());
             });
         } else if (read.content() == RangeRead.Content.COUNT) {
             // Pinned even to the current revision: only a count of the past lets entries be applied while it runs.
             Query count = new Query.Count(read.range(), Long.MAX_VALUE);
-            first(
+            pages.first(
                     read.revision() == 0 ? new Query.At(Query.At.NOW, count) : count,
                     consistency,
                     result -> reply(((QueryResult.Count) result).count()));
         } else {
-            call.onClose(() -> reserve(0));
-            first(page(null), consistency, this::onPage);
+            pages.call.onClose(this::release);
+            scan(consistency);
         }
     }
 
-    private void first(Query query, Consistency consistency, Consumer<QueryResult> next) {
-        node.read(call, read.revision() == 0 ? query : new Query.At(read.revision(), query), consistency, result -> {
-            if (consistency == Consistency.STALE && result.revision() < node.writtenRevision()) {
-                first(
-                        query,
-                        Consistency.LINEARIZABLE,
-                        next); // In etcd, a member has applied the writes that it acknowledged.
-            } else {
-                storeRevision = result.revision();
-                next.accept(unwrapped(result));
-            }
-        });
+    private void scan(Consistency consistency) {
+        attempts++;
+        pages.first(pages.page(null, limit), consistency, this::onPage);
     }
 
-    private void following(Query query, Consumer<QueryResult> next) {
-        if (call.isOpen()) {
-            node.read(
-                    call, new Query.At(revision(), query), Consistency.STALE, result -> next.accept(unwrapped(result)));
+    private void startAgain() {
+        release();
+        scanned = 0;
+        matched = 0;
+        if (attempts < ATTEMPTS_MAX) {
+            scan(Consistency.STALE); // This server's state is at least as new as at the first attempt.
+        } else {
+            pages.failAsOutdated();
         }
-    }
-
-    private static QueryResult unwrapped(QueryResult result) {
-        if (result instanceof QueryResult.NoHistory missing) {
-            throw new RpcException(Failures.error(missing));
-        }
-        return result instanceof QueryResult.At past ? past.result() : result;
-    }
-
-    private long revision() {
-        return read.revision() == 0 ? storeRevision : read.revision();
-    }
-
-    private Query page(byte @Nullable [] after) {
-        long wanted = stopsAtLimit && read.limit() > 0 ? read.limit() - scanned : PAGE_KEYS;
-        boolean keysOnly = read.content() == RangeRead.Content.KEYS && read.order() != RangeRead.Order.VALUE;
-        return new Query.Page(
-                read.range(), after, (int) Math.min(wanted, PAGE_KEYS), PAGE_BYTES, keysOnly, isReversed(), null, 0);
-    }
-
-    private boolean isReversed() {
-        return stopsAtLimit && read.descending();
     }
 
     private void onPage(QueryResult result) {
-        if (!call.isOpen()) {
+        if (!pages.call.isOpen()) {
             return;
         }
         QueryResult.Page page = (QueryResult.Page) result;
+        List<KeyValue> matching = pages.matching(page);
+        long wanted = pages.isInScanOrder() ? Math.max(0, limit - matched) : Long.MAX_VALUE;
         scanned += page.items().size();
-        items.addAll(page.items());
+        matched += matching.size();
         byte[] last = page.last();
+        add(matching.subList(0, (int) Math.min(wanted, matching.size())), last == null);
         if (last == null) {
             reply(scanned);
-            return;
-        }
-        long bytes = reservedBytes + bytesOf(page.items());
-        if (!stopsAtLimit && read.limit() > 0 && items.size() / 2 > read.limit()) {
-            List<KeyValue> best = read.arrange(items);
-            items = new ArrayList<>(best.subList(0, (int) Math.min(best.size(), read.limit() + 1)));
-            bytes = bytesOf(items);
-        }
-        reserve(bytes);
-        if (stopsAtLimit && scanned == read.limit()) {
+        } else if (pages.isInScanOrder() && !pages.isFiltered() && scanned == limit) {
             countRest(last);
         } else {
-            following(page(last), this::onPage);
+            pages.following(pages.page(last, limit - scanned), this::onPage, this::startAgain);
+        }
+    }
+
+    private void add(List<KeyValue> more, boolean isLast) {
+        if (streamed != null) {
+            streamed.measure(more);
+            return;
+        }
+        items.addAll(more);
+        if (isLast) {
+            return; // The response is encoded now.
+        }
+        long bytes = reservedBytes + bytesOf(more);
+        if (!pages.isInScanOrder()) {
+            collectForSorting(bytes);
+        } else if (bytes > COLLECTED_BYTES_MAX) {
+            List<KeyValue> collected = items;
+            release();
+            streamed = new StreamedRange(pages, budgets);
+            streamed.measure(collected);
+        } else if (!tryReserve(bytes)) {
+            throw new RpcException(Errors.TOO_MANY_REQUESTS);
+        }
+    }
+
+    private void collectForSorting(long collectedBytes) {
+        long bytes = collectedBytes;
+        if (items.size() / 2 > limit) {
+            items = new ArrayList<>(read.arrange(items).subList(0, (int) limit));
+            bytes = bytesOf(items);
+        }
+        long bytesMax = budgets.memory().collectedBytesMax();
+        if (bytes > bytesMax) {
+            String refusal = "a range that is not sorted by key must fit into " + (bytesMax >> 20) + " MiB of memory";
+            budgets.refusals().warn("refused a call on the etcd port: " + refusal, RefusalLog.RAISE_HEAP);
+            throw new RpcException(StatusCode.RESOURCE_EXHAUSTED.error(
+                    "balsa: " + refusal + "; set a limit, or " + RefusalLog.RAISE_HEAP));
+        }
+        if (!tryReserve(bytes)) {
+            throw new RpcException(Errors.TOO_MANY_REQUESTS);
         }
     }
 
@@ -161,50 +166,61 @@ final class RangeScan {
                 .sum();
     }
 
-    /** Sets the response memory that this scan holds. */
-    private void reserve(long bytes) {
+    /** Sets the response memory that the collected items hold. */
+    private boolean tryReserve(long bytes) {
         if (bytes <= reservedBytes) {
-            memory.releaseCollected(reservedBytes - bytes);
-        } else if (!memory.tryCollect((int) (bytes - reservedBytes))) {
-            throw new RpcException(
-                    bytes < memory.collectedBytesMax() / 2
-                            ? Errors.TOO_MANY_REQUESTS
-                            : StatusCode.RESOURCE_EXHAUSTED.error(
-                                    "balsa: the range does not fit into the " + (memory.collectedBytesMax() >> 20)
-                                            + " MiB of memory for responses; set a limit, or raise BALSA_HEAP"));
+            budgets.memory().releaseCollected(reservedBytes - bytes);
+        } else if (!budgets.memory().tryCollect((int) (bytes - reservedBytes))) {
+            return false;
         }
         reservedBytes = bytes;
+        return true;
+    }
+
+    private void release() {
+        budgets.memory().releaseCollected(reservedBytes);
+        reservedBytes = 0;
+        items = new ArrayList<>();
+        if (streamed != null) {
+            streamed.close();
+            streamed = null;
+        }
     }
 
     private void countRest(byte[] last) {
-        KeyRange rest = isReversed()
+        KeyRange rest = pages.isReversed()
                 ? new KeyRange(read.range().start(), last)
                 : new KeyRange(
                         Arrays.copyOf(last, last.length + 1), read.range().end());
-        Consumer<Long> next = count -> {
-            counts.put(new Counted(rest, revision()), count);
+        LongConsumer next = count -> {
+            counts.put(new Counted(rest, pages.revision()), count);
+            matched += count;
             reply(scanned + count);
         };
-        Long known = counts.remove(new Counted(read.range(), revision()));
+        Long known = counts.remove(new Counted(read.range(), pages.revision()));
         if (known != null) {
             next.accept(known - scanned);
         } else {
-            following(
-                    new Query.Count(rest, Long.MAX_VALUE), result -> next.accept(((QueryResult.Count) result).count()));
+            pages.following(
+                    new Query.Count(rest, Long.MAX_VALUE),
+                    result -> next.accept(((QueryResult.Count) result).count()),
+                    this::startAgain);
         }
     }
 
     private void reply(long count) {
-        List<KeyValue> result = stopsAtLimit ? items : read.arrange(items);
-        boolean more = read.content() != RangeRead.Content.COUNT
-                && read.limit() > 0
-                && (stopsAtLimit ? count : result.size()) > read.limit();
-        if (more) {
-            result = result.subList(0, (int) read.limit());
+        boolean more = matched > limit;
+        if (streamed != null) {
+            streamed.send(count, more);
+            return;
+        }
+        List<KeyValue> result = pages.isInScanOrder() ? items : read.arrange(items);
+        if (result.size() > limit) {
+            result = result.subList(0, (int) limit);
         }
         if (read.content() == RangeRead.Content.KEYS) {
             result = result.stream().map(KeyValue::withoutValue).toList();
         }
-        call.reply(TxnResponses.range(node.header(storeRevision), new TxnResult.Range(count, more, result)));
+        pages.call.reply(TxnResponses.range(pages.header(), new TxnResult.Range(count, more, result)));
     }
 }

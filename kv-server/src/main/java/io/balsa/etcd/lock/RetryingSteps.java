@@ -76,6 +76,7 @@ final class RetryingSteps implements Steps {
                 retry(() -> commit(txn, next));
             } else if (applied.outcome() instanceof Outcome.Transacted outcome) {
                 retryMillis = RETRY_MILLIS_MIN;
+                node.written(applied);
                 next.accept(outcome);
             } else {
                 owner.rejected(applied.outcome());

@@ -1,5 +1,6 @@
 package io.balsa.etcd.rpc;
 
+import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
 import io.balsa.kv.Credential;
 import java.util.function.Consumer;
@@ -47,6 +48,33 @@ public interface Call<R extends Message> {
      * @param response the response
      */
     void send(R response);
+
+    /**
+     * Starts a response of a stream that may have too many elements for the heap.
+     *
+     * @param field the response's last field, which is repeated
+     * @return the list, which the caller must send or discard
+     */
+    EncodedList<R> newList(FieldDescriptor field);
+
+    /**
+     * Starts the only response of a call, which may be larger than the server's memory.
+     *
+     * @param head the fields before the repeated one
+     * @param field the repeated field
+     * @param fieldBytes the exact size of its elements in protobuf's encoding, including their tags
+     * @param tail the fields after it
+     * @return the receiver of the elements
+     */
+    PartialReply replyInParts(R head, FieldDescriptor field, int fieldBytes, R tail);
+
+    /**
+     * Runs a task later on this call's event loop, even if the call has closed. An exception fails the call.
+     *
+     * @param millis the delay
+     * @param task the task
+     */
+    void after(long millis, Runnable task);
 
     /** Ends a stream successfully. */
     void finish();

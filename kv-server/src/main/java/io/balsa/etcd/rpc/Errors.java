@@ -42,9 +42,6 @@ public final class Errors {
     /** A write that fails with this error may have been applied. */
     public static final RpcError TIMEOUT = of(UNAVAILABLE, "request timed out");
 
-    /** Not one of etcd's texts. Clients open a new stream after this code, and resume their watches. */
-    public static final RpcError MEMORY_EXHAUSTED = UNAVAILABLE.error("balsa: the memory for responses is exhausted");
-
     public static final RpcError STOPPED = of(UNAVAILABLE, "server stopped");
     public static final RpcError NOT_CAPABLE = of(UNAVAILABLE, "not capable");
 

@@ -36,7 +36,7 @@ final class CallAudit {
         environment
                 .audit()
                 .record(AuditRules.entry(
-                        environment.userOf().apply(caller),
+                        environment.server().userOf(caller),
                         connection.certificate(),
                         connection.budget.address(),
                         route,

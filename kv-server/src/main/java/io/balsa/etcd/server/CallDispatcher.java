@@ -2,6 +2,7 @@ package io.balsa.etcd.server;
 
 import io.balsa.admission.ClientBudget;
 import io.balsa.admission.CrossSiteGuard;
+import io.balsa.admission.SharedBodies;
 import io.balsa.admission.UploadPacer;
 import io.balsa.etcd.rpc.Errors;
 import io.balsa.etcd.rpc.Handlers;
@@ -41,6 +42,7 @@ final class CallDispatcher {
     final ServerEnvironment environment;
     final CallLimit calls;
     final ScheduledExecutorService loop;
+    final SharedBodies bodies;
     final UploadPacer parsing;
     /** Separate, because the node stops applying while results wait. */
     final UploadPacer encoding;
@@ -58,6 +60,7 @@ final class CallDispatcher {
         this.calls = calls;
         http = new VertxHttp(context);
         loop = http.eventLoop();
+        bodies = new SharedBodies(environment.budgets().memory());
         parsing = new UploadPacer(context.owner());
         encoding = new UploadPacer(context.owner());
         Handlers handlers = new Handlers(loop);
@@ -72,7 +75,8 @@ final class CallDispatcher {
     void connected(NetSocket socket) {
         Channel channel = VertxHttp.channel(socket);
         acceptor = channel.parent();
-        ClientBudget budget = stopping ? null : environment.budgets().admit(channel.remoteAddress());
+        ClientBudget budget =
+                stopping || isRemoved() ? null : environment.budgets().admit(channel.remoteAddress());
         if (budget == null) {
             var unused = channel.close();
             return;
@@ -83,8 +87,8 @@ final class CallDispatcher {
             connections.remove(connection);
             connection.closed();
         });
-        socket.exceptionHandler(failure -> connection.abort());
-        http.serve(channel, connection::speaks, request -> handle(connection, request), failure -> connection.abort());
+        socket.exceptionHandler(connection::failed);
+        http.serve(channel, connection::speaks, request -> handle(connection, request), connection::failed);
         TlsPort tls = environment.tls();
         if (tls != null) {
             tls.accept(channel, APPLICATION_PROTOCOLS, connection::rejectPlaintext);
@@ -111,7 +115,7 @@ final class CallDispatcher {
         Wire wire = isGrpc
                 ? new GrpcWire(request.response())
                 : new JsonWire(request.response(), route.handler().method().kind());
-        new ServerCall<>(connection, request, wire, route).start(refusal);
+        new ServerCall<>(connection, request, wire, isGrpc, route).start(refusal);
     }
 
     private static boolean isCrossSite(HttpServerRequest request, @Nullable String type) {
@@ -122,10 +126,18 @@ final class CallDispatcher {
                         origin, type, request.getHeader("sec-fetch-site"), request.getHeader(HttpHeaders.HOST));
     }
 
+    /** Clients move to other servers only when their connection closes, as it does when a removed etcd member exits. */
+    private boolean isRemoved() {
+        return !environment.server().hasLeader() && environment.server().isRemoved();
+    }
+
     /** Enforces the timeouts of connections and calls. */
     void sweep() {
         long now = nowMillis();
-        if (environment.hasLeader().getAsBoolean()) {
+        if (isRemoved()) {
+            List.copyOf(connections).forEach(ClientConnection::abort);
+        }
+        if (environment.server().hasLeader()) {
             leaderSeenMillis = now;
         }
         boolean leaderless = now - leaderSeenMillis > LEADERLESS_MILLIS_MAX;

@@ -2,6 +2,7 @@ package io.balsa.etcd.server;
 
 import io.balsa.admission.ClientBudget;
 import io.balsa.admission.PortLimits;
+import io.balsa.admission.RefusalLog;
 import io.balsa.admission.node.Tokens;
 import io.balsa.kv.Credential;
 import io.balsa.tls.PeerCertificate;
@@ -16,13 +17,18 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** One client connection and its calls. Owned by its event loop. */
 final class ClientConnection {
+    private static final Logger LOG = LoggerFactory.getLogger(ClientConnection.class);
+
     /** Flushes are deferred until the event loop has run its pending tasks, or until there are this many. */
     private static final int FLUSHES_MAX = 1_024;
 
     private static final String BEARER = "Bearer ";
+    private static final int CACHED_TOKEN_CHARS_MAX = 256;
 
     final CallDispatcher dispatcher;
     final ClientBudget budget;
@@ -33,6 +39,7 @@ final class ClientConnection {
     /** Between the HTTP codec and TLS. */
     private final ChannelHandlerContext belowHttp;
 
+    private final HeaderLineLimit headerLines = new HeaderLineLimit(this);
     private final Set<ServerCall<?, ?>> calls = new HashSet<>();
     private @Nullable HttpVersion protocol;
     private long idleSinceMillis = CallDispatcher.nowMillis();
@@ -46,6 +53,7 @@ final class ClientConnection {
         this.budget = budget;
         FlushConsolidationHandler flushes = new FlushConsolidationHandler(FLUSHES_MAX, true);
         belowHttp = channel.pipeline().addFirst(flushes).context(flushes);
+        channel.pipeline().addAfter(belowHttp.name(), null, headerLines);
         // One read per pass of the event loop, so that a lease renewal does not wait for a thousand whole uploads.
         channel.config()
                 .<MaxMessagesRecvByteBufAllocator>getRecvByteBufAllocator()
@@ -54,6 +62,18 @@ final class ClientConnection {
 
     void speaks(HttpVersion version) {
         protocol = version;
+        if (version != HttpVersion.HTTP_2) {
+            VertxHttp.addBeforeHttp1Handler(channel, new Http1Guard());
+        }
+    }
+
+    /** Returns whether the next bytes may belong to the headers of an HTTP/1.1 request. */
+    boolean awaitsHttp1Headers() {
+        return protocol != HttpVersion.HTTP_2 && calls.stream().allMatch(ServerCall::hasRequestEnded);
+    }
+
+    RefusalLog refusals() {
+        return dispatcher.environment.budgets().refusals();
     }
 
     /** The client speaks plaintext to a port that requires TLS. Its calls fail with that reason until the next sweep closes it. */
@@ -86,13 +106,14 @@ final class ClientConnection {
             boolean hasScheme = token.regionMatches(true, 0, BEARER, 0, BEARER.length());
             lastCredential = Tokens.credential(
                     token.substring(hasScheme ? BEARER.length() : 0).strip());
-            lastToken = token;
+            lastToken = token.length() <= CACHED_TOKEN_CHARS_MAX ? token : null;
         }
         return lastCredential;
     }
 
     void add(ServerCall<?, ?> call) {
         calls.add(call);
+        headerLines.reset();
     }
 
     void remove(ServerCall<?, ?> call) {
@@ -135,6 +156,11 @@ final class ClientConnection {
         if (first != null) {
             var unused = first.close();
         }
+    }
+
+    void failed(Throwable cause) {
+        LOG.debug("connection failed", cause); // An OutOfMemoryError must be logged, so that the server exits.
+        abort();
     }
 
     void closed() {

@@ -36,7 +36,7 @@ public final class EtcdServer {
     public EtcdServer(ServerEnvironment environment, Service service) {
         this.environment = environment;
         this.service = service;
-        this.calls = new CallLimit(environment.budgets().limits().responseBytesMax());
+        this.calls = new CallLimit(environment.budgets());
         environment.metrics().etcdCalls(calls::open);
     }
 

@@ -33,6 +33,10 @@ final class InputBuffer {
         return end - start;
     }
 
+    int capacity() {
+        return bytes.length;
+    }
+
     byte get(int index) {
         return bytes[start + index];
     }

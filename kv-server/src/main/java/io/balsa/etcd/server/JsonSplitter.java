@@ -1,10 +1,17 @@
 package io.balsa.etcd.server;
 
+import io.balsa.etcd.rpc.Errors;
+import io.balsa.etcd.rpc.RpcException;
+
 /** Finds where a JSON object ends, so that it is parsed only when it is complete. It reads each byte once. */
 final class JsonSplitter {
     /** Deeper than protobuf accepts. */
     private static final int DEPTH_MAX = 200;
 
+    /** The parser builds a tree of all values first. The largest legal transaction has fewer, with every field set. */
+    private static final int VALUES_MAX = 20_000;
+
+    private int values;
     private int scanned;
     private int depth;
     private boolean inString;
@@ -15,6 +22,7 @@ final class JsonSplitter {
      * complete object before the next call.
      *
      * @throws IllegalArgumentException if the input is not an object, or is nested too deeply
+     * @throws RpcException if it has too many values
      */
     int objectLength(InputBuffer input) {
         while (scanned == 0 && input.size() > 0 && input.get(0) != '{') {
@@ -28,6 +36,7 @@ final class JsonSplitter {
             if (depth == 0) {
                 int length = scanned;
                 scanned = 0;
+                values = 0;
                 return length;
             }
         }
@@ -35,6 +44,11 @@ final class JsonSplitter {
     }
 
     private void scan(byte next) {
+        // Also within strings: the parser is lenient about quotes and comments, and may see a string elsewhere.
+        if ((next == ',' || next == ';' || next == '{' || next == '[') && ++values > VALUES_MAX) {
+            throw new RpcException(Errors.TOO_MANY_OPERATIONS);
+        }
+
         if (escaped) {
             escaped = false;
         } else if (inString) {

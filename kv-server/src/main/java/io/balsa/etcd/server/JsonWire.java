@@ -1,16 +1,16 @@
 package io.balsa.etcd.server;
 
+import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
 import com.google.protobuf.util.JsonFormat;
 import io.balsa.etcd.proto.HealthResponse;
-import io.balsa.etcd.rpc.Errors;
 import io.balsa.etcd.rpc.Method;
 import io.balsa.etcd.rpc.RpcError;
-import io.balsa.etcd.rpc.RpcException;
 import io.balsa.etcd.rpc.StatusCode;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufOutputStream;
+import io.netty.handler.codec.http.HttpResponseStatus;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpHeaders;
@@ -20,71 +20,27 @@ import java.io.IOException;
 import java.io.OutputStreamWriter;
 import java.io.UncheckedIOException;
 import java.io.Writer;
-import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 
 /**
- * etcd's JSON gateway: protobuf's JSON mapping with the original field names. The requests of a stream are consecutive objects,
- * and its responses are lines of the form <code>{"result":...}</code>.
+ * etcd's JSON gateway: protobuf's JSON mapping with the original field names. The responses of a stream are
+ * lines of the form <code>{"result":...}</code>.
  */
 final class JsonWire implements Wire {
-    /** Leaves room for the largest gRPC message in base64. */
-    static final int MESSAGE_BYTES_MAX = GrpcWire.MESSAGE_BYTES_MAX / 2 * 3;
-
-    private static final int REASON_CHARS_MAX = 300;
+    private static final long HTTP2_INTERNAL_ERROR = 2;
     private static final CharSequence CONTENT_TYPE = HttpHeaders.createOptimized("application/json");
-    private static final JsonFormat.Parser PARSER = JsonFormat.parser().ignoringUnknownFields();
+
     private static final JsonFormat.Printer PRINTER =
             JsonFormat.printer().preservingProtoFieldNames().omittingInsignificantWhitespace();
 
     private final HttpServerResponse response;
     private final boolean streams;
-    private final JsonSplitter splitter = new JsonSplitter();
 
     JsonWire(HttpServerResponse response, Method.Kind kind) {
         this.response = response;
         this.streams = kind.streamsResponses();
         response.putHeader(HttpHeaders.CONTENT_TYPE, CONTENT_TYPE);
-    }
-
-    @Override
-    @SuppressWarnings("unchecked") // A message's builder builds that message's type.
-    public <Q extends Message> @Nullable Q parse(InputBuffer input, Q prototype) {
-        try {
-            int length = splitter.objectLength(input);
-            if ((length < 0 ? input.size() : length) > MESSAGE_BYTES_MAX) {
-                throw new RpcException(Errors.REQUEST_TOO_LARGE);
-            }
-            if (length < 0) {
-                return null;
-            }
-            Message.Builder builder = prototype.newBuilderForType();
-            ByteBuffer text = input.take(length);
-            PARSER.merge(
-                    new String(text.array(), text.arrayOffset() + text.position(), length, StandardCharsets.UTF_8),
-                    builder);
-            return (Q) builder.build();
-        } catch (InvalidProtocolBufferException | IllegalArgumentException invalid) {
-            throw new RpcException(malformed(String.valueOf(invalid.getMessage())));
-        }
-    }
-
-    /** The parser copies the text into a string, and again into a tree. */
-    @Override
-    public long parsingBytes(int bodyBytes) {
-        return 2L * bodyBytes;
-    }
-
-    @Override
-    public <Q extends Message> Q missing(Q prototype) {
-        return prototype;
-    }
-
-    @Override
-    public RpcError malformed(String reason) {
-        String shown = reason.length() > REASON_CHARS_MAX ? reason.substring(0, REASON_CHARS_MAX) + "..." : reason;
-        return StatusCode.INVALID_ARGUMENT.error("invalid JSON request: " + shown);
     }
 
     @Override
@@ -113,6 +69,47 @@ final class JsonWire implements Wire {
     }
 
     @Override
+    public void beginList(Message head, FieldDescriptor field, int restBytes, ByteBuf out) {
+        if (!response.headWritten()) {
+            response.setChunked(true);
+        }
+        String fields = fieldsOf(head);
+        out.writeCharSequence(
+                (streams ? "{\"result\":{" : "{") + fields + (fields.isEmpty() ? "\"" : ",\"") + field.getName()
+                        + "\":[",
+                StandardCharsets.UTF_8);
+    }
+
+    @Override
+    public void encodeElement(FieldDescriptor field, Message element, boolean first, ByteBuf out) {
+        if (!first) {
+            out.writeByte(',');
+        }
+        out.writeCharSequence(print(element), StandardCharsets.US_ASCII); // Keys and values are in base64.
+    }
+
+    @Override
+    public void endList(Message tail, ByteBuf out) {
+        String fields = fieldsOf(tail);
+        out.writeCharSequence(
+                (fields.isEmpty() ? "]" : "],") + fields + (streams ? "}}\n" : "}"), StandardCharsets.UTF_8);
+    }
+
+    /** Returns a message's JSON object without its braces. */
+    private static String fieldsOf(Message message) {
+        String object = print(message);
+        return object.substring(1, object.length() - 1);
+    }
+
+    private static String print(Message message) {
+        try {
+            return PRINTER.print(message);
+        } catch (InvalidProtocolBufferException impossible) {
+            throw new UncheckedIOException(impossible);
+        }
+    }
+
+    @Override
     public Future<Void> finish(@Nullable Buffer last) {
         return last == null ? response.end() : response.end(last);
     }
@@ -122,12 +119,18 @@ final class JsonWire implements Wire {
     public Future<Void> fail(RpcError error) {
         if (!response.headWritten()) {
             response.setStatusCode(error.code().httpStatus);
+        } else if (!streams) {
+            return response.reset(HTTP2_INTERNAL_ERROR); // A part of the response has been sent with the status 200.
         }
         JsonObject status = new JsonObject().put("code", error.code().number).put("message", error.message());
         if (!streams) {
             return response.end(status.put("error", error.message()).toBuffer());
         }
-        status.put("grpc_code", error.code().number).put("http_code", error.code().httpStatus);
+        status.put("grpc_code", error.code().number)
+                .put("http_code", error.code().httpStatus)
+                .put(
+                        "http_status",
+                        HttpResponseStatus.valueOf(error.code().httpStatus).reasonPhrase());
         return response.end(new JsonObject().put("error", status).toBuffer().appendString("\n"));
     }
 }

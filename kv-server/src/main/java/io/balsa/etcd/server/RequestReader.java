@@ -2,58 +2,76 @@ package io.balsa.etcd.server;
 
 import com.google.protobuf.Message;
 import io.balsa.admission.AdmittedRequest;
-import io.balsa.admission.OverloadException;
 import io.balsa.admission.UploadPacer;
+import io.balsa.etcd.rpc.Errors;
 import io.balsa.etcd.rpc.Method;
 import io.balsa.etcd.rpc.RequestStream;
 import io.balsa.etcd.rpc.RpcException;
+import io.balsa.etcd.rpc.ServerState;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpHeaders;
 import io.vertx.core.http.HttpServerRequest;
+import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
-/** Admits, buffers and parses the requests of one call, and delivers them to its handler. Owned by the call's event loop. */
+/**
+ * Buffers and parses the requests of one call, and delivers them to its handler. It never pauses the stream, because
+ * Vert.x would then queue the client's bytes outside every budget. Owned by the call's event loop.
+ */
 final class RequestReader<Q extends Message> {
-    /** How long a stream waits when it is over a limit. It is slowed down rather than failed, since it may carry many watches. */
-    private static final long THROTTLE_MILLIS = 100;
+    /** A legal request of a stream has two keys at most. */
+    static final int STREAM_MESSAGE_BYTES_MAX = 16 << 10;
 
-    /** The limit of the larger encoding. Beyond it, parsing reports the error. */
-    private static final int UNPARSED_BYTES_MAX = JsonWire.MESSAGE_BYTES_MAX;
+    /** The most that a call buffers: the larger encoding's message limit, and a little whitespace. */
+    private static final int BUFFER_BYTES_MAX = JsonDecoder.MESSAGE_BYTES_MAX + 1_024;
+
+    /** The limit on open calls covers this much buffered input of a stream, and the copies of a body of this size. */
+    private static final int UNCHARGED_BYTES = 1 << 10;
+
+    /** How long a stream waits when its client is over a rate limit. It is not failed, since it may carry many watches. */
+    private static final long THROTTLE_MILLIS = 100;
 
     private final ServerCall<Q, ?> call;
     private final HttpServerRequest request;
-    private final Wire wire;
+    private final RequestDecoder decoder;
     private final Method<Q, ?> method;
     private final ClientConnection connection;
     private final AdmittedRequest admitted;
     private final InputBuffer input = new InputBuffer();
 
     private @Nullable RequestStream<Q> handler;
-    /** The request of a unary call, which is delivered when the body has ended. */
-    private @Nullable Q single;
 
+    /** The length of the complete message at the start of the input, or -1. */
+    private int messageLength = -1;
+
+    /** The bytes of a unary call's body that have been admitted, or -1 before its first chunk. */
+    private int admittedBytes = -1;
+
+    private int receivedBytes;
     private long incompleteSinceMillis = CallDispatcher.nowMillis();
-    /** Bytes that have been admitted but not received yet. */
-    private int admittedAheadBytes;
 
-    private boolean isAdmitted;
+    /** When a unary call last received bytes, or a stream last delivered a request. */
+    private long progressMillis = incompleteSinceMillis;
+
     private boolean ended;
     private boolean delivering;
+    private boolean delivered;
     private boolean throttled;
-    private boolean paused;
 
     RequestReader(
             ServerCall<Q, ?> call,
             ClientConnection connection,
             HttpServerRequest request,
-            Wire wire,
+            boolean isGrpc,
             Method<Q, ?> method) {
         this.call = call;
         this.connection = connection;
         this.request = request;
-        this.wire = wire;
         this.method = method;
         this.admitted = connection.budget.newRequest();
+        this.decoder = isGrpc
+                ? new GrpcDecoder(isStream() ? STREAM_MESSAGE_BYTES_MAX : GrpcDecoder.MESSAGE_BYTES_MAX)
+                : new JsonDecoder(isStream() ? STREAM_MESSAGE_BYTES_MAX : JsonDecoder.MESSAGE_BYTES_MAX);
     }
 
     void deliverTo(RequestStream<Q> receiver) {
@@ -68,50 +86,66 @@ final class RequestReader<Q extends Message> {
         if (handler == null) {
             return;
         }
-        if (isStream() && input.size() == 0) {
+        if (isStream()) {
+            receiveStream(chunk);
+        } else {
+            receiveBody(chunk);
+        }
+    }
+
+    private void receiveStream(Buffer chunk) {
+        if (input.size() == 0) {
             incompleteSinceMillis = CallDispatcher.nowMillis();
+            progressMillis = incompleteSinceMillis;
         }
-        if (isStream() && !admitOrThrottle(chunk)) {
-            return;
+        if (input.size() + chunk.length() > BUFFER_BYTES_MAX) {
+            connection
+                    .refusals()
+                    .warn(
+                            "ended a stream on the etcd port whose requests arrive faster than they are served",
+                            "the client should wait for responses");
+            throw new RpcException(Errors.TOO_MANY_REQUESTS);
         }
-        if (!isStream()) {
-            admitBody(chunk.length());
-        }
+        connection.budget.countBytes(chunk.length());
         input.append(chunk);
         deliver();
     }
 
     /** Admits an announced length in full. Otherwise concurrent uploads would each take some memory, and then be rejected. */
-    private void admitBody(int chunkBytes) {
-        if (!isAdmitted) {
-            admittedAheadBytes = Math.max(chunkBytes, announcedBytes());
-            admit(admittedAheadBytes);
-            if (admittedAheadBytes > UploadPacer.SMALL_BODY_BYTES) {
-                reserve(wire.parsingBytes(admittedAheadBytes));
-            }
-            input.reserve(admittedAheadBytes);
+    private void receiveBody(Buffer chunk) {
+        receivedBytes += chunk.length();
+        if (receivedBytes > BUFFER_BYTES_MAX) {
+            throw new RpcException(Errors.REQUEST_TOO_LARGE);
         }
-        int covered = Math.min(chunkBytes, admittedAheadBytes);
-        admittedAheadBytes -= covered;
-        if (chunkBytes > covered) {
-            admit(chunkBytes - covered);
-            if (input.size() > UploadPacer.SMALL_BODY_BYTES) {
-                reserve(wire.parsingBytes(chunkBytes - covered));
-            }
-        }
-    }
-
-    private int announcedBytes() {
-        String length = request.getHeader(HttpHeaders.CONTENT_LENGTH); // Netty has validated it.
-        return length == null ? 0 : (int) Math.min(UNPARSED_BYTES_MAX, Long.parseLong(length));
-    }
-
-    private void admit(int bytes) {
-        if (isAdmitted) {
-            admitted.addBytes(bytes);
+        if (admittedBytes < 0) {
+            admit(Math.max(receivedBytes, Math.max(contentLength(), decoder.announcedLength(chunk))));
+            input.reserve(admittedBytes);
         } else {
-            admitted.enter(bytes);
-            isAdmitted = true;
+            progressMillis = CallDispatcher.nowMillis();
+            admit(receivedBytes);
+        }
+        input.append(chunk);
+        findMessage();
+    }
+
+    private int contentLength() {
+        String length = request.getHeader(HttpHeaders.CONTENT_LENGTH); // Netty has validated it.
+        return length == null ? 0 : (int) Math.min(BUFFER_BYTES_MAX, Long.parseLong(length));
+    }
+
+    /** Extends the admission of a unary call to a body of {@code total} bytes. */
+    private void admit(int total) {
+        int more = total - Math.max(0, admittedBytes);
+        if (admittedBytes < 0) {
+            admitted.enter(total);
+        } else if (more > 0) {
+            admitted.addBytes(more);
+        } else {
+            return;
+        }
+        admittedBytes = total;
+        if (total > UNCHARGED_BYTES) {
+            reserve((long) decoder.copies() * more);
         }
     }
 
@@ -119,138 +153,132 @@ final class RequestReader<Q extends Message> {
         admitted.addHeapBytes(heapBytes);
     }
 
-    private boolean admitOrThrottle(Buffer chunk) {
-        try {
-            admit(chunk.length());
-            return true;
-        } catch (OverloadException overLimit) {
-            throttled = true;
-            updateFlow();
-            call.after(THROTTLE_MILLIS, () -> {
-                throttled = false;
-                received(chunk);
-            });
-            return false;
+    private boolean findMessage() {
+        if (messageLength < 0) {
+            messageLength = decoder.nextLength(input);
         }
+        return messageLength >= 0;
+    }
+
+    private Q parseMessage() {
+        ByteBuffer message = input.take(messageLength);
+        messageLength = -1;
+        return decoder.parse(message, method.request());
     }
 
     void ended() {
         ended = true;
-        call.paced(connection.dispatcher.parsing, input.size(), () -> call.guarded(this::deliver));
+        ServerState server = connection.dispatcher.environment.server();
+        if (isStream()) {
+            deliver();
+        } else if (input.size() <= UploadPacer.SMALL_BODY_BYTES) {
+            deliverSingle();
+        } else if (server.accepts(call)) {
+            deliverLarge();
+        } else {
+            server.authenticate(call, this::deliverLarge);
+        }
     }
 
     boolean hasEnded() {
         return ended;
     }
 
-    /** Delivers what is buffered, as far as the call accepts requests now. */
+    private void deliverLarge() {
+        call.paced(connection.dispatcher.parsing, input.size(), () -> call.guarded(this::deliverSingle));
+    }
+
+    private void deliverSingle() {
+        RequestStream<Q> receiver = handler;
+        if (receiver == null) {
+            return;
+        }
+        admit(receivedBytes);
+        Q only = findMessage() ? parseMessage() : null;
+        if (only != null && findMessage()) {
+            throw new RpcException(decoder.malformed("this method takes only one message"));
+        }
+        checkComplete();
+        handler = null;
+        receiver.onRequest(only == null ? decoder.missing(method.request()) : only);
+        delivered = true;
+        call.releaseIfDone();
+    }
+
+    /** Delivers the buffered requests of a stream, as far as the call accepts them now, and charges the rest. */
     void deliver() {
         RequestStream<Q> receiver = handler;
-        if (receiver == null || delivering) {
+        if (receiver == null || delivering || !isStream()) {
             return;
         }
         delivering = true;
         try {
-            if (isStream()) {
-                deliverStream(receiver);
-            } else {
-                deliverSingle(receiver);
-            }
+            deliverStream(receiver);
         } finally {
             delivering = false;
         }
-        updateFlow();
-    }
-
-    private void deliverSingle(RequestStream<Q> receiver) {
-        // A parsed message can be many times larger than its bytes, so it must not wait for the end of the body.
-        if (!ended && input.size() <= UNPARSED_BYTES_MAX) {
-            return;
-        }
-        for (Q next = wire.parse(input, method.request()); next != null; next = wire.parse(input, method.request())) {
-            if (single != null) {
-                throw new RpcException(wire.malformed("this method takes only one message"));
-            }
-            single = next;
-        }
-        if (!ended) {
-            return;
-        }
-        checkComplete();
-        Q only = single == null ? wire.missing(method.request()) : single;
-        if (!isAdmitted) {
-            admit(0);
-        }
-        single = null;
-        handler = null;
-        receiver.onRequest(only);
-        if (method.kind().isLongLived()) {
-            release();
-        }
+        admitted.setBacklog(input.capacity() > UNCHARGED_BYTES ? input.capacity() : 0);
     }
 
     private void deliverStream(RequestStream<Q> receiver) {
-        while (call.acceptsRequests()) {
-            Q next = wire.parse(input, method.request());
-            if (next == null) {
-                if (input.size() == 0) {
-                    release();
-                }
-                if (ended && !throttled) {
-                    checkComplete();
-                    handler = null;
-                    receiver.onHalfClose();
-                }
+        while (findMessage()) {
+            if (throttled || !call.acceptsRequests()) {
                 return;
             }
-            if (!isAdmitted) {
-                connection.budget.countRequest(); // It arrived together with an earlier one.
+            if (!connection.budget.tryCountRequest()) {
+                throttled = true;
+                call.after(THROTTLE_MILLIS, () -> {
+                    throttled = false;
+                    deliver();
+                });
+                return;
             }
-            release();
             incompleteSinceMillis = CallDispatcher.nowMillis();
-            receiver.onRequest(next);
+            progressMillis = incompleteSinceMillis;
+            delivered = true;
+            receiver.onRequest(parseMessage());
+        }
+        if (ended && call.acceptsRequests()) {
+            checkComplete();
+            handler = null;
+            receiver.onHalfClose();
         }
     }
 
     private void checkComplete() {
         if (input.size() > 0) {
-            throw new RpcException(wire.malformed("the body ends inside a message"));
+            throw new RpcException(decoder.malformed("the body ends inside a message"));
         }
     }
 
-    /** Applies backpressure to the client while requests cannot be delivered. */
-    void updateFlow() {
-        boolean pause = handler != null && isStream() && (throttled || !call.acceptsRequests());
-        if (pause != paused && !ended) {
-            paused = pause;
-            if (pause) {
-                request.pause();
-            } else {
-                incompleteSinceMillis = CallDispatcher.nowMillis();
-                request.resume();
-            }
-        }
+    /** Returns whether the handler has received a request. */
+    boolean hasDelivered() {
+        return delivered;
     }
 
     /** Whether the client has taken too long to send the request that it has begun. */
     boolean isOverdue(long nowMillis) {
-        boolean waiting = handler != null && !ended && (!isStream() || (input.size() > 0 && call.acceptsRequests()));
+        boolean waiting = handler != null && !ended && (!isStream() || (input.size() > 0 && messageLength < 0));
         return waiting
                 && nowMillis - incompleteSinceMillis
                         > connection.dispatcher.environment.budgets().limits().bodyMillisMax();
     }
 
+    /** Returns how long the call has held request memory without progress. */
+    long stalledMillis(long nowMillis) {
+        boolean holds = handler != null && admitted.bytes() > 0 && (isStream() || !ended);
+        return holds ? nowMillis - progressMillis : 0;
+    }
+
     /** Discards all further input. */
     void close() {
         handler = null;
-        single = null;
+        messageLength = -1;
         input.take(input.size());
-        updateFlow();
     }
 
     /** Stops counting the request as in flight. */
     void release() {
         admitted.leave();
-        isAdmitted = false;
     }
 }

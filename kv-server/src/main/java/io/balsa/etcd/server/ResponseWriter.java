@@ -1,5 +1,6 @@
 package io.balsa.etcd.server;
 
+import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
 import io.balsa.admission.ResponseMemory;
 import io.balsa.etcd.rpc.RpcError;
@@ -7,23 +8,44 @@ import io.netty.buffer.ByteBuf;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpServerResponse;
+import java.util.ArrayDeque;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /** Writes the responses of one call, and counts them as response memory until they are sent. Owned by the call's event loop. */
 final class ResponseWriter {
     private static final int HIGH_WATER_BYTES = 256 << 10;
     private static final int LOW_WATER_BYTES = 64 << 10;
-    /** Large responses are written in slices, so that a slow client can be told from a stalled one. */
-    private static final int SLICE_BYTES = 256 << 10;
-    /** The heap that a pending write occupies besides its data. */
-    private static final int WRITE_OVERHEAD_BYTES = 256;
+
+    /** Larger responses are kept outside the heap. */
+    private static final int HEAP_RESPONSE_BYTES_MAX = 512;
+
+    /** Responses are written in slices, which show a slow client's progress and bound the copies that TLS makes. */
+    private static final int SLICE_BYTES = 64 << 10;
+
+    private static final int WRITING_BYTES_MAX = 2 * SLICE_BYTES;
+
+    /** What a response counts as besides its data: several times its objects, since the budget is half of the heap. */
+    private static final int OVERHEAD_BYTES = 2 << 10;
+
+    /** An encoded response, or a part of one, and what is released when its last byte has been sent. */
+    private record Part(ByteBuf bytes, int chargedBytes) {}
+
+    final Wire wire;
+    final ResponseMemory memory;
 
     private final ClientConnection connection;
     private final HttpServerResponse response;
-    private final Wire wire;
-    private final ResponseMemory memory;
     private final Runnable onProgress;
+    private final ArrayDeque<Part> queue = new ArrayDeque<>(0);
+
+    /** Ends the response once the queue is empty. */
+    private @Nullable Supplier<Future<Void>> ending;
 
     private long unsentBytes;
+    private int writingBytes;
+    private int writes;
     private long lastProgressMillis;
     private boolean full;
 
@@ -36,100 +58,203 @@ final class ResponseWriter {
         this.onProgress = onProgress;
     }
 
+    ByteBuf newBuffer(int capacity) {
+        return connection.allocator().directBuffer(capacity);
+    }
+
     /**
-     * Writes a response.
+     * Writes the last response.
      *
-     * @param last whether the call succeeds with it
      * @param mayRetry whether the client can simply repeat the call
      * @return false, having written nothing, if response memory is exhausted
      */
-    boolean write(Message message, boolean last, boolean mayRetry) {
+    boolean reply(Message message, boolean mayRetry) {
         int estimate = wire.estimateBytes(message);
-        if (estimate >= ResponseMemory.LARGE_BYTES) {
-            return writeLarge(message, estimate, last, mayRetry);
+        if (estimate <= HEAP_RESPONSE_BYTES_MAX && queue.isEmpty()) {
+            writeSmall(message, estimate, true);
+            return true;
         }
-        if (connection.unsentBytes > HIGH_WATER_BYTES && memory.isExhausted()) {
+        if (estimate >= ResponseMemory.LARGE_BYTES) {
+            if (!memory.tryAddUnsent(estimate, mayRetry)) {
+                return false;
+            }
+            memory.addUnsent(-estimate);
+        } else if (connection.unsentBytes > LOW_WATER_BYTES && memory.isExhausted()) {
             return false;
         }
+        write(encoded(message, estimate));
+        finish();
+        return true;
+    }
+
+    /** Writes a response of a stream. Returns false, having written nothing, if it is large and does not fit. */
+    boolean send(Message message) {
+        int estimate = wire.estimateBytes(message);
+        if (estimate <= HEAP_RESPONSE_BYTES_MAX && queue.isEmpty()) {
+            writeSmall(message, estimate, false);
+            return true;
+        }
+        ByteBuf bytes = encoded(message, estimate);
+        if (estimate < ResponseMemory.LARGE_BYTES) {
+            write(bytes);
+            return true;
+        }
+        ByteBuf shared = connection.dispatcher.bodies.hold(bytes, true);
+        bytes.release();
+        if (shared != null) {
+            enqueue(shared, OVERHEAD_BYTES);
+        }
+        return shared != null;
+    }
+
+    /** Writes a response of a stream that consists of {@code head} and a list, and releases the list's elements. */
+    void sendList(Message head, FieldDescriptor field, ByteBuf elements) {
+        int size = elements.readableBytes();
+        boolean large = size >= ResponseMemory.LARGE_BYTES;
+        ByteBuf bytes = newBuffer(wire.estimateBytes(head) + (large ? 0 : size));
+        wire.beginList(head, field, size, bytes);
+        if (large) {
+            write(bytes);
+            writeShared(elements);
+            bytes = newBuffer(0);
+        } else {
+            bytes.writeBytes(elements);
+            elements.release();
+        }
+        wire.endList(head.getDefaultInstanceForType(), bytes);
+        write(bytes);
+    }
+
+    /** Watchers of the same keys send equal events, so one copy serves them all. */
+    private void writeShared(ByteBuf bytes) {
+        ByteBuf shared = connection.dispatcher.bodies.share(bytes);
+        if (shared == null) {
+            write(bytes);
+        } else {
+            bytes.release();
+            enqueue(shared, OVERHEAD_BYTES);
+        }
+    }
+
+    private ByteBuf encoded(Message message, int estimate) {
+        ByteBuf bytes = newBuffer(estimate);
+        wire.encode(message, bytes);
+        return bytes;
+    }
+
+    private void writeSmall(Message message, int estimate, boolean last) {
         ByteBuf bytes = VertxHttp.heapBuffer(estimate);
         wire.encode(message, bytes);
         Buffer buffer = VertxHttp.buffer(bytes);
-        track(buffer.length(), last ? wire.finish(buffer) : response.write(buffer));
-        return true;
+        int size = buffer.length();
+        add(size, size + OVERHEAD_BYTES);
+        writes++;
+        (last ? wire.finish(buffer) : response.write(buffer))
+                .onComplete((nothing, failure) -> sent(size, size + OVERHEAD_BYTES));
     }
 
-    private boolean writeLarge(Message message, int estimate, boolean last, boolean mayRetry) {
-        if (!memory.tryAddUnsent(estimate, mayRetry)) {
-            return false;
+    /** Writes encoded bytes, whatever the budget, and releases them. */
+    void write(ByteBuf bytes) {
+        if (bytes.isReadable()) {
+            enqueue(bytes, bytes.capacity() + OVERHEAD_BYTES);
+        } else {
+            bytes.release();
         }
-        try {
-            ByteBuf bytes = connection.allocator().directBuffer(estimate);
-            try {
-                wire.encode(message, bytes);
-                while (bytes.isReadable()) {
-                    writeSlice(bytes.readRetainedSlice(Math.min(SLICE_BYTES, bytes.readableBytes())));
-                }
-            } finally {
-                bytes.release();
+    }
+
+    private void enqueue(ByteBuf bytes, int chargedBytes) {
+        add(bytes.readableBytes(), chargedBytes);
+        queue.add(new Part(bytes, chargedBytes));
+        drain();
+    }
+
+    private void drain() {
+        while (!queue.isEmpty() && writingBytes < WRITING_BYTES_MAX) {
+            ByteBuf first = queue.getFirst().bytes();
+            ByteBuf slice = first.readRetainedSlice(Math.min(SLICE_BYTES, first.readableBytes()));
+            int chargedBytes = 0;
+            if (!first.isReadable()) {
+                chargedBytes = queue.removeFirst().chargedBytes();
+                first.release();
             }
-        } finally {
-            memory.addUnsent(-estimate);
+            writeSlice(slice, chargedBytes);
         }
-        if (last) {
-            finish();
+        Supplier<Future<Void>> end = ending;
+        if (end != null && queue.isEmpty()) {
+            ending = null;
+            add(0, OVERHEAD_BYTES);
+            writes++;
+            end.get().onComplete((nothing, failure) -> sent(0, OVERHEAD_BYTES));
         }
-        return true;
     }
 
-    private void writeSlice(ByteBuf slice) {
+    private void writeSlice(ByteBuf slice, int chargedBytes) {
         int size = slice.readableBytes();
-        Future<Void> written = response.write(VertxHttp.buffer(slice));
-        add(size);
+        writingBytes += size;
+        writes++;
         Runnable release = () -> {
             slice.release();
-            sent(size);
+            writingBytes -= size;
+            if (!queue.isEmpty()) {
+                // Not from inside Netty's write loop, and only after the event loop has served its other sockets.
+                var unused = connection.dispatcher.loop.schedule(this::drain, 0, TimeUnit.MILLISECONDS);
+            }
+            sent(size, chargedBytes);
         };
         // When a stream is reset, its write fails while a part of the slice may still wait for the socket.
-        written.onSuccess(nothing -> release.run()).onFailure(failure -> connection.afterPendingWrites(release));
+        response.write(VertxHttp.buffer(slice))
+                .onSuccess(nothing -> release.run())
+                .onFailure(failure -> connection.afterPendingWrites(release));
     }
 
     void finish() {
-        track(0, wire.finish(null));
+        ending = () -> wire.finish(null);
+        drain();
     }
 
     void fail(RpcError error) {
-        track(0, wire.fail(error));
+        ending = () -> wire.fail(error);
+        drain();
     }
 
-    private void track(int size, Future<Void> written) {
-        add(size);
-        written.onComplete((nothing, failure) -> sent(size));
+    /** Frees what has not been written yet, because the client is gone. */
+    void discard() {
+        ending = null;
+        for (Part part = queue.poll(); part != null; part = queue.poll()) {
+            change(-part.bytes().readableBytes(), -part.chargedBytes());
+            part.bytes().release();
+        }
     }
 
-    private void add(int size) {
-        if (unsentBytes == 0) {
+    private void add(int size, int chargedBytes) {
+        if (isIdle()) {
             lastProgressMillis = CallDispatcher.nowMillis();
         }
         connection.budget.countBytes(size);
-        change(size + WRITE_OVERHEAD_BYTES);
-        full |= unsentBytes >= HIGH_WATER_BYTES;
+        change(size, chargedBytes);
+        // While memory is scarce, a stream gets its next response only when it has read the previous one.
+        full |= unsentBytes + (long) HEAP_RESPONSE_BYTES_MAX * writes >= HIGH_WATER_BYTES || memory.isScarce();
     }
 
-    private void sent(int size) {
-        change(-(size + WRITE_OVERHEAD_BYTES));
-        if (unsentBytes > 0) {
+    private void sent(int size, int chargedBytes) {
+        change(-size, -chargedBytes);
+        writes--;
+        if (!isIdle()) {
             lastProgressMillis = CallDispatcher.nowMillis();
         }
-        if (unsentBytes == 0 || (full && unsentBytes <= LOW_WATER_BYTES)) {
+        if (isIdle()
+                || (full
+                        && unsentBytes + (long) HEAP_RESPONSE_BYTES_MAX * writes <= LOW_WATER_BYTES
+                        && !memory.isScarce())) {
             full = false;
             onProgress.run();
         }
     }
 
-    private void change(int bytes) {
-        unsentBytes += bytes;
-        connection.unsentBytes += bytes;
-        memory.addUnsent(bytes);
+    private void change(int size, int chargedBytes) {
+        unsentBytes += size;
+        connection.unsentBytes += size;
+        memory.addUnsent(chargedBytes);
     }
 
     boolean isFull() {
@@ -137,11 +262,11 @@ final class ResponseWriter {
     }
 
     boolean isIdle() {
-        return unsentBytes == 0;
+        return writes == 0 && queue.isEmpty();
     }
 
     /** Returns how long the client has read nothing although there is something to read. */
     long stalledMillis(long nowMillis) {
-        return unsentBytes == 0 ? 0 : nowMillis - lastProgressMillis;
+        return isIdle() ? 0 : nowMillis - lastProgressMillis;
     }
 }

@@ -1,13 +1,18 @@
 package io.balsa.etcd.server;
 
+import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
+import io.balsa.admission.Budgets;
 import io.balsa.admission.OverloadException;
 import io.balsa.admission.ResponseMemory;
 import io.balsa.admission.StallTimeouts;
 import io.balsa.admission.UploadPacer;
 import io.balsa.etcd.rpc.Call;
+import io.balsa.etcd.rpc.EncodedList;
 import io.balsa.etcd.rpc.Errors;
 import io.balsa.etcd.rpc.Method;
+import io.balsa.etcd.rpc.Methods;
+import io.balsa.etcd.rpc.PartialReply;
 import io.balsa.etcd.rpc.RequestStream;
 import io.balsa.etcd.rpc.RpcError;
 import io.balsa.etcd.rpc.RpcException;
@@ -64,7 +69,10 @@ final class ServerCall<Q extends Message, R extends Message> implements Call<R> 
     private @Nullable Runnable onClose;
     private @Nullable Supplier<String> auditTarget;
     private boolean open = true;
-    private boolean counted;
+    /** Its share of the {@link CallLimit}. */
+    private int slots;
+
+    private boolean rejected;
     private boolean measured;
     private boolean paused;
     private boolean blocked;
@@ -72,12 +80,12 @@ final class ServerCall<Q extends Message, R extends Message> implements Call<R> 
     private int pendingCallbacks;
     private long lingerSinceMillis = Long.MIN_VALUE;
 
-    ServerCall(ClientConnection connection, HttpServerRequest request, Wire wire, Route<Q, R> route) {
+    ServerCall(ClientConnection connection, HttpServerRequest request, Wire wire, boolean isGrpc, Route<Q, R> route) {
         this.connection = connection;
         this.request = request;
         this.route = route;
         this.method = route.handler().method();
-        this.reader = new RequestReader<>(this, connection, request, wire, method);
+        this.reader = new RequestReader<>(this, connection, request, isGrpc, method);
         this.writer = new ResponseWriter(connection, request.response(), wire, this::sent);
     }
 
@@ -91,23 +99,24 @@ final class ServerCall<Q extends Message, R extends Message> implements Call<R> 
                 })
                 .exceptionHandler(failure -> disconnected());
         request.response().closeHandler(nothing -> disconnected());
-        if (refusal != null) {
-            fail(refusal);
-        } else {
+        CallLimit calls = connection.dispatcher.calls;
+        slots = CallLimit.slots(VertxHttp.headerBytes(request));
+        rejected = refusal != null || !calls.tryEnter(slots, method.kind().isLongLived());
+        if (!rejected) {
             guarded(this::openHandler);
+        } else if (calls.enterRejected(slots)) {
+            fail(refusal != null ? refusal : Errors.TOO_MANY_REQUESTS);
+        } else {
+            connection.abort();
         }
     }
 
     private void openHandler() {
-        counted = connection.dispatcher.calls.tryEnter(method.kind().isLongLived());
-        if (!counted) {
-            throw new RpcException(Errors.TOO_MANY_REQUESTS);
-        }
-        // Clients reopen their streams during the election after a crash, and give up on this error. The sweep ends
-        // those.
+        // Clients authenticate and reopen their streams during an election, and would give up on this error.
         if (!method.kind().isLongLived()
-                && !connection.dispatcher.environment.hasLeader().getAsBoolean()
-                && requiresLeader()) {
+                && !connection.dispatcher.environment.server().hasLeader()
+                && requiresLeader()
+                && !method.equals(Methods.AUTHENTICATE)) {
             throw new RpcException(Errors.NO_LEADER);
         }
         String timeout = request.getHeader(GrpcTimeout.HEADER);
@@ -144,7 +153,8 @@ final class ServerCall<Q extends Message, R extends Message> implements Call<R> 
         }
     }
 
-    void after(long millis, Runnable task) {
+    @Override
+    public void after(long millis, Runnable task) {
         var unused = connection.dispatcher.loop.schedule(() -> guarded(task), millis, TimeUnit.MILLISECONDS);
     }
 
@@ -197,35 +207,45 @@ final class ServerCall<Q extends Message, R extends Message> implements Call<R> 
 
     @Override
     public void reply(R response) {
-        if (write(response, true)) {
+        boolean mayRetry = method.effect() == Method.Effect.READ;
+        if (!isConnected()) {
+            return;
+        }
+        if (writer.reply(response, mayRetry)) {
             close(null);
+        } else {
+            fail(mayRetry ? Errors.TOO_MANY_REQUESTS : Errors.TIMEOUT); // An applied write must not look rejected.
         }
     }
 
     @Override
     public void send(R response) {
-        if (write(response, false)) {
-            measure(null);
-            blocked |= writer.isFull();
-            reader.updateFlow();
+        if (!isConnected()) {
+            return;
+        }
+        if (writer.send(response)) {
+            responded();
+        } else {
+            fail(Errors.TOO_MANY_REQUESTS);
         }
     }
 
-    private boolean write(R response, boolean last) {
-        if (!open) {
-            return false;
-        }
-        boolean mayRetry = method.effect() == Method.Effect.READ;
-        if (writer.write(response, last, mayRetry)) {
-            return true;
-        }
-        // A write has been applied, and a stream should be resumed: neither may look like a rejection.
-        if (method.kind().streamsResponses()) {
-            fail(Errors.MEMORY_EXHAUSTED);
-        } else {
-            fail(mayRetry ? Errors.TOO_MANY_REQUESTS : Errors.TIMEOUT);
-        }
-        return false;
+    @Override
+    public EncodedList<R> newList(FieldDescriptor field) {
+        return new ListBuffer<>(this, writer, field);
+    }
+
+    @Override
+    public PartialReply replyInParts(R head, FieldDescriptor field, int fieldBytes, R tail) {
+        ChunkedReply reply = new ChunkedReply(this, writer, field, tail);
+        reply.begin(head, fieldBytes);
+        return reply;
+    }
+
+    /** A response, or a part of one, has been written, and more may follow. */
+    void responded() {
+        measure(null);
+        blocked |= writer.isFull();
     }
 
     @Override
@@ -238,6 +258,10 @@ final class ServerCall<Q extends Message, R extends Message> implements Call<R> 
 
     @Override
     public void fail(RpcError error) {
+        end(ResumableErrors.of(method, error));
+    }
+
+    private void end(RpcError error) {
         if (open) {
             RpcError reported =
                     error.code() == StatusCode.UNAVAILABLE && remainingMillis() <= 0 ? DEADLINE_EXCEEDED : error;
@@ -249,6 +273,7 @@ final class ServerCall<Q extends Message, R extends Message> implements Call<R> 
     /** The stream or its connection has been closed. */
     void disconnected() {
         disconnected = true;
+        writer.discard();
         // Deferred, because a write that fails reports this synchronously, inside reply() or fail().
         if (open) {
             connection.dispatcher.loop.execute(() -> close(CANCELLED));
@@ -279,6 +304,10 @@ final class ServerCall<Q extends Message, R extends Message> implements Call<R> 
         if (onClose != null) {
             guarded(onClose);
         }
+        // The call may wait long for its client to read, and must not keep its request meanwhile.
+        onClose = null;
+        onWritable = null;
+        auditTarget = null;
         releaseIfDone();
         unregisterIfDone();
     }
@@ -295,9 +324,14 @@ final class ServerCall<Q extends Message, R extends Message> implements Call<R> 
         CallAudit.record(connection, credential(), route.name(), auditTarget == null ? null : auditTarget.get(), error);
     }
 
-    /** A cancelled request stays in flight while the node works on it, or cancelling would bypass the limits. */
-    private void releaseIfDone() {
-        if (!open && pendingCallbacks == 0) {
+    /**
+     * Releases the request's memory unless the node still works on it, even after a cancellation, which would otherwise bypass the
+     * limits. The handler of a call that waits long must keep nothing large beyond that work.
+     */
+    void releaseIfDone() {
+        boolean waits =
+                method.kind().isLongLived() && method.kind() != Method.Kind.BIDIRECTIONAL && reader.hasDelivered();
+        if (pendingCallbacks == 0 && (!open || waits)) {
             reader.release();
         }
     }
@@ -314,10 +348,8 @@ final class ServerCall<Q extends Message, R extends Message> implements Call<R> 
             request.response().reset(HTTP2_NO_ERROR);
         }
         connection.remove(this);
-        if (counted) {
-            counted = false;
-            connection.dispatcher.calls.leave();
-        }
+        connection.dispatcher.calls.leave(slots, rejected);
+        slots = 0;
     }
 
     private void sent() {
@@ -338,7 +370,9 @@ final class ServerCall<Q extends Message, R extends Message> implements Call<R> 
 
     /** Enforces timeouts. */
     void sweep(long nowMillis, boolean leaderless) {
-        boolean scarce = connection.dispatcher.environment.budgets().memory().isScarce();
+        Budgets budgets = connection.dispatcher.environment.budgets();
+        boolean callsAreScarce = connection.dispatcher.calls.isScarce();
+        boolean scarce = callsAreScarce || budgets.memory().isScarce();
         long stallMillisMax =
                 open && method.kind().streamsResponses() ? StallTimeouts.STREAM_MILLIS : StallTimeouts.RESPONSE_MILLIS;
         if (writer.stalledMillis(nowMillis) > (scarce ? StallTimeouts.SCARCE_MILLIS : stallMillisMax)) {
@@ -347,9 +381,21 @@ final class ServerCall<Q extends Message, R extends Message> implements Call<R> 
             endLingering(nowMillis);
         } else if (reader.isOverdue(nowMillis)) {
             fail(INCOMPLETE);
-        } else if (leaderless && method.kind().isLongLived() && requiresLeader()) {
-            fail(Errors.NO_LEADER);
+        } else if (budgets.isRequestMemoryScarce() && reader.stalledMillis(nowMillis) > StallTimeouts.SCARCE_MILLIS) {
+            fail(Errors.TOO_MANY_REQUESTS);
+        } else if (callsAreScarce && isUnused(nowMillis)) {
+            fail(Errors.TOO_MANY_REQUESTS);
+        } else if (leaderless && method.kind().streamsResponses() && requiresLeader()) {
+            end(Errors.NO_LEADER);
         }
+    }
+
+    /** Returns whether the call has been open for a while without a complete request, or without valid credentials. */
+    private boolean isUnused(long nowMillis) {
+        return nowMillis - startNanos / 1_000_000 > StallTimeouts.SCARCE_MILLIS
+                && (reader.hasDelivered()
+                        ? !connection.dispatcher.environment.server().accepts(this)
+                        : !reader.hasEnded());
     }
 
     private void endLingering(long nowMillis) {
@@ -371,6 +417,15 @@ final class ServerCall<Q extends Message, R extends Message> implements Call<R> 
         disconnected();
     }
 
+    boolean hasRequestEnded() {
+        return reader.hasEnded();
+    }
+
+    /** Returns whether responses can still be written. */
+    boolean isConnected() {
+        return open && !disconnected;
+    }
+
     boolean acceptsRequests() {
         return isWritable() && !paused;
     }
@@ -382,7 +437,7 @@ final class ServerCall<Q extends Message, R extends Message> implements Call<R> 
 
     @Override
     public boolean isWritable() {
-        return open && !disconnected && !writer.isFull();
+        return isConnected() && !writer.isFull();
     }
 
     @Override
@@ -402,7 +457,6 @@ final class ServerCall<Q extends Message, R extends Message> implements Call<R> 
     @Override
     public void pause() {
         paused = true;
-        reader.updateFlow();
     }
 
     @Override

@@ -2,11 +2,9 @@ package io.balsa.etcd.server;
 
 import io.balsa.admission.Budgets;
 import io.balsa.audit.AuditLog;
-import io.balsa.kv.Credential;
+import io.balsa.etcd.rpc.ServerState;
 import io.balsa.metrics.Metrics;
 import io.balsa.tls.TlsPort;
-import java.util.function.BooleanSupplier;
-import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -16,13 +14,7 @@ import org.jspecify.annotations.Nullable;
  * @param tls the TLS setup for clients; null for plaintext
  * @param audit the audit log
  * @param metrics the metrics
- * @param userOf returns the user that a credential belongs to, or null
- * @param hasLeader whether this server knows a leader
+ * @param server the state of the server
  */
 public record ServerEnvironment(
-        Budgets budgets,
-        @Nullable TlsPort tls,
-        AuditLog audit,
-        Metrics metrics,
-        Function<Credential, @Nullable String> userOf,
-        BooleanSupplier hasLeader) {}
+        Budgets budgets, @Nullable TlsPort tls, AuditLog audit, Metrics metrics, ServerState server) {}

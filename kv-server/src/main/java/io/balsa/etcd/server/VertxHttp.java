@@ -2,6 +2,7 @@ package io.balsa.etcd.server;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
+import io.netty.channel.ChannelHandler;
 import io.vertx.core.Context;
 import io.vertx.core.Handler;
 import io.vertx.core.ThreadingModel;
@@ -14,6 +15,7 @@ import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.http.HttpVersion;
 import io.vertx.core.http.QueryParamDecoderConfig;
 import io.vertx.core.http.WebSocketServerConfig;
+import io.vertx.core.http.impl.headers.HttpHeaders;
 import io.vertx.core.http.impl.tcp.HttpServerConnectionHandler;
 import io.vertx.core.http.impl.tcp.HttpServerConnectionInitializer;
 import io.vertx.core.http.impl.tcp.TcpHttpServer;
@@ -21,8 +23,11 @@ import io.vertx.core.impl.buffer.VertxByteBufAllocator;
 import io.vertx.core.internal.ContextInternal;
 import io.vertx.core.internal.buffer.BufferInternal;
 import io.vertx.core.internal.net.NetSocketInternal;
+import io.vertx.core.net.HostAndPort;
 import io.vertx.core.net.NetSocket;
 import java.time.Duration;
+import java.util.Iterator;
+import java.util.Map;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.function.Consumer;
 
@@ -36,10 +41,12 @@ import java.util.function.Consumer;
 final class VertxHttp {
     private static final int STREAMS_MAX = 10_000;
     private static final int STREAM_WINDOW_BYTES = 1 << 20;
-    /** Larger than a stream's window, so that one paused stream does not block its connection. */
+
     private static final int CONNECTION_WINDOW_BYTES = 2 * STREAM_WINDOW_BYTES;
 
     private static final int HEADER_BYTES_MAX = 8 << 10;
+    /** The objects that hold one header. */
+    private static final int HEADER_OVERHEAD_BYTES = 96;
     /** Generous, because a client resets a stream for every call that it cancels. */
     private static final int RESETS_PER_SECOND_MAX = 2 * STREAMS_MAX;
 
@@ -72,6 +79,31 @@ final class VertxHttp {
 
     static Channel channel(NetSocket socket) {
         return ((NetSocketInternal) socket).channelHandlerContext().channel();
+    }
+
+    /** Returns about how much heap a request's target and headers occupy. */
+    static int headerBytes(HttpServerRequest request) {
+        HostAndPort authority = request.authority();
+        int bytes = 2
+                * (request.uri().length()
+                        + (authority == null ? 0 : authority.host().length()));
+        // Iterating over the MultiMap would copy every name and value into a string.
+        Iterator<? extends Map.Entry<? extends CharSequence, ? extends CharSequence>> headers =
+                request.headers() instanceof HttpHeaders http2
+                        ? http2.unwrap().iterator()
+                        : request.headers().iterator();
+        while (headers.hasNext()) {
+            var header = headers.next();
+            bytes += HEADER_OVERHEAD_BYTES
+                    + header.getKey().length()
+                    + header.getValue().length();
+        }
+        return bytes;
+    }
+
+    /** Adds a handler that sees decoded HTTP/1.1 messages before Vert.x does. */
+    static void addBeforeHttp1Handler(Channel channel, ChannelHandler handler) {
+        channel.pipeline().addBefore("handler", null, handler);
     }
 
     /** Returns a growable buffer that needs no release. */

@@ -1,23 +1,15 @@
 package io.balsa.etcd.server;
 
+import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
 import io.balsa.etcd.rpc.RpcError;
-import io.balsa.etcd.rpc.RpcException;
 import io.netty.buffer.ByteBuf;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import org.jspecify.annotations.Nullable;
 
-/** The encoding of one call: gRPC or JSON. Parsing methods throw {@link RpcException}. */
+/** Encodes the responses of one call, as gRPC or as JSON. */
 interface Wire {
-    /** Removes and returns the next request, or returns null if it is incomplete. */
-    <Q extends Message> @Nullable Q parse(InputBuffer input, Q prototype);
-
-    /** Returns the request of a unary call whose body was empty. */
-    <Q extends Message> Q missing(Q prototype);
-
-    /** Returns an error for bytes that are not a valid request. */
-    RpcError malformed(String reason);
 
     /** Returns about how many bytes {@link #encode} will write. */
     int estimateBytes(Message response);
@@ -31,6 +23,16 @@ interface Wire {
     /** Ends the response with an error. */
     Future<Void> fail(RpcError error);
 
-    /** Returns the heap that parsing {@code bodyBytes} takes in addition to the body and the message. */
-    long parsingBytes(int bodyBytes);
+    /**
+     * Like {@link #encode}, for the part of a response that precedes the elements of a repeated field.
+     *
+     * @param restBytes the size of the elements and of the fields after them, which only gRPC announces
+     */
+    void beginList(Message head, FieldDescriptor field, int restBytes, ByteBuf out);
+
+    /** Appends an element of a repeated field. */
+    void encodeElement(FieldDescriptor field, Message element, boolean first, ByteBuf out);
+
+    /** Appends what follows the elements: the fields of {@code tail}, and the end of the response. */
+    void endList(Message tail, ByteBuf out);
 }

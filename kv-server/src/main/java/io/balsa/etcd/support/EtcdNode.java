@@ -31,6 +31,8 @@ import org.jspecify.annotations.Nullable;
  * etcd's errors. Owned by one event loop, on which all continuations run.
  */
 public final class EtcdNode {
+    private static final long RETRY_MILLIS = 250;
+
     private final Node node;
     private final NodeId self;
     private final ClusterIds ids;
@@ -119,7 +121,7 @@ public final class EtcdNode {
                 next.run();
             } else if (mayRetry && result instanceof WriteResult.NotApplied early && early.reason() == Refusal.BUSY) {
                 // A new leader cannot raise the command version before its first commit, which a read waits for.
-                currentRevision(call, revision -> whenReady(call, next, false));
+                barrier(call, committed -> whenReady(call, next, false));
             } else {
                 call.fail(
                         result instanceof WriteResult.NotApplied refused ? error(refused.reason()) : Errors.NO_LEADER);
@@ -136,7 +138,8 @@ public final class EtcdNode {
         return setup.writtenRevision.get();
     }
 
-    private void written(WriteResult.Applied applied) {
+    /** Records the revision of a write that did not go through {@link #write}, for {@link #writtenRevision}. */
+    public void written(WriteResult.Applied applied) {
         setup.writtenRevision.accumulateAndGet(applied.outcome().revision(), Math::max);
     }
 
@@ -191,32 +194,49 @@ public final class EtcdNode {
      * @param next receives null, or the reason why no majority could be reached
      */
     public void awaitQuorum(Call<?> call, Consumer<@Nullable RpcError> next) {
-        node.read(
-                new Query.May(Role.OfCluster.NOTHING),
-                Consistency.LINEARIZABLE,
-                call.timeoutMillis(),
-                call.then(result ->
-                        next.accept(result instanceof ReadResult.Refused refused ? error(refused.reason()) : null)));
+        barrier(
+                call,
+                result -> next.accept(result instanceof ReadResult.Refused refused ? error(refused.reason()) : null));
     }
 
     /**
-     * Reads the revision as a majority confirms it. It needs no credentials.
+     * Prepares the store and reads the revision as a majority confirms it, however long that takes. It needs no credentials.
      *
-     * @param call fails if no majority can be reached
-     * @param next receives the revision
+     * @param call fails only if a member runs a release that cannot serve this port
+     * @param next receives the revision, unless the call has closed
      */
-    public void currentRevision(Call<?> call, LongConsumer next) {
+    public void awaitRevision(Call<?> call, LongConsumer next) {
+        Runnable retry = () -> call.after(RETRY_MILLIS, () -> awaitRevision(call, next));
+        Runnable read = () -> barrier(call, result -> {
+            if (!(result instanceof ReadResult.Served served)) {
+                retry.run();
+            } else if (call.isOpen()) {
+                next.accept(served.result().revision());
+            }
+        });
+        if (!call.isOpen()) {
+            return;
+        }
+        if (setup.isReady()) {
+            read.run();
+            return;
+        }
+        setup.prepare(call.timeoutMillis(), call.then(result -> {
+            if (result instanceof WriteResult.Applied applied) {
+                written(applied);
+                read.run();
+            } else if (result instanceof WriteResult.NotApplied refused
+                    && refused.reason() == Refusal.NOT_KNOWN_TO_ALL) {
+                call.fail(Errors.NOT_CAPABLE);
+            } else {
+                retry.run();
+            }
+        }));
+    }
+
+    private void barrier(Call<?> call, Consumer<ReadResult> next) {
         node.read(
-                new Query.May(Role.OfCluster.NOTHING),
-                Consistency.LINEARIZABLE,
-                call.timeoutMillis(),
-                call.then(result -> {
-                    if (result instanceof ReadResult.Served served) {
-                        next.accept(served.result().revision());
-                    } else {
-                        call.fail(error(((ReadResult.Refused) result).reason()));
-                    }
-                }));
+                new Query.May(Role.OfCluster.NOTHING), Consistency.LINEARIZABLE, call.timeoutMillis(), call.then(next));
     }
 
     /**

@@ -30,16 +30,21 @@ public final class Keys {
         return Key.owning(key.toByteArray());
     }
 
-    /** Returns one key if {@code end} is empty, and all keys from {@code key} on if it is a zero byte. */
+    /** Returns one key if {@code end} is empty, and all keys from {@code key} on if it is a zero byte. Long bounds are cut. */
     public static KeyRange range(ByteString key, ByteString end) {
         if (key.isEmpty()) {
             throw new RpcException(Errors.EMPTY_KEY);
         }
-        byte[] start = key.toByteArray();
+        byte[] start = bound(key);
         if (end.isEmpty()) {
             return new KeyRange(start, Arrays.copyOf(start, start.length + 1));
         }
-        return new KeyRange(start, end.size() == 1 && end.byteAt(0) == 0 ? null : end.toByteArray());
+        return new KeyRange(start, end.size() == 1 && end.byteAt(0) == 0 ? null : bound(end));
+    }
+
+    private static byte[] bound(ByteString bound) {
+        return bound.substring(0, Math.min(bound.size(), KeyRange.BOUND_BYTES_MAX))
+                .toByteArray();
     }
 
     /** Returns the operation that puts a value. Throws {@link RpcException} if the value is too large. */

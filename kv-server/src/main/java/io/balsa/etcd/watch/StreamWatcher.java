@@ -1,70 +1,58 @@
 package io.balsa.etcd.watch;
 
+import io.balsa.admission.RefusalLog;
+import io.balsa.admission.ResponseMemory;
 import io.balsa.etcd.proto.Event;
 import io.balsa.etcd.proto.KeyValue;
-import io.balsa.etcd.proto.WatchCreateRequest;
-import io.balsa.etcd.proto.WatchCreateRequest.FilterType;
-import io.balsa.etcd.proto.WatchResponse;
 import io.balsa.etcd.rpc.Errors;
 import io.balsa.etcd.support.Keys;
 import io.balsa.kv.Change;
 import io.balsa.watch.Selection;
 import io.balsa.watch.Watch;
 import io.balsa.watch.WatchEvent;
-import io.balsa.watch.WatchLoop;
 import io.balsa.watch.Watcher;
-import java.util.ArrayList;
-import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** One watch of a stream. A response never ends within a revision, because clients resume after the last event's revision. */
+/**
+ * One watch of a stream. A response never ends within a revision, because clients resume after the last event's revision. A watch
+ * therefore finishes a revision even if its client has stopped reading. If it may not take the memory for that now, it drops the
+ * incomplete revision, and reads it again when the {@link LargeRevisionQueue} gets to it.
+ */
 final class StreamWatcher implements Watcher {
     /** A response is sent at the first end of a revision beyond this size. */
-    private static final int BATCH_BYTES = 64 << 10;
+    private static final int BATCH_BYTES = 16 << 10;
 
-    private static final int FRAGMENT_BYTES = 1 << 20;
-
-    /** The heap that an event takes, apart from its encoded size. */
-    private static final int EVENT_BYTES = 200;
+    /** Collecting more than this needs the permission of the {@link LargeRevisionQueue}. */
+    private static final int SMALL_BYTES = 2 * BATCH_BYTES;
 
     final long id;
 
     private final WatchStream stream;
-    private final WatchCreateRequest request;
-    private final long firstRevision;
-    private final List<Event> pending = new ArrayList<>();
+    private final WatchOptions options;
+    private final Selection selection;
+    private final PendingEvents pending;
+
+    /** Earlier changes are not wanted, or have been sent. */
+    private long firstRevision;
 
     /** Null once it is closed. */
     private @Nullable Watch watch;
 
-    /** How many of the pending events belong to revisions that are complete. */
-    private int complete;
-
-    /** Counted as response memory. */
-    private long pendingBytes;
-
     private boolean idle = true;
 
-    StreamWatcher(WatchStream stream, long id, WatchCreateRequest request, long storeRevision) {
+    StreamWatcher(WatchStream stream, long id, WatchOptions options, Selection selection, long storeRevision) {
         this.stream = stream;
         this.id = id;
-        // Only the options are kept, because the keys and unknown fields of a request can take megabytes.
-        this.request = WatchCreateRequest.newBuilder()
-                .addAllFilters(request.getFiltersList().stream()
-                        .filter(filter -> filter != FilterType.UNRECOGNIZED)
-                        .distinct()
-                        .toList())
-                .setPrevKv(request.getPrevKv())
-                .setFragment(request.getFragment())
-                .setProgressNotify(request.getProgressNotify())
-                .build();
-        this.firstRevision = request.getStartRevision() > 0 ? request.getStartRevision() : storeRevision + 1;
+        this.options = options;
+        this.selection = selection;
+        this.pending = new PendingEvents(stream.call, options.fragments());
+        this.firstRevision = options.startRevision() > 0 ? options.startRevision() : storeRevision + 1;
     }
 
     /** Returns false if the server has too many watches. Nothing is delivered before this returns. */
-    boolean open(WatchLoop loop, Selection selection, long storeRevision) {
+    boolean open(long storeRevision) {
         // The engine cannot start in the future, so such a watch starts now and skips events.
-        watch = loop.watch(selection, Math.min(firstRevision, storeRevision + 1), false, this);
+        watch = stream.loop.watch(selection, Math.min(firstRevision, storeRevision + 1), false, this);
         if (watch != null) {
             watch.start(-1);
         }
@@ -73,29 +61,32 @@ final class StreamWatcher implements Watcher {
 
     @Override
     public boolean isReady() {
-        return stream.call.isWritable();
+        return pending.isWithinRevision()
+                || stream.queue.isCollecting(this)
+                || (stream.call.isWritable() && !stream.queue.isWaiting(this));
     }
 
     @Override
     public boolean wantsPrevious() {
-        return request.getPrevKv();
+        return options.previous();
     }
 
     @Override
     public void changed(WatchEvent event, boolean more) {
         Change change = event.change();
         var now = change.now();
-        if (change.revision() >= firstRevision
-                && !request.getFiltersList().contains(now == null ? FilterType.NODELETE : FilterType.NOPUT)) {
-            if (request.getPrevKv() && !change.previousKnown() && (now == null || now.version() > 1)) {
+        if (change.revision() >= firstRevision && (now == null ? options.deletes() : options.puts())) {
+            if (options.previous() && !change.previousKnown() && (now == null || now.version() > 1)) {
                 lost(change.revision() + 1); // Kubernetes cannot handle an event that lacks its previous value.
                 return;
             }
-            add(message(change));
+            if (!add(message(change), more)) {
+                return;
+            }
         }
         if (!more) {
-            complete = pending.size();
-            if (pendingBytes >= BATCH_BYTES) {
+            pending.endRevision();
+            if (pending.bytes() >= BATCH_BYTES) {
                 flush();
             }
         }
@@ -113,50 +104,58 @@ final class StreamWatcher implements Watcher {
         } else {
             event.setKv(Keys.message(now));
         }
-        return (request.getPrevKv() && previous != null ? event.setPrevKv(Keys.message(previous)) : event).build();
+        return (options.previous() && previous != null ? event.setPrevKv(Keys.message(previous)) : event).build();
     }
 
-    private void add(Event event) {
-        int bytes = EVENT_BYTES + event.getSerializedSize();
-        if (stream.memory.tryCollect(bytes)) {
-            pendingBytes += bytes;
+    /** Returns false if the watch has stopped instead. */
+    private boolean add(Event event, boolean more) {
+        ResponseMemory memory = stream.budgets.memory();
+        long revision = event.getKv().getModRevision();
+        long bytes = pending.bytes() + event.getSerializedSize();
+        if (bytes > memory.collectedBytesMax()) {
+            stream.budgets
+                    .refusals()
+                    .warn(
+                            "canceled an etcd watch as compacted, because one revision has more than "
+                                    + (memory.collectedBytesMax() >> 20) + " MiB of events",
+                            RefusalLog.RAISE_HEAP);
+            lost(revision + 1);
+            return false;
+        }
+        // The last event of a revision is sent immediately, so it need not wait for a watch that is collecting.
+        boolean fits = bytes <= SMALL_BYTES ? !memory.isExhausted() : !more && !memory.isShort();
+        if (fits || stream.queue.tryStart(this)) {
             pending.add(event);
-        } else {
-            stream.call.fail(Errors.MEMORY_EXHAUSTED);
+            return true;
+        }
+        readAgainLater(revision);
+        return false;
+    }
+
+    private void readAgainLater(long revision) {
+        flushComplete();
+        if (watch == null) {
+            return;
+        }
+        watch.close();
+        firstRevision = revision;
+        stream.queue.add(this);
+        if (!open(revision)) {
+            stream.call.fail(Errors.TOO_MANY_REQUESTS);
         }
     }
 
     private void flush() {
-        if (complete == 0) {
-            return;
+        if (pending.bytes() > 0 && !pending.isWithinRevision()) {
+            idle = false;
+            stream.queue.remove(this);
+            pending.send(revision -> stream.response(id, revision));
         }
-        List<Event> events = List.copyOf(pending.subList(0, complete));
-        discard(complete);
-        idle = false;
-        long revision = events.get(events.size() - 1).getKv().getModRevision();
-        WatchResponse.Builder response = stream.response(id, revision);
-        long bytes = 0;
-        for (Event event : events) {
-            if (request.getFragment() && bytes > 0 && bytes + event.getSerializedSize() > FRAGMENT_BYTES) {
-                stream.call.send(response.setFragment(true).build());
-                response = stream.response(id, revision);
-                bytes = 0;
-            }
-            response.addEvents(event);
-            bytes += event.getSerializedSize();
-        }
-        stream.call.send(response.build());
     }
 
-    private void discard(int count) {
-        List<Event> events = pending.subList(0, count);
-        long bytes = events.stream()
-                .mapToLong(event -> EVENT_BYTES + event.getSerializedSize())
-                .sum();
-        stream.memory.releaseCollected(bytes);
-        pendingBytes -= bytes;
-        events.clear();
-        complete = 0;
+    private void flushComplete() {
+        pending.dropIncomplete();
+        flush();
     }
 
     @Override
@@ -171,7 +170,7 @@ final class StreamWatcher implements Watcher {
 
     @Override
     public void lost(long oldest) {
-        flush();
+        flushComplete();
         stream.cancel(this, stream.response(id, 0).setCompactRevision(oldest));
     }
 
@@ -181,19 +180,21 @@ final class StreamWatcher implements Watcher {
 
     @Override
     public void denied() {
-        flush();
-        stream.cancel(this, stream.response(id, stream.knownRevision()).setCancelReason(stream.auditDenial()));
+        flushComplete();
+        if (!stream.endIfAuthenticationBegan()) {
+            stream.cancel(this, stream.response(id, stream.knownRevision()).setCancelReason(stream.auditDenial()));
+        }
     }
 
     /** Returns the revision up to which all events were sent; negative if there is none, or the watch has not reached its start. */
     long sentRevision() {
-        long revision = watch == null || !pending.isEmpty() ? -1 : watch.revision();
+        long revision = watch == null || pending.bytes() > 0 ? -1 : watch.revision();
         return revision >= firstRevision - 1 ? revision : -1;
     }
 
     void notifyIfIdle() {
         long revision = sentRevision();
-        if (request.getProgressNotify() && idle && revision > 0 && isReady()) {
+        if (options.progress() && idle && revision > 0 && stream.call.isWritable()) {
             stream.call.send(stream.response(id, revision).build());
         }
         idle = true;
@@ -211,6 +212,7 @@ final class StreamWatcher implements Watcher {
             watch.close();
             watch = null;
         }
-        discard(pending.size());
+        pending.discard();
+        stream.queue.remove(this);
     }
 }

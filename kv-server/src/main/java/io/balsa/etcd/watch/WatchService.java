@@ -1,6 +1,6 @@
 package io.balsa.etcd.watch;
 
-import io.balsa.admission.ResponseMemory;
+import io.balsa.admission.Budgets;
 import io.balsa.etcd.rpc.Handlers;
 import io.balsa.etcd.rpc.Methods;
 import io.balsa.etcd.rpc.Service;
@@ -17,24 +17,25 @@ public final class WatchService implements Service {
 
     private final EtcdNode node;
     private final WatchLoop loop;
-    private final ResponseMemory memory;
+    private final Budgets budgets;
     private final Set<WatchStream> streams = new LinkedHashSet<>();
     private long ticks;
 
     /** @param loop the watches of this event loop, which this service ticks */
-    public WatchService(EtcdNode node, WatchLoop loop, ResponseMemory memory) {
+    public WatchService(EtcdNode node, WatchLoop loop, Budgets budgets) {
         this.node = node;
         this.loop = loop;
-        this.memory = memory;
+        this.budgets = budgets;
     }
 
     @Override
     public void register(Handlers handlers) {
+        LargeRevisionQueue queue = new LargeRevisionQueue(budgets.memory(), handlers.loop());
         var unused = handlers.loop()
                 .scheduleWithFixedDelay(
-                        this::tick, WatchLoop.TICK_MILLIS, WatchLoop.TICK_MILLIS, TimeUnit.MILLISECONDS);
+                        () -> tick(queue), WatchLoop.TICK_MILLIS, WatchLoop.TICK_MILLIS, TimeUnit.MILLISECONDS);
         handlers.stream(Methods.WATCH, call -> {
-            WatchStream stream = new WatchStream(node, loop, memory, call);
+            WatchStream stream = new WatchStream(node, loop, budgets, queue, call);
             streams.add(stream);
             call.onWritable(stream::proceed);
             call.onClose(() -> {
@@ -45,8 +46,9 @@ public final class WatchService implements Service {
         });
     }
 
-    private void tick() {
+    private void tick(LargeRevisionQueue queue) {
         loop.tick();
+        queue.advance();
         boolean notifies = ++ticks % TICKS_PER_NOTIFICATION == 0;
         for (WatchStream stream : List.copyOf(streams)) {
             stream.answerProgressRequest();

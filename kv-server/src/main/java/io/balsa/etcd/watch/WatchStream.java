@@ -1,20 +1,18 @@
 package io.balsa.etcd.watch;
 
-import com.google.protobuf.ByteString;
-import io.balsa.admission.ResponseMemory;
-import io.balsa.etcd.proto.WatchCreateRequest;
+import io.balsa.admission.Budgets;
 import io.balsa.etcd.proto.WatchRequest;
 import io.balsa.etcd.proto.WatchResponse;
 import io.balsa.etcd.rpc.Call;
 import io.balsa.etcd.rpc.RequestStream;
 import io.balsa.etcd.rpc.RpcError;
+import io.balsa.etcd.rpc.StatusCode;
 import io.balsa.etcd.support.EtcdNode;
-import io.balsa.etcd.support.Keys;
-import io.balsa.kv.KeyRange;
+import io.balsa.kv.Credential;
 import io.balsa.watch.Selection;
 import io.balsa.watch.WatchLoop;
 import io.balsa.watch.Watches;
-import java.util.Arrays;
+import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -24,36 +22,41 @@ final class WatchStream implements RequestStream<WatchRequest> {
     /** The ID of a response that belongs to no watch, or to all. */
     private static final long NO_WATCH = -1;
 
-    final ResponseMemory memory;
+    /** Keeps a client that reopens its stream immediately from spinning while the server has too many watches. */
+    private static final long FULL_DELAY_MILLIS = 1_000;
+
+    final Budgets budgets;
+    final LargeRevisionQueue queue;
+    final WatchLoop loop;
     final Call<WatchResponse> call;
 
     private final EtcdNode node;
-    private final WatchLoop loop;
+    private final boolean openedWithoutAuthentication;
     private final Map<Long, StreamWatcher> watchers = new LinkedHashMap<>();
     private long nextId;
 
     /** The least revision that the pending progress response must report; 0 if none was requested. */
     private long progressFrom;
 
-    WatchStream(EtcdNode node, WatchLoop loop, ResponseMemory memory, Call<WatchResponse> call) {
+    WatchStream(EtcdNode node, WatchLoop loop, Budgets budgets, LargeRevisionQueue queue, Call<WatchResponse> call) {
         this.node = node;
         this.loop = loop;
-        this.memory = memory;
+        this.budgets = budgets;
+        this.queue = queue;
+        this.openedWithoutAuthentication = !node.access().isOn();
         this.call = call;
     }
 
     @Override
     public void onRequest(WatchRequest request) {
         if (request.hasCreateRequest()) {
+            WatchOptions options = WatchOptions.of(request.getCreateRequest());
             call.pause();
-            node.whenReady(
-                    call,
-                    () -> node.currentRevision(call, revision -> {
-                        if (call.isOpen()) {
-                            create(request.getCreateRequest(), revision);
-                            call.resume();
-                        }
-                    }));
+            node.awaitRevision(call, revision -> {
+                if (create(options, revision)) {
+                    call.resume();
+                }
+            });
         } else if (request.hasCancelRequest()) {
             StreamWatcher watcher = watchers.get(request.getCancelRequest().getWatchId());
             if (watcher != null) {
@@ -66,27 +69,53 @@ final class WatchStream implements RequestStream<WatchRequest> {
         }
     }
 
-    private void create(WatchCreateRequest request, long revision) {
-        ByteString key = request.getKey().isEmpty() ? ByteString.copyFrom(new byte[1]) : request.getKey();
-        KeyRange range = Keys.range(key, request.getRangeEnd());
-        Selection selection = Selection.ofRange(range, node.caller(call));
-        call.auditTarget(key::toStringUtf8);
+    /** Returns false if the stream ends instead of answering. */
+    private boolean create(WatchOptions options, long revision) {
+        Selection selection = Selection.ofRange(options.range(), node.caller(call));
+        call.auditTarget(() -> new String(options.range().start(), StandardCharsets.UTF_8));
         if (!selection.isAllowed(node.access())) {
+            if (endIfAuthenticationBegan()) {
+                return false;
+            }
             refuse(revision, auditDenial());
-        } else if (range.end() != null && Arrays.compareUnsigned(range.start(), range.end()) >= 0) {
+        } else if (options.emptyRange()) {
             refuse(revision, "mvcc: watcher range is empty");
-        } else if (request.getWatchId() != 0 && watchers.containsKey(request.getWatchId())) {
+        } else if (options.id() != 0 && watchers.containsKey(options.id())) {
             refuse(revision, "mvcc: duplicate watch ID provided on the WatchStream");
         } else {
-            long id = request.getWatchId() != 0 ? request.getWatchId() : unusedId();
-            StreamWatcher watcher = new StreamWatcher(this, id, request, revision);
-            if (watcher.open(loop, selection, revision)) {
-                watchers.put(id, watcher);
-                call.send(response(id, revision).setCreated(true).build());
-            } else {
-                refuse(revision, "balsa: a server can have at most " + Watches.WATCHES_MAX + " watches");
+            long id = options.id() != 0 ? options.id() : unusedId();
+            StreamWatcher watcher = new StreamWatcher(this, id, options, selection, revision);
+            if (!watcher.open(revision)) {
+                return refuseAsFull(revision);
             }
+            watchers.put(id, watcher);
+            call.send(response(id, revision).setCreated(true).build());
         }
+        return true;
+    }
+
+    /** Clients do not retry a refused watch, so the stream ends and they reopen it, unless it has caused the shortage itself. */
+    private boolean refuseAsFull(long revision) {
+        String reason = "a server can have at most " + Watches.WATCHES_MAX + " watches";
+        budgets.refusals().warn("refused an etcd watch: " + reason, "spread the clients over all servers");
+        if (watchers.size() < Watches.WATCHES_MAX / 2) {
+            call.after(FULL_DELAY_MILLIS, () -> call.fail(StatusCode.UNAVAILABLE.error("balsa: " + reason)));
+            return false;
+        }
+        refuse(revision, "balsa: " + reason);
+        return true;
+    }
+
+    /**
+     * Ends an anonymous stream that was opened before authentication was turned on, and returns whether it did. A client that has a
+     * password got no token then. It authenticates when it reopens the stream, and resumes its watches.
+     */
+    boolean endIfAuthenticationBegan() {
+        boolean began = openedWithoutAuthentication && call.credential().equals(Credential.NOBODY);
+        if (began) {
+            call.fail(StatusCode.UNAVAILABLE.error("balsa: authentication has been turned on; open a new stream"));
+        }
+        return began;
     }
 
     private long unusedId() {

@@ -23,8 +23,10 @@ import io.balsa.etcd.rpc.Handlers;
 import io.balsa.etcd.rpc.Methods;
 import io.balsa.etcd.rpc.RequestStream;
 import io.balsa.etcd.rpc.RpcException;
+import io.balsa.etcd.rpc.ServerState;
 import io.balsa.etcd.rpc.Service;
 import io.balsa.etcd.rpc.StatusCode;
+import io.balsa.kv.Credential;
 import io.balsa.metrics.Metrics;
 import io.balsa.process.Ports;
 import io.vertx.core.Vertx;
@@ -39,21 +41,27 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /** An {@link EtcdServer} without a store, whose handlers do what their request asks for. */
-final class EchoServer implements Service, AutoCloseable {
+final class EchoServer implements Service, ServerState, AutoCloseable {
     static final long REQUEST_BYTES = 10 << 20;
     static final long RESPONSE_BYTES = 16 << 20;
     /** A watch for this key receives large responses for as long as it is writable. */
     static final ByteString FLOOD = ByteString.copyFromUtf8("flood");
+
+    /** A watch for this key pauses its stream for good. */
+    static final ByteString PAUSE = ByteString.copyFromUtf8("pause");
 
     private static final String FLOOD_TEXT = "x".repeat(100_000);
 
     final int port = Ports.free();
     final AtomicInteger openWatches = new AtomicInteger();
     final AtomicLong floodResponses = new AtomicLong();
+    final AtomicBoolean acceptsCallers = new AtomicBoolean(true);
+
     final AtomicBoolean hasLeader = new AtomicBoolean(true);
-    /** Completes the calls of Compact, which wait as if for the node. */
+    /** Completes the calls of Compact and Campaign, which wait as if for the node. */
     final BlockingQueue<Runnable> waiting = new LinkedBlockingQueue<>();
 
     final EtcdServer server;
@@ -65,10 +73,7 @@ final class EchoServer implements Service, AutoCloseable {
                 1_000, 1_000, REQUEST_BYTES, RESPONSE_BYTES, arrivalMillisMax, arrivalMillisMax, 600_000, perClient);
         audit = new AuditLog(directory.resolve("audit.log"), "n1");
 
-        server = new EtcdServer(
-                new ServerEnvironment(
-                        new Budgets(limits, metrics), null, audit, metrics, credential -> null, hasLeader::get),
-                this);
+        server = new EtcdServer(new ServerEnvironment(new Budgets(limits, metrics), null, audit, metrics, this), this);
         server.start(vertx, HostAndPort.create("127.0.0.1", port), 2).await();
     }
 
@@ -96,6 +101,10 @@ final class EchoServer implements Service, AutoCloseable {
         handlers.unary(Methods.COMPACT, (request, call) -> {
             Consumer<CompactionResponse> reply = call.then(call::reply);
             waiting.add(() -> reply.accept(CompactionResponse.getDefaultInstance()));
+        });
+        handlers.unary(Methods.CAMPAIGN, (request, call) -> {
+            Consumer<Boolean> written = call.then(applied -> {});
+            waiting.add(() -> written.accept(true));
         });
         handlers.stream(Methods.WATCH, this::watch);
         handlers.stream(Methods.LEASE_KEEP_ALIVE, EchoServer::keepAlive);
@@ -139,12 +148,41 @@ final class EchoServer implements Service, AutoCloseable {
             if (request.hasCancelRequest()) {
                 throw new RpcException(StatusCode.OUT_OF_RANGE.error("100% grün"));
             }
+            if (request.getCreateRequest().getKey().equals(PAUSE)) {
+                call.pause();
+                return;
+            }
             call.send(WatchResponse.newBuilder().setCreated(true).build());
             if (request.getCreateRequest().getKey().equals(FLOOD)) {
                 call.onWritable(flood);
                 flood.run();
             }
         };
+    }
+
+    @Override
+    public @Nullable String userOf(Credential credential) {
+        return null;
+    }
+
+    @Override
+    public boolean accepts(Call<?> call) {
+        return acceptsCallers.get();
+    }
+
+    @Override
+    public void authenticate(Call<?> call, Runnable next) {
+        call.fail(Errors.NO_CREDENTIALS);
+    }
+
+    @Override
+    public boolean hasLeader() {
+        return hasLeader.get();
+    }
+
+    @Override
+    public boolean isRemoved() {
+        return false;
     }
 
     double metric(String name) {
@@ -169,6 +207,7 @@ final class EchoServer implements Service, AutoCloseable {
                 "balsa_etcd_calls",
                 "balsa_http_in_flight_requests",
                 "balsa_http_in_flight_bytes",
+                "balsa_http_results_bytes",
                 "balsa_http_unsent_bytes")) {
             assertThat(metrics.scrape(null).text()).contains("\n" + gauge + " ");
             eventually(() -> assertThat(metric(gauge)).as(gauge).isZero());

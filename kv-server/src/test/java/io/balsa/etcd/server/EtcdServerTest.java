@@ -111,7 +111,7 @@ final class EtcdServerTest {
     @Test
     void messagesOfEverySizeRoundTrip() {
         Random random = new Random(1);
-        for (int size : new int[] {0, 1, 16_384, 32_760, 32_768, 262_144, 700_001, GrpcWire.MESSAGE_BYTES_MAX - 7}) {
+        for (int size : new int[] {0, 1, 16_384, 32_760, 32_768, 262_144, 700_001, GrpcDecoder.MESSAGE_BYTES_MAX - 7}) {
             byte[] value = new byte[size];
             random.nextBytes(value);
             PutRequest request =
@@ -203,7 +203,7 @@ final class EtcdServerTest {
                 .build();
         assertThat(client.failure(Methods.PUT, large).code()).isEqualTo(StatusCode.RESOURCE_EXHAUSTED);
         assertThat(client.call(Methods.PUT, PUT).hasPrevKv()).isTrue();
-        assertThat(client.post("/v3/kv/put", "{\"value\":\"" + "A".repeat(JsonWire.MESSAGE_BYTES_MAX) + "\"}")
+        assertThat(client.post("/v3/kv/put", "{\"value\":\"" + "A".repeat(JsonDecoder.MESSAGE_BYTES_MAX) + "\"}")
                         .body())
                 .contains(Errors.REQUEST_TOO_LARGE.message());
     }
@@ -310,8 +310,9 @@ final class EtcdServerTest {
     void incompleteUploadsShareTheRequestBudget() {
         List<HttpClientRequest> uploads = new ArrayList<>();
         for (int i = 0; i < EchoServer.REQUEST_BYTES / (2 << 20); i++) {
+            // The announced length is admitted in full, with one copy.
             HttpClientRequest upload = rawRequest(echo.port, Methods.PUT);
-            upload.write(Buffer.buffer().appendByte((byte) 0).appendInt(2 << 20).appendBytes(new byte[(2 << 20) - 5]));
+            upload.write(Buffer.buffer().appendByte((byte) 0).appendInt((1 << 20) - 5));
             uploads.add(upload);
         }
         eventually(() ->
@@ -411,7 +412,7 @@ final class EtcdServerTest {
         assertThat(client.post("/v3/watch", "{}{\"cancel_request\":{}}").body().lines())
                 .containsExactly(
                         "{\"result\":{\"created\":true}}",
-                        "{\"error\":{\"code\":11,\"message\":\"100% grün\",\"grpc_code\":11,\"http_code\":400}}");
+                        "{\"error\":{\"code\":11,\"message\":\"100% grün\",\"grpc_code\":11,\"http_code\":400,\"http_status\":\"Bad Request\"}}");
 
         HttpURLConnection watch = client.send("/v3/watch", "{\"create_request\":{\"key\":\"Zmxvb2Q=\"}}");
         BufferedReader lines =

@@ -1,0 +1,117 @@
+package io.balsa.etcd.kv;
+
+import io.balsa.etcd.proto.RangeResponse;
+import io.balsa.etcd.proto.ResponseHeader;
+import io.balsa.etcd.rpc.Call;
+import io.balsa.etcd.rpc.RpcException;
+import io.balsa.etcd.rpc.StatusCode;
+import io.balsa.etcd.support.EtcdNode;
+import io.balsa.etcd.support.Failures;
+import io.balsa.kv.KeyValue;
+import io.balsa.kv.Query;
+import io.balsa.kv.QueryResult;
+import io.balsa.kv.RangeRead;
+import io.balsa.node.Consistency;
+import java.util.List;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** Reads the pages of one Range request, all at one revision. Owned by the call's event loop. */
+final class RangePages {
+    private static final int PAGE_KEYS = 1_000;
+    private static final int PAGE_BYTES = 1 << 20;
+
+    final RangeRead read;
+    final Call<RangeResponse> call;
+
+    private final EtcdNode node;
+
+    /** The store's revision at the first read; 0 before it. */
+    private long storeRevision;
+
+    RangePages(EtcdNode node, Call<RangeResponse> call, RangeRead read) {
+        this.node = node;
+        this.call = call;
+        this.read = read;
+    }
+
+    /** Runs the query that determines the revision. */
+    void first(Query query, Consistency consistency, Consumer<QueryResult> next) {
+        node.read(call, read.revision() == 0 ? query : new Query.At(read.revision(), query), consistency, result -> {
+            if (consistency == Consistency.STALE && result.revision() < node.writtenRevision()) {
+                // In etcd, a member has applied the writes that it acknowledged.
+                first(query, Consistency.LINEARIZABLE, next);
+            } else {
+                storeRevision = result.revision();
+                next.accept(unwrapped(result));
+            }
+        });
+    }
+
+    /**
+     * Runs a query at the revision of the first one, unless the call has ended.
+     *
+     * @param onCompacted runs instead of {@code next} if the client asked for no revision and history has lost this one
+     */
+    void following(Query query, Consumer<QueryResult> next, Runnable onCompacted) {
+        if (!call.isOpen()) {
+            return;
+        }
+        node.read(call, new Query.At(revision(), query), Consistency.STALE, result -> {
+            if (!call.isOpen()) {
+                return;
+            }
+            if (result instanceof QueryResult.NoHistory && read.revision() == 0) {
+                onCompacted.run();
+            } else {
+                next.accept(unwrapped(result));
+            }
+        });
+    }
+
+    private static QueryResult unwrapped(QueryResult result) {
+        if (result instanceof QueryResult.NoHistory missing) {
+            throw new RpcException(Failures.error(missing));
+        }
+        return result instanceof QueryResult.At past ? past.result() : result;
+    }
+
+    /** Fails a read of the current revision that history could not serve to its end. Clients retry after this code. */
+    void failAsOutdated() {
+        call.fail(StatusCode.UNAVAILABLE.error("balsa: history was compacted while the range was read; retry"));
+    }
+
+    long revision() {
+        return read.revision() == 0 ? storeRevision : read.revision();
+    }
+
+    ResponseHeader header() {
+        return node.header(storeRevision);
+    }
+
+    /** Returns whether the response has the keys in the order of the scan. */
+    boolean isInScanOrder() {
+        return read.order() == RangeRead.Order.KEY;
+    }
+
+    boolean isReversed() {
+        return isInScanOrder() && read.descending();
+    }
+
+    boolean isFiltered() {
+        return !read.modified().equals(RangeRead.Revisions.ALL)
+                || !read.created().equals(RangeRead.Revisions.ALL);
+    }
+
+    /** Returns the query for the page after a key, of which at most {@code wanted} keys are needed. */
+    Query page(byte @Nullable [] after, long wanted) {
+        int keys = isInScanOrder() && !isFiltered() ? (int) Math.min(wanted, PAGE_KEYS) : PAGE_KEYS;
+        boolean keysOnly = read.content() == RangeRead.Content.KEYS && read.order() != RangeRead.Order.VALUE;
+        return new Query.Page(read.range(), after, keys, PAGE_BYTES, keysOnly, isReversed(), null, 0);
+    }
+
+    /** Returns the keys of a page that pass the request's filters. */
+    List<KeyValue> matching(QueryResult.Page page) {
+        return isFiltered() ? read.arrange(page.items()) : page.items();
+    }
+}

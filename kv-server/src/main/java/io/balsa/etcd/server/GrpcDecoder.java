@@ -1,0 +1,123 @@
+package io.balsa.etcd.server;
+
+import com.google.protobuf.CodedInputStream;
+import com.google.protobuf.Descriptors.Descriptor;
+import com.google.protobuf.Descriptors.FieldDescriptor;
+import com.google.protobuf.DiscardUnknownFieldsParser;
+import com.google.protobuf.Message;
+import com.google.protobuf.WireFormat;
+import io.balsa.etcd.rpc.Errors;
+import io.balsa.etcd.rpc.RpcError;
+import io.balsa.etcd.rpc.RpcException;
+import io.balsa.etcd.rpc.StatusCode;
+import io.vertx.core.buffer.Buffer;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+
+/** Decodes gRPC requests: each message follows a compression flag and a four-byte length. */
+final class GrpcDecoder implements RequestDecoder {
+    /** The same as etcd's default: requests of 1.5 MiB, plus 0.5 MiB of overhead. */
+    static final int MESSAGE_BYTES_MAX = 2 << 20;
+
+    /** Two bytes on the wire can become an object. The largest legal transaction has about half as many. */
+    private static final int NESTED_MESSAGES_MAX = 4_096;
+
+    /** Deeper than the largest legal transaction. */
+    private static final int DEPTH_MAX = 100;
+
+    private final int messageBytesMax;
+
+    GrpcDecoder(int messageBytesMax) {
+        this.messageBytesMax = messageBytesMax;
+    }
+
+    @Override
+    public int nextLength(InputBuffer input) {
+        if (input.size() < GrpcWire.PREFIX_BYTES) {
+            return -1;
+        }
+        long length = 0;
+        for (int i = 1; i < GrpcWire.PREFIX_BYTES; i++) {
+            length = length << 8 | Byte.toUnsignedInt(input.get(i));
+        }
+        int framed = framedLength(input.get(0), length);
+        return input.size() < framed ? -1 : framed;
+    }
+
+    @Override
+    public int announcedLength(Buffer firstChunk) {
+        return firstChunk.length() < GrpcWire.PREFIX_BYTES
+                ? 0
+                : framedLength(firstChunk.getByte(0), firstChunk.getUnsignedInt(1));
+    }
+
+    private int framedLength(byte compression, long length) {
+        if (compression != 0) {
+            throw new RpcException(
+                    compression == 1
+                            ? StatusCode.UNIMPLEMENTED.error("grpc: compressed messages are not supported")
+                            : malformed("invalid compression flag " + compression));
+        }
+        if (length > messageBytesMax) {
+            throw new RpcException(StatusCode.RESOURCE_EXHAUSTED.error(
+                    "grpc: received message larger than max (" + length + " vs. " + messageBytesMax + ")"));
+        }
+        return GrpcWire.PREFIX_BYTES + (int) length;
+    }
+
+    @Override
+    @SuppressWarnings("unchecked") // A message's parser returns that message's type.
+    public <Q extends Message> Q parse(ByteBuffer message, Q prototype) {
+        message.position(message.position() + GrpcWire.PREFIX_BYTES);
+        try {
+            if (message.remaining() > 2 * NESTED_MESSAGES_MAX) {
+                countNested(CodedInputStream.newInstance(message), prototype.getDescriptorForType(), 0, 0);
+            }
+            return (Q) DiscardUnknownFieldsParser.wrap(prototype.getParserForType())
+                    .parseFrom(message);
+        } catch (IOException invalid) {
+            throw new RpcException(malformed(String.valueOf(invalid.getMessage())));
+        }
+    }
+
+    /** Adds the messages within {@code type} to {@code counted} without creating them, and rejects too many. */
+    private int countNested(CodedInputStream in, Descriptor type, int depth, int counted) throws IOException {
+        if (depth > DEPTH_MAX) {
+            throw new RpcException(malformed("nested more than " + DEPTH_MAX + " levels deep"));
+        }
+        int total = counted;
+        for (int tag = in.readTag(); tag != 0; tag = in.readTag()) {
+            FieldDescriptor field = WireFormat.getTagWireType(tag) == WireFormat.WIRETYPE_LENGTH_DELIMITED
+                    ? type.findFieldByNumber(WireFormat.getTagFieldNumber(tag))
+                    : null;
+            if (field == null || field.getType() != FieldDescriptor.Type.MESSAGE) {
+                if (!in.skipField(tag)) {
+                    throw new RpcException(malformed("a group ends that has not begun"));
+                }
+            } else if (total == NESTED_MESSAGES_MAX) {
+                throw new RpcException(Errors.TOO_MANY_OPERATIONS);
+            } else {
+                int outerLimit = in.pushLimit(in.readRawVarint32());
+                total = countNested(in, field.getMessageType(), depth + 1, total + 1);
+                in.popLimit(outerLimit);
+            }
+        }
+        return total;
+    }
+
+    @Override
+    public <Q extends Message> Q missing(Q prototype) {
+        throw new RpcException(malformed("the call has no request message"));
+    }
+
+    @Override
+    public RpcError malformed(String reason) {
+        return StatusCode.INTERNAL.error("grpc: malformed request: " + reason);
+    }
+
+    /** The parsed message replaces the body, and its command is a copy. */
+    @Override
+    public int copies() {
+        return 1;
+    }
+}

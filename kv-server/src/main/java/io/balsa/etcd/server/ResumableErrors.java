@@ -1,0 +1,31 @@
+package io.balsa.etcd.server;
+
+import io.balsa.etcd.rpc.Errors;
+import io.balsa.etcd.rpc.Method;
+import io.balsa.etcd.rpc.Methods;
+import io.balsa.etcd.rpc.RpcError;
+import io.balsa.etcd.rpc.StatusCode;
+
+/**
+ * Rewrites the errors of passing conditions for calls that clients reopen by themselves. etcd's Go client and jetcd
+ * resume a watch only after UNAVAILABLE or INTERNAL, and never after "etcdserver: no leader". The Go client also
+ * authenticates before it opens a stream, and gives up if that fails with any of etcd's own texts.
+ */
+final class ResumableErrors {
+    private static final String ETCD_PREFIX = "etcdserver: ";
+
+    private ResumableErrors() {}
+
+    static RpcError of(Method<?, ?> method, RpcError error) {
+        boolean overloaded = error.equals(Errors.TOO_MANY_REQUESTS);
+        boolean rewrites;
+        if (method.equals(Methods.AUTHENTICATE)) {
+            rewrites = overloaded || error.code() == StatusCode.UNAVAILABLE;
+        } else if (method.kind().streamsResponses()) {
+            rewrites = overloaded || error.equals(Errors.NO_LEADER);
+        } else {
+            rewrites = overloaded && method.kind().isLongLived();
+        }
+        return rewrites ? StatusCode.UNAVAILABLE.error(error.message().replace(ETCD_PREFIX, "balsa: ")) : error;
+    }
+}

@@ -1,0 +1,44 @@
+package io.balsa.etcd.support;
+
+import io.balsa.etcd.rpc.Call;
+import io.balsa.etcd.rpc.ServerState;
+import io.balsa.kv.Credential;
+import io.balsa.kv.Role;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
+
+/** Reads the {@link ServerState} from the node. Thread-safe. */
+public final class NodeState implements ServerState {
+    private final EtcdNode node;
+    private final BooleanSupplier isRemoved;
+
+    public NodeState(EtcdNode node, BooleanSupplier isRemoved) {
+        this.node = node;
+        this.isRemoved = isRemoved;
+    }
+
+    @Override
+    public @Nullable String userOf(Credential credential) {
+        return node.access().userOf(credential);
+    }
+
+    @Override
+    public boolean accepts(Call<?> call) {
+        return !node.access().isOn() || userOf(node.caller(call)) != null;
+    }
+
+    @Override
+    public void authenticate(Call<?> call, Runnable next) {
+        node.require(call, Role.OfCluster.NOTHING, next);
+    }
+
+    @Override
+    public boolean hasLeader() {
+        return node.status().leader() != null;
+    }
+
+    @Override
+    public boolean isRemoved() {
+        return isRemoved.getAsBoolean();
+    }
+}

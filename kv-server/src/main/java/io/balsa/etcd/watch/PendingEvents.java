@@ -1,0 +1,99 @@
+package io.balsa.etcd.watch;
+
+import com.google.protobuf.Descriptors.FieldDescriptor;
+import io.balsa.etcd.proto.Event;
+import io.balsa.etcd.proto.WatchResponse;
+import io.balsa.etcd.rpc.Call;
+import io.balsa.etcd.rpc.EncodedList;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.LongFunction;
+
+/** The encoded events of one watch that have not been sent yet: complete revisions, and then a part of the next one. */
+final class PendingEvents {
+    private static final int FRAGMENT_BYTES = 1 << 20;
+    private static final FieldDescriptor EVENTS =
+            WatchResponse.getDescriptor().findFieldByNumber(WatchResponse.EVENTS_FIELD_NUMBER);
+
+    private final Call<WatchResponse> call;
+    private final boolean fragmented;
+
+    /** More than one only if the client accepts fragments. */
+    private final List<EncodedList<WatchResponse>> fragments = new ArrayList<>(1);
+
+    private long bytes;
+    private long lastRevision;
+
+    /** The size and last revision of the complete part. It is sent before it outgrows the first fragment. */
+    private long completeBytes;
+
+    private long completeRevision;
+
+    PendingEvents(Call<WatchResponse> call, boolean fragmented) {
+        this.call = call;
+        this.fragmented = fragmented;
+    }
+
+    long bytes() {
+        return bytes;
+    }
+
+    boolean isWithinRevision() {
+        return bytes > completeBytes;
+    }
+
+    void add(Event event) {
+        if (fragments.isEmpty() || (fragmented && last().size() + event.getSerializedSize() > FRAGMENT_BYTES)) {
+            fragments.add(call.newList(EVENTS));
+        }
+        int before = last().size();
+        last().add(event);
+        bytes += last().size() - before;
+        lastRevision = event.getKv().getModRevision();
+    }
+
+    private EncodedList<WatchResponse> last() {
+        return fragments.get(fragments.size() - 1);
+    }
+
+    void endRevision() {
+        completeBytes = bytes;
+        completeRevision = lastRevision;
+    }
+
+    /** Drops the events of the revision that is not complete. */
+    void dropIncomplete() {
+        if (!isWithinRevision()) {
+            return;
+        }
+        while (fragments.size() > (completeBytes == 0 ? 0 : 1)) {
+            fragments.remove(fragments.size() - 1).discard();
+        }
+        if (!fragments.isEmpty()) {
+            last().truncate((int) completeBytes);
+        }
+        bytes = completeBytes;
+        lastRevision = completeRevision;
+    }
+
+    /** Sends all events. The fragments are sent together, because clients cannot tell those of two watches apart. */
+    void send(LongFunction<WatchResponse.Builder> responseAtRevision) {
+        List<EncodedList<WatchResponse>> lists = takeAll();
+        WatchResponse.Builder response = responseAtRevision.apply(lastRevision);
+        for (int i = 0; i < lists.size(); i++) {
+            lists.get(i).send(response.setFragment(i < lists.size() - 1).build());
+        }
+    }
+
+    void discard() {
+        takeAll().forEach(EncodedList::discard);
+    }
+
+    private List<EncodedList<WatchResponse>> takeAll() {
+        List<EncodedList<WatchResponse>> lists = List.copyOf(fragments);
+        fragments.clear();
+        bytes = 0;
+        completeBytes = 0;
+        return lists;
+    }
+}
