@@ -109,14 +109,20 @@ public final class KvService implements Service {
                 call.reply(TxnResponses.delete(node.header(done.revision()), deleted.count(), deleted.items()));
             });
         } else {
-            Command command = new Command.DeleteRange(delete.range(), Command.DeleteRange.KEYS_MAX);
-            write(
-                    request,
-                    call,
-                    command,
-                    Outcome.Deleted.class,
-                    done -> call.reply(TxnResponses.delete(node.header(done.revision()), done.deleted(), List.of())));
+            deleteRange(request, call, new Command.DeleteRange(delete.range(), Command.DeleteRange.KEYS_MAX));
         }
+    }
+
+    /** Tries a large delete only after an ordinary one was refused, because it raises the cluster's command version. */
+    private void deleteRange(DeleteRangeRequest request, Call<DeleteRangeResponse> call, Command.DeleteRange delete) {
+        write(request, call, delete, Outcome.class, outcome -> {
+            if (outcome instanceof Outcome.RangeTooLarge && !delete.isLarge()) {
+                deleteRange(request, call, new Command.DeleteRange(delete.range(), Command.DeleteRange.LARGE_KEYS_MAX));
+            } else {
+                Outcome.Deleted done = Failures.expect(Outcome.Deleted.class, outcome);
+                call.reply(TxnResponses.delete(node.header(done.revision()), done.deleted(), List.of()));
+            }
+        });
     }
 
     private static Command.Txn txnOf(TxnOperation operation) {

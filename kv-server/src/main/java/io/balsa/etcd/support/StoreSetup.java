@@ -1,6 +1,7 @@
 package io.balsa.etcd.support;
 
 import io.balsa.kv.HistoryCommand;
+import io.balsa.kv.HistoryStatus;
 import io.balsa.kv.codec.CommandCodec;
 import io.balsa.node.Node;
 import io.balsa.node.NodeStatus;
@@ -44,6 +45,23 @@ public final class StoreSetup {
                 }
                 proposing.set(false);
             });
+        } else {
+            keepCurrentRevisionWatchable();
+        }
+    }
+
+    /** Adds an empty revision if history lacks the current one. This is rejected while a member runs an older release. */
+    private void keepCurrentRevisionWatchable() {
+        NodeStatus status = node.status();
+        HistoryStatus history = status.state().history();
+        if (history.enabled()
+                && !history.hasChangesOf(status.state().revision())
+                && status.leader() != null
+                && proposing.compareAndSet(false, true)) {
+            node.write(
+                    CommandCodec.encode(new HistoryCommand.AdvanceForEtcd()),
+                    TIMEOUT_MILLIS,
+                    result -> proposing.set(false));
         }
     }
 
