@@ -2,18 +2,18 @@ package io.balsa.http;
 
 import org.jspecify.annotations.Nullable;
 
-/** Which of two representations a client wants, by its {@code Accept} header: a list with weights (RFC 9110, 12.5.1). */
+/** Chooses between two media types by the weights in an {@code Accept} header (RFC 9110, 12.5.1). */
 public final class Accept {
     private static final int WEIGHT_MAX = 1_000;
 
     private final String type;
     private final int slash;
 
-    /** Of the most specific range that the type is in; in thousandths, 0: not wanted. */
+    /** The weight of the most specific range that matches the type, in thousandths; 0 means not acceptable. */
     private int weight;
 
     private int specificity;
-    /** Where that range stands. */
+    /** The offset of that media range in the header. */
     private int at;
 
     private Accept(String type) {
@@ -21,14 +21,13 @@ public final class Accept {
         this.slash = type.indexOf('/');
     }
 
-    /** Whether bytes as they are stored are wanted rather than JSON. */
     public static boolean prefersBytes(@Nullable String accept) {
         return prefers(accept, "application/octet-stream", "application/json");
     }
 
     /**
-     * Whether {@code other} is wanted rather than {@code usual}. With equal weights it is the one that is named first; who does
-     * not care gets the usual one, and so does who wants neither.
+     * Returns whether the client prefers {@code other} to {@code usual}. With equal weights, the type listed first
+     * wins. A client that has no preference, or accepts neither, gets {@code usual}.
      */
     public static boolean prefers(@Nullable String accept, String other, String usual) {
         if (accept == null || accept.equals("*/*")) {
@@ -49,7 +48,7 @@ public final class Accept {
                 || (offered.weight > 0 && offered.weight == fallback.weight && offered.at < fallback.at);
     }
 
-    /** Where the next {@code separator} is that is not in quotes, or {@code to}. */
+    /** Returns the index of the next unquoted {@code separator}, or {@code to} if there is none. */
     private static int end(String text, int from, int to, char separator) {
         boolean quoted = false;
         for (int i = from; i < to; i++) {
@@ -82,7 +81,7 @@ public final class Accept {
         }
     }
 
-    /** 3 for the type itself, 2 for all of its kind, 1 for everything; 0: it is not in this range. */
+    /** Returns 3 for an exact match, 2 for a subtype wildcard, 1 for the full wildcard, and 0 for no match. */
     private int specificity(String accept, int from, int to) {
         int length = to - from;
         if (length == type.length() && accept.regionMatches(true, from, type, 0, length)) {
@@ -95,7 +94,7 @@ public final class Accept {
         return length == 3 && accept.startsWith("*/*", from) ? 1 : 0;
     }
 
-    /** The parameter {@code q} among those between {@code from} and {@code to}, in thousandths. */
+    /** Returns the {@code q} parameter between {@code from} and {@code to} in thousandths, or 1,000 if absent. */
     private static int weight(String accept, int from, int to) {
         int at = from;
         while (at < to) {
@@ -112,7 +111,7 @@ public final class Accept {
         return WEIGHT_MAX;
     }
 
-    /** {@code 0.5} is 500. */
+    /** Parses a weight: {@code 0.5} becomes 500. */
     private static int thousandths(String accept, int from, int to) {
         int value = 0;
         int unit = WEIGHT_MAX;

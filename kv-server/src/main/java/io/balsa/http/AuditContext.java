@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Builds the audit log entry of a request. */
 final class AuditContext {
-    /** Whoever is asked next will tell what came of it. */
+    /** Redirects are not audited: the server that executes the request records the outcome. */
     private static final int REDIRECTED = 307;
 
     private AuditContext() {}
@@ -17,7 +17,7 @@ final class AuditContext {
         return AuditRules.isDenial(status) || (route != null && route.isAudited() && status != REDIRECTED);
     }
 
-    /** Returns the key, name or id in the path, or else the query, which names ranges and watches; null: neither. */
+    /** Returns the key, name or ID in the path, or else the query (for ranges and watches), or else null. */
     static @Nullable String targetOf(Exchange exchange, @Nullable Resource resource) {
         String url = exchange.target();
         if (resource == null || !resource.hasVariable) {
@@ -32,10 +32,10 @@ final class AuditContext {
     }
 
     /**
-     * Writes one entry.
+     * Writes one audit entry.
      *
-     * @param user the authenticated user; null: none
-     * @param failure the error code of the response; null: it succeeded
+     * @param user the authenticated user, or null if not yet known
+     * @param failure the error code of the response, or null on success
      */
     static void leave(
             Exchange exchange, @Nullable String user, @Nullable Object target, int status, @Nullable String failure) {

@@ -30,7 +30,6 @@ public final class Exchange {
     private final Response response = new Response(this);
     private final long startNanos;
 
-    /** Where the path ends in the request's target. */
     private final int pathEnd;
 
     private @Nullable Resource resource;
@@ -45,14 +44,14 @@ public final class Exchange {
     @Nullable
     BodyReader body;
 
-    /** The body, when one is expected and has arrived. */
+    /** Whether {@link #body} has received the complete request body. */
     boolean bodyComplete;
 
-    /** What goes on with the request once it is back on its event loop. */
+    /** The task passed to {@link #resume}, until the event loop runs it. */
     private @Nullable Runnable continuation;
-    /** Ends a long wait early. */
+    /** Cancels a long wait; see {@link #mayWaitLong}. */
     private @Nullable Runnable ending;
-    /** The chain of the {@link ReplyQueue}. */
+    /** The link to the next exchange in the {@link ReplyQueue}. */
     @Nullable
     Exchange nextReply;
 
@@ -77,7 +76,7 @@ public final class Exchange {
         this.pathEnd = question < 0 ? request.uri().length() : question;
     }
 
-    /** Finds out what is asked for. Throws {@link Refused} for what is not served. */
+    /** Parses the headers and the query and finds the route. Throws {@link Refused} if the request is invalid. */
     Route route(Routes routes) {
         String target = request.uri();
         RequestHead read = RequestHead.of(request);
@@ -111,19 +110,19 @@ public final class Exchange {
         return found;
     }
 
-    /** Whom the client's certificate is for, which was checked; null: it has shown none. */
+    /** Returns the client's verified certificate, or null if it presented none. */
     public @Nullable PeerCertificate clientCertificate() {
         return connection.peerCertificate();
     }
 
-    /** A piece of the body, which the caller releases. */
+    /** Accepts a chunk of the request body. The caller releases it. */
     void take(ByteBuf piece) {
         if (body != null) {
             body.take(piece);
         }
     }
 
-    /** The last byte of the request is here. */
+    /** Called when the last byte of the request has arrived. */
     void arrived() {
         arrived = true;
         if (body != null) {
@@ -139,7 +138,7 @@ public final class Exchange {
         return request;
     }
 
-    /** The path and the query, as they came. */
+    /** Returns the raw path and query. */
     public String target() {
         return request.uri();
     }
@@ -148,7 +147,6 @@ public final class Exchange {
         return response;
     }
 
-    /** Returns the permission that the route requires. */
     public Route.Permission permission() {
         return Objects.requireNonNull(Objects.requireNonNull(route).permission);
     }
@@ -166,7 +164,7 @@ public final class Exchange {
         return Objects.requireNonNull(parameters);
     }
 
-    /** The variable part of the path, decoded. Throws {@link Refused} when it is not well-formed. */
+    /** Returns the decoded path variable, or its query form. Throws {@link Refused} if it is malformed. */
     public byte[] variable() {
         Resource asked = Objects.requireNonNull(resource);
         Parameter inQuery = asked.parameter();
@@ -177,7 +175,7 @@ public final class Exchange {
                 : named;
     }
 
-    /** The variable part of the path as it came. */
+    /** Returns the path variable without decoding it. */
     public String rawVariable() {
         Resource asked = Objects.requireNonNull(resource);
         int from = asked.prefix.length();
@@ -185,16 +183,16 @@ public final class Exchange {
     }
 
     /**
-     * Gives {@code sink} the whole body, once all of it is here, or an empty one when none comes. Counts the request as in flight.
+     * Passes the complete body, which may be empty, to {@code sink}. Counts the request as in flight.
      *
-     * @param what is named in a refusal: "a value"
-     * @throws Refused when it is announced to be too large, or too much is in flight
+     * @param what describes the body in error messages, such as "a value"
+     * @throws Refused if {@code Content-Length} exceeds {@code bytesMax}, or the server is overloaded
      */
     public void readBody(int bytesMax, String what, Consumer<ByteBuffer> sink) {
         BodyReader.read(this, bytesMax, what, sink);
     }
 
-    /** Counts the request as in flight until it is answered. Throws {@link Refused} when there are too many. */
+    /** Counts the request as in flight until it completes. Throws {@link Refused} if there are too many. */
     public void admit() {
         charge(AdmittedRequest::enter, 0);
     }
@@ -208,27 +206,30 @@ public final class Exchange {
         }
     }
 
-    /** Counts {@code more} requests that were found in this one. Throws {@link Refused}. */
+    /** Counts {@code more} requests nested in this one. Throws {@link Refused} if the limit is exceeded. */
     public void admitMoreRequests(int more) {
         charge(AdmittedRequest::addRequests, more);
     }
 
-    /** The same for lease renewals. */
+    /** Counts {@code more} lease renewals in this request. Throws {@link Refused} if the limit is exceeded. */
     public void admitMoreRenewals(int more) {
         charge(AdmittedRequest::addRenewals, more);
     }
 
-    /** For who reads later what was done: the user whose token came with it. */
+    /** Sets the authenticated user for the audit log. */
     public void isOf(@Nullable String user) {
         this.user = user;
     }
 
-    /** For who reads later what was done: what it was done to, like {@code n4}. */
+    /** Sets the target of the operation for the audit log, such as the member {@code n4}. */
     public void concerns(Object subject) {
         this.subject = subject;
     }
 
-    /** Others carry it out from here on, at their own pace, and a failure here does not mean that nothing was applied. */
+    /**
+     * Marks the request as handed off for asynchronous execution. The connection is not idle while it waits, and an
+     * internal error from now on is reported with an unknown outcome.
+     */
     public void delegate() {
         if (!delegated) {
             delegated = true;
@@ -236,14 +237,14 @@ public final class Exchange {
         }
     }
 
-    /** Until this request is answered, no other one of its connection begins. */
+    /** Prevents later pipelined requests on this connection from starting until this one completes. */
     public void holdBackOthers() {
         connection.holdBackOthers();
     }
 
     /**
-     * For a request that waits for something to happen: {@code ending} is run when it should not wait any more, as the client is gone
-     * or the server stops; at once, if that is so already. From here on the request does not count as in flight.
+     * Marks the request as a long wait, which no longer counts as in flight. Runs {@code ending} when the client
+     * disconnects or the server stops, or immediately if that has already happened.
      */
     public void mayWaitLong(Runnable ending) {
         delegate();
@@ -255,7 +256,7 @@ public final class Exchange {
         }
     }
 
-    /** See {@link #mayWaitLong}. */
+    /** Cancels the wait registered with {@link #mayWaitLong}, if any. */
     void endWait() {
         Runnable once = ending;
         ending = null;
@@ -263,12 +264,12 @@ public final class Exchange {
             return;
         }
         if (connection.isClosed()) {
-            response.abandon(); // So that it is not counted as answered.
+            response.abandon(); // Counts it as abandoned rather than as completed.
         }
         run(once);
     }
 
-    /** Any thread: runs {@code next} on the event loop of the connection. At most one may be on its way at a time. */
+    /** Runs {@code next} on the connection's event loop. Callable from any thread, one task at a time. */
     public void resume(Runnable next) {
         continuation = next;
         dispatcher.replies.offer(this);
@@ -279,29 +280,29 @@ public final class Exchange {
         resume(memory().queued(next, resultBytes));
     }
 
-    /** The server's budget for responses. Any thread. */
+    /** Returns the server's response memory budget. Callable from any thread. */
     public ResponseMemory memory() {
         return dispatcher.server.memory();
     }
 
-    /** A callback for whoever has the reply, which any thread may call once: {@code next} gets it on the event loop. */
+    /** Returns a one-shot callback for any thread that passes its argument to {@code next} on the event loop. */
     public <R> Consumer<R> then(Consumer<R> next) {
         return reply -> resume(() -> next.accept(reply));
     }
 
-    /** Runs {@code work}, which may take milliseconds, on another thread, and {@code next} on the event loop. */
+    /** Runs the blocking {@code work} on a worker thread, then passes its result to {@code next} on the event loop. */
     public <R> void aside(Callable<R> work, Consumer<R> next) {
         dispatcher.vertx.executeBlocking(work, false).onComplete(then(next)::accept, this::fail);
     }
 
-    /** Goes on after {@link #resume}. */
+    /** Runs the task passed to {@link #resume}. */
     void proceed() {
         Runnable next = Objects.requireNonNull(continuation);
         continuation = null;
         run(next);
     }
 
-    /** Answers what {@code step} throws. */
+    /** Runs {@code step} and turns any exception into an error response. */
     void run(Runnable step) {
         try {
             step.run();
@@ -312,12 +313,12 @@ public final class Exchange {
         }
     }
 
-    /** Answers for a failure that nobody expected. */
+    /** Logs an unexpected failure and responds with an internal error. */
     void fail(Throwable cause) {
         response.send(Problem.internal(dispatcher.logFailure(cause, request), delegated));
     }
 
-    /** Nothing of it is under way any more. */
+    /** Completes the request: releases its budget, records its latency and writes its audit entry. */
     void settle(int status) {
         if (delegated) {
             connection.times.answered(dispatcher.nowMillis());
@@ -329,14 +330,14 @@ public final class Exchange {
         }
     }
 
-    /** Writes an audit entry, also for a part of the request. Without a {@code target}, a denial names that of the URL. */
+    /** Writes an audit entry for the request or a part of it. A denial without a {@code target} uses the URL's. */
     public void audit(@Nullable Object target, int status, @Nullable String problem) {
         // The URL of a malformed request may hold a token in place of its id.
         boolean fromUrl = target == null && AuditRules.isDenial(status);
         AuditContext.leave(this, user, fromUrl ? AuditContext.targetOf(this, resource) : target, status, problem);
     }
 
-    /** Like {@code GET /v1/kv/{key}}. */
+    /** Returns a name such as {@code GET /v1/kv/{key}}. */
     String routeName() {
         return route == null ? "unknown route" : route.toString();
     }

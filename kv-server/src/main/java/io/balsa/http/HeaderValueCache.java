@@ -6,14 +6,14 @@ import org.jspecify.annotations.Nullable;
 
 /** Caches encoded header values that many responses share. Owned by one event loop. */
 final class HeaderValueCache {
-    /** Of short answers, which are the most. */
+    /** {@code Content-Length} values of short responses, the most common ones. */
     private final @Nullable CharSequence[] lengths = new @Nullable CharSequence[512];
 
     private long secondOfDate = -1;
     private CharSequence date = "";
 
-    /** The time, as {@code Date} says it; written once a second. */
-    @SuppressWarnings("JavaUtilDate") // What Netty's formatter takes; java.time's loads a locale.
+    /** Returns the value of the {@code Date} header, formatted at most once per second. */
+    @SuppressWarnings("JavaUtilDate") // Netty's formatter needs it; java.time's loads a locale.
     CharSequence date() {
         long millis = System.currentTimeMillis();
         long second = millis / 1_000;
@@ -24,7 +24,7 @@ final class HeaderValueCache {
         return date;
     }
 
-    /** Of a body, in bytes. */
+    /** Returns the value of the {@code Content-Length} header. */
     CharSequence length(int bytes) {
         if (bytes >= lengths.length) {
             return Integer.toString(bytes);

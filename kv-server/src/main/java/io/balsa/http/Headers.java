@@ -2,7 +2,7 @@ package io.balsa.http;
 
 import io.vertx.core.http.HttpHeaders;
 
-/** Names and values of headers that are the same in many answers, encoded once. */
+/** Pre-encoded names and values of common response headers. */
 public final class Headers {
     public static final CharSequence ETAG = HttpHeaders.ETAG;
     public static final CharSequence LOCATION = HttpHeaders.LOCATION;

@@ -5,18 +5,18 @@ import io.balsa.admission.PortLimits;
 import io.balsa.admission.ResponseMemory;
 
 /**
- * How an {@link HttpServer} is set up.
+ * The configuration of an {@link HttpServer}.
  *
  * @param host the address to bind
- * @param port 0: any free one
- * @param connectionsMax further ones are closed at once
- * @param inFlightRequestsMax accepted and not yet answered; further ones are answered 429
- * @param inFlightBytesMax of the bodies of those requests
- * @param responseBytesMax of large responses that clients have not read yet; see {@link ResponseMemory}
- * @param headMillisMax from the first byte of a request to the end of its header
- * @param bodyMillisMax from the end of the header to the end of the body
- * @param idleMillisMax without any request
- * @param perClient what one of them may take of it
+ * @param port the port to bind, or 0 for any free port
+ * @param connectionsMax the connection limit; further connections are closed immediately
+ * @param inFlightRequestsMax the limit on requests in flight; further requests get a 429
+ * @param inFlightBytesMax the limit on the total body size of requests in flight
+ * @param responseBytesMax the limit on large responses that clients have not read yet; see {@link ResponseMemory}
+ * @param headMillisMax the timeout from the first byte of a request to the end of its headers
+ * @param bodyMillisMax the additional time allowed for the body
+ * @param idleMillisMax the timeout of an idle connection
+ * @param perClient the limits for each client address
  */
 public record HttpConfig(
         String host,
@@ -29,12 +29,12 @@ public record HttpConfig(
         long bodyMillisMax,
         long idleMillisMax,
         ClientLimits perClient) {
-    /** The defaults, on this machine only. */
+    /** Returns the defaults for the loopback address. */
     public static HttpConfig localhost(int port) {
         return at("127.0.0.1", port, Runtime.getRuntime().maxMemory());
     }
 
-    /** The defaults, at {@code host}, with buffer limits derived from a budget of {@code memoryBytes}. */
+    /** Returns the defaults for {@code host}, with buffer limits derived from a budget of {@code memoryBytes}. */
     public static HttpConfig at(String host, int port, long memoryBytes) {
         return new HttpConfig(
                 host,

@@ -26,10 +26,7 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 
-/**
- * Serves a {@link Service} over HTTP: {@link #start} listens on as many event loops as are asked for, all on one port;
- * {@link #stop} closes it after the requests in flight are answered. Thread-safe.
- */
+/** Serves a {@link Service} over HTTP, on several event loops that share one port. Thread-safe. */
 public final class HttpServer {
     private static final long SWEEP_MILLIS_MAX = 1_000;
     private static final long STOP_SECONDS = 10;
@@ -37,7 +34,7 @@ public final class HttpServer {
     final HttpConfig config;
     final Metrics metrics;
 
-    /** Of clients that call it in a wrong way again and again. */
+    /** A rate-limited log for errors that clients may repeat. */
     final QuietLog log = new QuietLog(LoggerFactory.getLogger(HttpServer.class));
 
     private final Budgets budgets;
@@ -68,7 +65,7 @@ public final class HttpServer {
         return budgets;
     }
 
-    /** For one more event loop. */
+    /** Builds the routes for one event loop. */
     Routes routes(Context context) {
         Routes routes = new Routes(config, metrics, new Routes.Loop() {
             @Override
@@ -91,19 +88,19 @@ public final class HttpServer {
         return routes;
     }
 
-    /** Has connections that write served on the event loop of Raft's turns. Before {@link #start}. */
+    /** Makes connections that write move to the event loop that runs Raft. Call before {@link #start}. */
     public void servesWritesOn(Context raft) {
         Dispatcher dispatcher = new Dispatcher(this, raft, null);
         raft.runOnContext(nothing -> sweepNowAndThen(raft.owner(), dispatcher));
         atRaft = dispatcher;
     }
 
-    /** Has clients speak HTTPS. Before {@link #start}; whoever made {@code tls} closes it, after {@link #stop}. */
+    /** Enables HTTPS. Call before {@link #start}. The caller closes {@code tls} after {@link #stop}. */
     public void speaks(TlsPort tls) {
         this.tls = tls;
     }
 
-    /** Has {@code log} told of what is done on {@link Route#audited} routes, and of what is refused for want of a right. Before {@link #start}. */
+    /** Records denials and requests to {@link Route#audited} routes in {@code log}. Call before {@link #start}. */
     public void audits(AuditLog log) {
         this.audit = log;
     }
@@ -113,13 +110,12 @@ public final class HttpServer {
         return audit;
     }
 
-    /** Null: it serves plain HTTP. */
     @Nullable
     TlsPort tls() {
         return tls;
     }
 
-    /** Listens on {@code instances} event loops. The future has the port once all of them do, or says why not. */
+    /** Listens on {@code instances} event loops. Completes with the port once all of them are listening. */
     public Future<Integer> start(Vertx vertx, int instances) {
         SocketAddress address = address(vertx);
         return vertx.deployVerticle(() -> new Opening(address), new DeploymentOptions().setInstances(instances))
@@ -131,12 +127,12 @@ public final class HttpServer {
                         failure)));
     }
 
-    /** The port that it listens on, once it does. */
+    /** Returns the bound port once {@link #start} has completed. */
     public int port() {
         return port;
     }
 
-    /** An event loop with a port of its own would serve nobody, and be noticed by nobody. */
+    /** Fails if event loops bind different ports: the extra one would get no clients, and go unnoticed. */
     private synchronized void listensOn(int actualPort) {
         if (port != 0 && port != actualPort) {
             throw new IllegalStateException("event loops listen on two ports, " + port + " and " + actualPort);
@@ -144,7 +140,7 @@ public final class HttpServer {
         port = actualPort;
     }
 
-    /** Refuses further requests, and completes when those in flight are answered, or after 10 s. */
+    /** Rejects new requests, and completes when those in flight have finished, or after 10 s. */
     public Future<Void> stop() {
         return stopAccepting().compose(closed -> drain());
     }
@@ -163,7 +159,10 @@ public final class HttpServer {
         acceptor = listening;
     }
 
-    /** Vert.x would close the socket only after it has removed its event loops, and log a stack trace for each client in between. */
+    /**
+     * Closes the listening socket. Vert.x would close it only after removing its event loops, and log a stack trace for
+     * each client that connects in between.
+     */
     private Future<Void> stopAccepting() {
         Channel listening = acceptor;
         if (listening == null || !listening.isOpen()) {
@@ -185,9 +184,8 @@ public final class HttpServer {
     }
 
     /**
-     * The same for all event loops, or Vert.x does not let them share the socket. Where any port will do, the first of
-     * them binds it, and they find each other by a number, which Vert.x takes for the address of one socket: so each server
-     * of a {@code vertx} draws another one.
+     * Returns the listening address, which must be the same for all event loops so that Vert.x shares the socket. For
+     * port 0, Vert.x identifies the shared socket by a number, so each server of a {@code vertx} takes a different one.
      */
     private SocketAddress address(Vertx vertx) {
         if (config.port() != 0) {
@@ -197,7 +195,7 @@ public final class HttpServer {
         return SocketAddress.sharedRandomPort(drawn.merge("random ports", 1, Integer::sum), config.host());
     }
 
-    /** Of {@code dispatcher}'s event loop. */
+    /** Schedules the periodic timeout check. Must be called on the event loop of {@code dispatcher}. */
     private void sweepNowAndThen(Vertx vertx, Dispatcher dispatcher) {
         long shortest = Math.min(config.headMillisMax(), Math.min(config.bodyMillisMax(), config.idleMillisMax()));
         long period = Math.max(10, Math.min(SWEEP_MILLIS_MAX, shortest / 4));

@@ -16,8 +16,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A small body that is one flat JSON object, like {@code {"id":"n4","promote":false}}. All that is not understood is refused:
- * other members, members that are there twice, values of another type.
+ * Parses a small request body that is a flat JSON object, such as {@code {"id":"n4","promote":false}}. Rejects unknown
+ * members, duplicate members and values of the wrong type.
  */
 public final class JsonBody {
     private static final JsonFactory JSON = JsonFactory.builder()
@@ -28,7 +28,7 @@ public final class JsonBody {
     private static final int SHOWN_MAX = 64;
     private static final Object NULL = new Object();
 
-    /** Text, a Long, a Boolean, or {@link #NULL}. */
+    /** Each value is a String, a Long, a Boolean or {@link #NULL}. */
     private final Map<String, Object> members = new HashMap<>();
 
     private final String hint;
@@ -38,11 +38,11 @@ public final class JsonBody {
     }
 
     /**
-     * Reads {@code body}.
+     * Parses {@code body}.
      *
-     * @param hint what a good body is like; tells a client whose body is not
-     * @param known the names of the members that may be there
-     * @throws Refused when it is not such an object
+     * @param hint describes a valid body, for error messages
+     * @param known the names of the allowed members
+     * @throws Refused if the body is not such an object
      */
     public static JsonBody read(ByteBuffer body, String hint, String... known) {
         JsonBody read = new JsonBody(hint);
@@ -92,12 +92,12 @@ public final class JsonBody {
         };
     }
 
-    /** Whether the member is there, as null or not. */
+    /** Returns whether the member is present, even if its value is null. */
     public boolean has(String name) {
         return members.containsKey(name);
     }
 
-    /** The text of a member; null when it is null or not there. */
+    /** Returns a string member, or null if it is null or absent. */
     public @Nullable String text(String name) {
         Object value = members.get(name);
         if (value == null || value == NULL) {
@@ -109,7 +109,6 @@ public final class JsonBody {
         throw bad();
     }
 
-    /** The text of a member that must be there. */
     public String requiredText(String name) {
         String text = text(name);
         if (text == null) {
@@ -118,7 +117,6 @@ public final class JsonBody {
         return text;
     }
 
-    /** Returns whether the member is exactly this text. */
     public boolean is(String name, String text) {
         return text.equals(members.get(name));
     }
@@ -135,7 +133,7 @@ public final class JsonBody {
         throw bad();
     }
 
-    /** True or false, and never null. */
+    /** Returns a boolean member. An explicit null is rejected. */
     public boolean flag(String name, boolean ifAbsent) {
         Object value = members.get(name);
         if (value == null) {
@@ -147,7 +145,7 @@ public final class JsonBody {
         throw bad();
     }
 
-    /** The refusal of a body whose members do not fit, for its reader to throw. */
+    /** Returns the exception to throw for a body with invalid members. */
     public Refused bad() {
         return new Refused(Problem.badRequest("the body must be " + hint));
     }

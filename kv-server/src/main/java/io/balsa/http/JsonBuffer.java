@@ -12,8 +12,8 @@ import java.util.Base64;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes JSON text straight into bytes that are used again for the next answer: a value goes from its bytes to the
- * answer's without a tree or a String between. Owned by one event loop.
+ * Writes JSON directly into a byte array that is reused for each response, without building a tree or intermediate
+ * strings. Owned by one event loop.
  */
 public final class JsonBuffer {
     private static final VarHandle LONGS = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.nativeOrder());
@@ -23,7 +23,7 @@ public final class JsonBuffer {
 
     private byte[] bytes = new byte[1024];
     private int length;
-    /** A comma is due before the next field or element. */
+    /** Whether the next field or element needs a comma before it. */
     private boolean comma;
 
     /** Starts the next document. */
@@ -36,19 +36,18 @@ public final class JsonBuffer {
         return this;
     }
 
-    /** What it has allocated. */
     int capacityBytes() {
         return bytes.length;
     }
 
-    /** A copy of the document, which is one line, between two texts of ASCII. */
+    /** Returns a copy of the document, which is a single line, with an ASCII prefix and suffix. */
     public ByteBuffer between(String before, String after) {
         ByteBuffer copy = ByteBuffer.allocate(before.length() + length + after.length());
         copy.put(before.getBytes(StandardCharsets.US_ASCII)).put(bytes, 0, length);
         return copy.put(after.getBytes(StandardCharsets.US_ASCII)).flip();
     }
 
-    /** A copy of the document, with a line's end for the terminal. */
+    /** Returns a copy of the document, with a trailing newline for terminals. */
     Buffer toBuffer() {
         put('\n');
         return Buffer.buffer(length).appendBytes(bytes, 0, length);
@@ -76,7 +75,6 @@ public final class JsonBuffer {
         comma = true;
     }
 
-    /** An object as the value of a field. */
     public void beginObject(String name) {
         name(name);
         put('{');
@@ -98,7 +96,7 @@ public final class JsonBuffer {
         text(value);
     }
 
-    /** Text, or null. */
+    /** Writes {@code value} as a string, or null. */
     public void nullable(String name, @Nullable Object value) {
         if (value == null) {
             nullField(name);
@@ -112,14 +110,13 @@ public final class JsonBuffer {
         ascii("null");
     }
 
-    /** An element of an array. */
     public void nullElement() {
         separate();
         ascii("null");
         comma = true;
     }
 
-    /** A field whose value is the UTF-8 text in {@code value}; what is not UTF-8 in it is replaced. */
+    /** Writes UTF-8 bytes as a string field, replacing malformed sequences. */
     public void textField(String name, byte[] value) {
         name(name);
         if (!tryText(value, 0, value.length)) {
@@ -127,12 +124,11 @@ public final class JsonBuffer {
         }
     }
 
-    /** An element of an array. */
     public void textElement(String value) {
         textElement(value.getBytes(StandardCharsets.UTF_8));
     }
 
-    /** The same, otherwise as {@link #textField}. */
+    /** Writes UTF-8 bytes as an array element, replacing malformed sequences. */
     public void textElement(byte[] value) {
         separate();
         if (!tryText(value, 0, value.length)) {
@@ -141,21 +137,20 @@ public final class JsonBuffer {
         comma = true;
     }
 
-    /** An element of an array. */
     public void element(long value) {
         separate();
         number(value);
         comma = true;
     }
 
-    /** An element of an array that is JSON already, as {@link #between} gives it. */
+    /** Writes an array element that is already encoded as JSON. */
     public void element(byte[] json) {
         separate();
         raw(json);
         comma = true;
     }
 
-    /** The two fields {@code value} and {@code encoding}: text when the bytes are UTF-8, else base64. */
+    /** Writes the fields {@code value} and {@code encoding}: text if the bytes are UTF-8, otherwise base64. */
     public void valueFields(ByteBuffer value) {
         byte[] source = new byte[value.remaining()];
         value.get(value.position(), source);
@@ -169,7 +164,7 @@ public final class JsonBuffer {
         field("encoding", isText ? "utf8" : "base64");
     }
 
-    /** The field {@code key}: text if the bytes are UTF-8, and otherwise base64, followed by {@code keyEncoding}. */
+    /** Writes the field {@code key}: text if the bytes are UTF-8, otherwise base64 with {@code keyEncoding}. */
     public void keyFields(byte[] key) {
         name("key");
         if (!tryText(key, 0, key.length)) {
@@ -217,7 +212,7 @@ public final class JsonBuffer {
         length += digits;
     }
 
-    /** Writes a string, or nothing and answers false when the bytes are not UTF-8. */
+    /** Writes a string, or writes nothing and returns false if the bytes are not UTF-8. */
     private boolean tryText(byte[] source, int from, int to) {
         int begin = length;
         reserve(to - from + 2);
@@ -249,7 +244,10 @@ public final class JsonBuffer {
         return true;
     }
 
-    /** Whether all eight bytes are ASCII and need no escape. Each subtraction sets a top bit only if a byte is too small. */
+    /**
+     * Returns whether all eight bytes are ASCII and need no escape. Each subtraction sets a top bit only if a byte is
+     * too small.
+     */
     private static boolean isPlainAscii(long eight) {
         long control = eight - EACH_BYTE * 0x20;
         long quote = (eight ^ (EACH_BYTE * '"')) - EACH_BYTE;

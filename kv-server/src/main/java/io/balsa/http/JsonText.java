@@ -12,16 +12,16 @@ import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 
 /**
- * The way from a body to Jackson. It would take a longer form of a character for the character, so that a key could pass whoever
- * looks at the bytes under another name: such a body is no UTF-8 and is refused.
+ * Validates a body's encoding before Jackson parses it. Jackson accepts overlong UTF-8 sequences, which would let a key
+ * pass a filter that inspects the raw bytes under a different spelling.
  */
 public final class JsonText {
     private JsonText() {}
 
     /**
-     * Reads in place where it can: a body is copied often enough.
+     * Returns a parser for {@code body}, without copying it if possible.
      *
-     * @throws CharConversionException when it is not well-formed in its encoding
+     * @throws CharConversionException if the body is malformed in its encoding
      */
     public static JsonParser parser(JsonFactory json, ByteBuffer body) throws IOException {
         byte[] bytes;
@@ -42,17 +42,20 @@ public final class JsonText {
         return json.createParser(bytes, from, length);
     }
 
-    /** Of UTF-16 and UTF-32. Jackson would put a question mark in place of half a character. */
+    /** Validates UTF-16 or UTF-32. Jackson would replace an unpaired surrogate with a question mark. */
     private static boolean isWellFormed(byte[] bytes, int from, int length) {
         try {
             CharBuffer text = charset(bytes, from, length).newDecoder().decode(ByteBuffer.wrap(bytes, from, length));
-            return StandardCharsets.UTF_8.newEncoder().canEncode(text); // UTF-32 can hold half a character, too.
+            return StandardCharsets.UTF_8.newEncoder().canEncode(text); // UTF-32 can hold unpaired surrogates too.
         } catch (CharacterCodingException malformed) {
             return false;
         }
     }
 
-    /** As Jackson tells it: by the mark at the beginning, or by the zeros around the first character, which is ASCII in JSON. */
+    /**
+     * Detects the encoding as Jackson does: by the byte order mark, or by the zero bytes around the first character,
+     * which is ASCII in JSON.
+     */
     private static Charset charset(byte[] bytes, int from, int length) {
         int first = 0;
         for (int i = 0; i < 4; i++) {
@@ -67,7 +70,7 @@ public final class JsonText {
         return first >>> 16 == 0xfeff || first >>> 24 == 0 ? StandardCharsets.UTF_16BE : StandardCharsets.UTF_16LE;
     }
 
-    /** Whether Jackson reads it as UTF-16 or UTF-32: one of the first two bytes is zero, or of a mark that UTF-8 never has. */
+    /** Returns whether Jackson reads UTF-16 or UTF-32, because of an initial zero byte or a byte order mark. */
     private static boolean isWide(byte[] bytes, int from, int length) {
         return length >= 2 && (bytes[from] == 0 || bytes[from + 1] == 0 || (bytes[from] & 0xff) >= 0xfe);
     }

@@ -19,7 +19,7 @@ import java.util.ArrayDeque;
 final class PacedWrites extends ChannelDuplexHandler {
     private static final int SLICE_BYTES = 64 << 10;
 
-    /** The objects and the unused capacity that come with each buffer. */
+    /** The estimated cost of each buffer's objects and unused capacity. */
     private static final int BUFFER_OVERHEAD_BYTES = 512;
 
     private record Pending(ByteBuf bytes, ChannelPromise promise, int countedBytes) {}
@@ -56,7 +56,7 @@ final class PacedWrites extends ChannelDuplexHandler {
         return unsent != null && queuedBytes + unsent.totalPendingWriteBytes() > bytesAfterSharedBody;
     }
 
-    /** Returns how long the client has read nothing of what waits for it. */
+    /** Returns the time since the socket last accepted data. */
     long stalledMillis() {
         return (System.nanoTime() - progressNanos) / 1_000_000;
     }

@@ -5,29 +5,28 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** The decoded query of one request. Every method throws {@link Refused} for a value that it cannot take. */
+/** The decoded query of one request. The accessors throw {@link Refused} for an invalid value. */
 public final class Parameters {
     private static final Parameters NONE = new Parameters();
     private static final byte[] EMPTY = new byte[0];
     private static final int SHOWN_MAX = 64;
-    /** More than any route understands. */
+    /** More than any route accepts. */
     private static final int COUNT_MAX = 64;
 
-    /** The last one of the query; mostly the only one. */
+    /** The last parameter of the query, which links to the earlier ones. */
     private @Nullable Given last;
-    /** The first name that no route understands. */
+    /** The first parameter name that no route supports. */
     private @Nullable String unknown;
 
     private int count;
 
-    /** @param before the one in front of it */
     @SuppressWarnings("ArrayRecordComponent") // Never compared.
     private record Given(
             Parameter name, byte[] value, @Nullable Given before) {}
 
     private Parameters() {}
 
-    /** Reads the query of {@code rawUri}, which begins behind {@code question}, the index of its ? or negative. */
+    /** Parses the query of {@code rawUri}. {@code question} is the index of its {@code ?}, or negative if none. */
     static Parameters of(String rawUri, int question, Routes routes) {
         if (question < 0 || question == rawUri.length() - 1) {
             return NONE;
@@ -66,9 +65,9 @@ public final class Parameters {
     }
 
     /**
-     * HTML forms, and the libraries that write queries as forms do, send a blank as a plus; other senders, and people, mean a
-     * plus. To take one for the other would read, overwrite or delete another key than was meant. Who writes a blank as
-     * {@code %20} in the same value has no other spelling for it, and means a plus.
+     * Rejects an ambiguous {@code +}. HTML forms and some libraries use it for a space, while other clients mean a plus
+     * sign, and guessing wrong would read, overwrite or delete the wrong key. It is accepted as a plus sign if the same
+     * value encodes a space as {@code %20}.
      */
     private static void refuseDoubtfulPlus(String raw, int from, int to, Parameter parameter) {
         int plus = raw.indexOf('+', from);
@@ -86,7 +85,7 @@ public final class Parameters {
         return last == null && unknown == null;
     }
 
-    /** The name of one that is neither among {@code known} nor {@code also}; null when there is none. */
+    /** Returns the name of a parameter that is neither in {@code known} nor {@code also}, or null if there is none. */
     @Nullable
     String anyBut(List<Parameter> known, @Nullable Parameter also) {
         for (Given given = last; given != null; given = given.before) {
@@ -97,7 +96,7 @@ public final class Parameters {
         return unknown;
     }
 
-    /** One that is there more than once and is not among {@code repeatable}; null when there is none. */
+    /** Returns a duplicate parameter that is not in {@code repeatable}, or null if there is none. */
     @Nullable
     Parameter repeatedBut(List<Parameter> repeatable) {
         for (Given given = last; given != null; given = given.before) {
@@ -110,7 +109,7 @@ public final class Parameters {
         return null;
     }
 
-    /** All values of a parameter that may be repeated, in their order. */
+    /** Returns all values of a repeatable parameter, in order. */
     public List<byte[]> all(Parameter parameter) {
         List<byte[]> values = new ArrayList<>();
         for (Given given = last; given != null; given = given.before) {
@@ -121,7 +120,7 @@ public final class Parameters {
         return values;
     }
 
-    /** A revision of the store; -1 when the parameter is absent. */
+    /** Returns a revision number, or -1 if the parameter is absent. */
     public long revision(Parameter parameter) {
         String text = word(parameter);
         if (text == null) {
@@ -137,7 +136,6 @@ public final class Parameters {
         return bytes(parameter) != null;
     }
 
-    /** The bytes, null when the parameter is absent. */
     public byte @Nullable [] bytes(Parameter parameter) {
         for (Given given = last; given != null; given = given.before) {
             if (given.name.equals(parameter)) {
@@ -147,13 +145,13 @@ public final class Parameters {
         return null;
     }
 
-    /** The value, cut where it is longer than any word should be; null when the parameter is absent. */
+    /** Returns the value as text, truncated to 64 bytes, or null if the parameter is absent. */
     public @Nullable String word(Parameter parameter) {
         byte[] value = bytes(parameter);
         return value == null ? null : new String(value, 0, Math.min(value.length, SHOWN_MAX), StandardCharsets.UTF_8);
     }
 
-    /** {@code ?name} and {@code ?name=true} are true, {@code ?name=false} and absence are false. */
+    /** Returns true for {@code ?name} and {@code ?name=true}, and false for {@code ?name=false} or if absent. */
     public boolean flag(Parameter parameter) {
         String text = word(parameter);
         if (text == null) {
@@ -168,7 +166,7 @@ public final class Parameters {
         throw bad("the parameter '" + parameter.name() + "' must be true or false, not '" + text + "'");
     }
 
-    /** A number from 1 to {@code max}. */
+    /** Returns a number from 1 to {@code max}. */
     public int positive(Parameter parameter, int ifAbsent, int max) {
         String text = word(parameter);
         if (text == null) {
@@ -182,7 +180,7 @@ public final class Parameters {
         return number;
     }
 
-    /** A time, {@code 500ms} or {@code 2s}, in milliseconds. */
+    /** Returns a duration, such as {@code 500ms} or {@code 2s}, in milliseconds. */
     public long millis(Parameter parameter, long ifAbsent, long max) {
         String text = word(parameter);
         if (text == null) {

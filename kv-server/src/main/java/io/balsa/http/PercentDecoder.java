@@ -3,21 +3,20 @@ package io.balsa.http;
 import io.balsa.client.internal.support.Utf8;
 import java.util.Arrays;
 
-/** Percent-decoding of what came in a path, a query or a header: {@code %2F} is a slash, {@code +} is a plus. */
+/** Percent-decodes paths, queries and headers. {@code %2F} becomes a slash, and {@code +} stays a plus sign. */
 public final class PercentDecoder {
     private PercentDecoder() {}
 
-    /** The bytes of all of {@code raw}; see below. */
     public static byte[] decode(String raw, String what) {
         return decode(raw, 0, raw.length(), what);
     }
 
     /**
-     * The bytes of {@code raw} from {@code from} to {@code to}.
+     * Decodes {@code raw} from {@code from} to {@code to}.
      *
-     * @param what is named in the refusal
-     * @throws Refused when an escape is not complete, a character may not be there, or the bytes are not UTF-8
-     *     although some non-ASCII ones are unescaped, which suggests a terminal with another encoding
+     * @param what describes the input in error messages
+     * @throws Refused if an escape is incomplete, a character is illegal, or the input has unescaped non-ASCII bytes
+     *     and is not UTF-8, which suggests a terminal with another encoding
      */
     static byte[] decode(String raw, int from, int to, String what) {
         byte[] bytes = new byte[to - from];
@@ -48,7 +47,7 @@ public final class PercentDecoder {
         return decoded;
     }
 
-    /** Negative when it is none, so that a shifted and combined value stays negative. */
+    /** Returns the value of a hex digit, or -1, which stays negative when shifted and combined. */
     private static int hex(char c) {
         if (c >= '0' && c <= '9') {
             return c - '0';

@@ -7,11 +7,11 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An error as the client sees it: {@code application/problem+json} (RFC 9457). The codes here are those of HTTP itself; a service
- * adds its own.
+ * An error response in the format {@code application/problem+json} (RFC 9457). The codes here are generic HTTP errors;
+ * a service adds its own.
  *
- * @param retryable sending the same request again is safe, and may succeed
- * @param members further members of the document, in their order
+ * @param retryable whether retrying the same request is safe and may succeed
+ * @param members additional members of the document, in order
  */
 public record Problem(Code code, String detail, boolean retryable, List<Member> members) {
     public static final Code BAD_REQUEST = new Code(400, "bad_request", "Invalid request");
@@ -32,7 +32,7 @@ public record Problem(Code code, String detail, boolean retryable, List<Member> 
     private static final Code INTERNAL = new Code(500, "internal", "Internal server error");
     private static final Code INTERNAL_UNKNOWN = INTERNAL.withOutcome(Outcome.UNKNOWN);
 
-    /** What became of the write that the request asked for. */
+    /** The outcome of the requested write. */
     public enum Outcome {
         /** Not applied, now or later. */
         NOT_APPLIED("not_applied"),
@@ -47,13 +47,13 @@ public record Problem(Code code, String detail, boolean retryable, List<Member> 
     }
 
     /**
-     * A kind of error.
+     * A type of error.
      *
      * @param text its name on the wire
-     * @param retryAfter the client should wait a moment before it tries again
+     * @param retryAfter whether the response has a {@code Retry-After} header
      */
     public record Code(int status, String text, String title, Outcome outcome, boolean retryAfter) {
-        /** Of an error after which nothing was applied. */
+        /** Creates a code with the outcome {@link Outcome#NOT_APPLIED}. */
         public Code(int status, String text, String title) {
             this(status, text, title, Outcome.NOT_APPLIED, false);
         }
@@ -62,13 +62,13 @@ public record Problem(Code code, String detail, boolean retryable, List<Member> 
             return new Code(status, text, title, outcome, retryAfter);
         }
 
-        /** Tells the client to wait before it tries again. */
+        /** Returns a copy whose responses have a {@code Retry-After} header. */
         public Code afterAWhile() {
             return new Code(status, text, title, outcome, true);
         }
     }
 
-    /** A further member of the document: text, or else a number. */
+    /** An additional member of the document. Its value is {@code text}, or {@code number} if that is null. */
     public record Member(String name, @Nullable String text, long number) {}
 
     public static Problem of(Code code, String detail) {
@@ -79,11 +79,7 @@ public record Problem(Code code, String detail, boolean retryable, List<Member> 
         return of(BAD_REQUEST, detail);
     }
 
-    /**
-     * Something has more bytes than it may.
-     *
-     * @param actual the size that was sent; negative: not known
-     */
+    /** Returns the error for an exceeded size limit. {@code actual} is negative if the size is unknown. */
     public static Problem tooLarge(String what, long limit, long actual) {
         String sent = actual < 0 ? "" : " (actual size: " + actual + ")";
         Problem problem = of(TOO_LARGE, what + " exceeds the limit of " + limit + " bytes" + sent)
@@ -129,23 +125,21 @@ public record Problem(Code code, String detail, boolean retryable, List<Member> 
         return of(STOPPING, "this server is shutting down; try another server").thatMayPass();
     }
 
-    /** The server failed at something it should not have; {@code id} is in its log. */
+    /** Returns the error for an unexpected failure, which was logged under {@code id}. */
     static Problem internal(String id, boolean mayBeApplied) {
         return of(
                 mayBeApplied ? INTERNAL_UNKNOWN : INTERNAL, "unexpected server error; search the server log for " + id);
     }
 
-    /** Says that the same request may succeed later, and that sending it again is safe. */
+    /** Returns a copy that is marked as retryable. */
     public Problem thatMayPass() {
         return new Problem(code, detail, true, members);
     }
 
-    /** Adds a member to the document. */
     public Problem with(String name, long number) {
         return with(new Member(name, null, number));
     }
 
-    /** Adds a member to the document. */
     public Problem with(String name, String text) {
         return with(new Member(name, text, 0));
     }
@@ -156,14 +150,13 @@ public record Problem(Code code, String detail, boolean retryable, List<Member> 
         return new Problem(code, detail, retryable, more);
     }
 
-    /** Writes the document. */
     void writeTo(JsonBuffer json) {
         json.beginObject();
         fieldsTo(json);
         json.endObject();
     }
 
-    /** Writes the members of the document, within an object. */
+    /** Writes the members of the document into an object that is already open. */
     public void fieldsTo(JsonBuffer json) {
         json.field("type", "urn:balsa:problem:" + code.text);
         json.field("title", code.title);

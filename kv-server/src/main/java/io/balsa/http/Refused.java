@@ -2,7 +2,7 @@ package io.balsa.http;
 
 import io.balsa.admission.OverloadException;
 
-/** Ends the handling of a request that is not valid, with the answer to it. Cheap: it has no stack trace. */
+/** Rejects a request with a {@link Problem} as its response. It has no stack trace, so it is cheap to throw. */
 public final class Refused extends RuntimeException {
     private static final long serialVersionUID = 1;
 

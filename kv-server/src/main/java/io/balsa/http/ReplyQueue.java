@@ -5,15 +5,14 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Carries requests from whichever thread has their reply back to their event loop. They are chained through
- * {@link Exchange#nextReply}, newest first; the thread that finds the chain empty wakes the event loop, so the many
- * replies of one turn cost one wake-up and no allocation. Offered by any thread, drained by the loop.
+ * Hands exchanges from any thread back to their event loop. They form a stack linked through
+ * {@link Exchange#nextReply}. Only the thread that finds it empty wakes the event loop, so all replies of a Raft turn
+ * cost one wake-up and no allocation. The loop calls {@link Exchange#proceed} in the order of arrival.
  */
 final class ReplyQueue {
     private final AtomicReference<@Nullable Exchange> newest = new AtomicReference<>();
     private final Context context;
 
-    /** Every offered request {@link Exchange#proceed proceeds}, in order, on the event loop of {@code context}. */
     ReplyQueue(Context context) {
         this.context = context;
     }

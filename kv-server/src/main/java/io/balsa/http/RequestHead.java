@@ -5,7 +5,7 @@ import io.netty.handler.codec.http.HttpVersion;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** The headers of one request that mean something here, found in one pass; what must not be there is refused. */
+/** The request headers that the server uses, parsed and validated in one pass. */
 public final class RequestHead {
     private @Nullable String ifMatch;
     private @Nullable String ifNoneMatch;
@@ -28,7 +28,7 @@ public final class RequestHead {
 
     private RequestHead() {}
 
-    /** Reads the headers. Throws {@link Refused}. */
+    /** Parses the headers. Throws {@link Refused} if they are invalid. */
     static RequestHead of(HttpRequest request) {
         RequestHead head = new RequestHead();
         int count = 0;
@@ -47,7 +47,7 @@ public final class RequestHead {
         if (head.hosts > 1 || (head.hosts == 0 && !old)) {
             throw bad("a request must have exactly one Host header, not " + head.hosts);
         }
-        head.expectsContinue &= !old; // Its client does not know the answer 100 (RFC 9110, 10.1.1).
+        head.expectsContinue &= !old; // HTTP/1.0 has no 100 Continue (RFC 9110, 10.1.1).
         return head;
     }
 
@@ -59,7 +59,7 @@ public final class RequestHead {
         return ifNoneMatch;
     }
 
-    /** The lock that the client believes to hold, {@code NAME=FENCE}. */
+    /** Returns {@code If-Fence}: the lock that the client believes it holds, as {@code NAME=FENCE}. */
     public @Nullable String ifFence() {
         return ifFence;
     }
@@ -68,17 +68,16 @@ public final class RequestHead {
         return idempotencyKey;
     }
 
-    /** A revision that the store had before the first attempt at this write; -1: the client does not say. */
+    /** Returns a revision that the store had before the first attempt of this write, or -1 if not specified. */
     public long idempotencySince() {
         return idempotencySince;
     }
 
-    /** Where an interrupted stream of events is to go on. */
+    /** Returns the position at which to resume an interrupted event stream. */
     public @Nullable String lastEventId() {
         return lastEventId;
     }
 
-    /** Who the client says it is. */
     public @Nullable String authorization() {
         return authorization;
     }
@@ -92,13 +91,12 @@ public final class RequestHead {
         return host;
     }
 
-    /** Of the page that has a browser send this; null: no browser does, or it does not say. */
     @Nullable
     String origin() {
         return origin;
     }
 
-    /** What the browser knows of that page and this server, like {@code cross-site}. */
+    /** Returns the {@code Sec-Fetch-Site} header that browsers send, such as {@code cross-site}. */
     @Nullable
     String fetchSite() {
         return fetchSite;
@@ -114,7 +112,7 @@ public final class RequestHead {
         return forward;
     }
 
-    /** The body is a part of something. */
+    /** Returns whether the request has a {@code Content-Range} header. */
     public boolean isPartial() {
         return partial;
     }
@@ -127,7 +125,7 @@ public final class RequestHead {
         return chunked;
     }
 
-    /** -1: no Content-Length. */
+    /** Returns the {@code Content-Length}, or -1 if absent. */
     long contentLength() {
         return contentLength;
     }
@@ -136,12 +134,12 @@ public final class RequestHead {
         return chunked || contentLength > 0;
     }
 
-    /** A body that nobody wants is so short that the next request may come behind it. */
+    /** Returns whether an unwanted body is small enough to discard, so that the connection can stay open. */
     boolean isSoonDiscarded() {
         return !chunked && !expectsContinue && contentLength <= Limits.DISCARD_BYTES_MAX;
     }
 
-    /** The lengths of the names that matter are all different, or tell apart by a second look. */
+    /** Parses one header. Switching on the name's length avoids most string comparisons. */
     private void take(String name, String value) {
         switch (name.length()) {
             case 4 -> {
@@ -189,7 +187,7 @@ public final class RequestHead {
         }
     }
 
-    /** A name that ends early for one and goes on for another (RFC 9112, 3.2). */
+    /** Rejects characters that make parsers disagree on where the host name ends (RFC 9112, 3.2). */
     private static void checkHost(String host) {
         for (int i = 0; i < host.length(); i++) {
             char c = host.charAt(i);

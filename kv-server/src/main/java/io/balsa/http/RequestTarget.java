@@ -5,9 +5,9 @@ final class RequestTarget {
     private RequestTarget() {}
 
     /**
-     * The path and the query, also of a target that is a whole URL, as clients send it to a proxy. Whose name is in there does
-     * not matter, nor that of the {@code Host} header: a server has one site. {@code https} can only come from a proxy that has
-     * ended TLS. Other targets stay as they are.
+     * Returns the path and query of an absolute URL, as clients send it to a proxy, and any other target unchanged. The
+     * host is ignored, like the {@code Host} header, because there are no virtual hosts. {@code https} is accepted
+     * because a proxy may have terminated TLS.
      */
     static String pathOf(String target) {
         if (target.startsWith("/")) {

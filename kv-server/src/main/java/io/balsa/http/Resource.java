@@ -8,24 +8,23 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A path that is served, with a route for each method. Its template may have one variable, {@code /v1/kv/{key}}, which stands for
- * any text, slashes included.
+ * A path with a route for each method. Its template may have one variable, as in {@code /v1/kv/{key}}, which matches
+ * any text, including slashes.
  */
 final class Resource {
     final String template;
     final boolean hasVariable;
-    /** What a refusal calls the variable: "the key". */
+    /** The variable's name in error messages, such as "the key". */
     final String variable;
-    /** In front of the variable, or the whole path. */
+    /** The part of the template before the variable, or all of it if there is no variable. */
     final String prefix;
-    /** Behind the variable. */
     final String suffix;
 
     private final List<Route> routes = new ArrayList<>();
 
-    /** Names the variable in the query instead of the path. */
+    /** The query parameter that can supply the variable instead of the path. */
     private @Nullable Parameter parameter;
-    /** The resource that a request with {@link #parameter} is for; null: this is that resource. */
+    /** The resource that serves requests with {@link #parameter}, or null if that is this resource. */
     private @Nullable Resource named;
 
     Resource(String template) {
@@ -49,7 +48,7 @@ final class Resource {
         return routes;
     }
 
-    /** The variable may be given by {@code parameter} to the resource {@code bare}. */
+    /** Lets a request to the path of {@code bare} reach this resource, with the variable in {@code parameter}. */
     void isNamedBy(Parameter parameter, Resource bare) {
         this.parameter = parameter;
         bare.parameter = parameter;
@@ -62,14 +61,14 @@ final class Resource {
     }
 
     /**
-     * Whether the path that ends at {@code end} of {@code uri} is one of this template. A slash between two constants may belong to
-     * both: the variable is empty then.
+     * Returns whether the path, which ends at {@code end} of {@code uri}, matches the template. The prefix and the
+     * suffix may share a slash, in which case the variable is empty.
      */
     boolean matches(String uri, int end) {
         return uri.startsWith(prefix) && uri.startsWith(suffix, end - suffix.length());
     }
 
-    /** This, or what the query makes of it. Throws {@link Refused} when both the path and the query name the variable. */
+    /** Returns the resource that the query selects. Throws {@link Refused} if both path and query set the variable. */
     Resource with(Parameters parameters) {
         if (parameter == null || !parameters.has(parameter)) {
             return this;
@@ -80,7 +79,7 @@ final class Resource {
         return named;
     }
 
-    /** The route for {@code method}, null when there is none; HEAD does what GET does. */
+    /** Returns the route for {@code method}, or null if there is none. HEAD uses the GET route. */
     @Nullable
     Route route(HttpMethod method) {
         HttpMethod effective = method.equals(HttpMethod.HEAD) ? HttpMethod.GET : method;
@@ -93,14 +92,14 @@ final class Resource {
         return null;
     }
 
-    /** The same before the query is read, for what does not depend on it. */
+    /** Predicts the route before the query is parsed, for decisions that do not depend on the query. */
     @Nullable
     Route likelyRoute(HttpMethod method) {
         Route route = route(method);
         return route == null && named != null ? named.route(method) : route;
     }
 
-    /** The value of the {@code Allow} header. */
+    /** Returns the value of the {@code Allow} header. */
     String allowed() {
         Set<String> methods = new TreeSet<>();
         for (Route route : routes) {

@@ -25,24 +25,23 @@ public final class Response {
 
     private boolean readOnly;
     private boolean committed;
-    /** Built, and not sent while an earlier request of the connection has no response. */
+    /** The built response, held until all earlier responses on the connection have been sent. */
     private @Nullable HttpResponse pending;
 
     private boolean sent;
     private boolean streams;
-    /** The response's body, where it comes in pieces. */
+    /** The body of a streamed response. */
     private @Nullable ResponseStream stream;
 
     Response(Exchange exchange) {
         this.exchange = exchange;
     }
 
-    /** Sets a header of the response. */
     public void header(CharSequence name, CharSequence value) {
         headers.set(name, value);
     }
 
-    /** Says that a client with another {@code Accept} header may get another response. */
+    /** Sets {@code Vary: Accept}. */
     public void dependsOnAccept() {
         header(HttpHeaders.VARY, Headers.ACCEPT);
     }
@@ -52,12 +51,11 @@ public final class Response {
         readOnly = true;
     }
 
-    /** An empty document. There is one for each event loop, so it is to be sent before anybody else asks for it. */
+    /** Returns the event loop's shared JSON buffer, cleared. Send it before any other request can use it. */
     public JsonBuffer json() {
         return exchange.dispatcher.json.clear();
     }
 
-    /** Responds with the document in {@code json}. */
     public void send(int status, JsonBuffer json) {
         send(status, Headers.JSON, VertxInternals.bytesOf(json.toBuffer()));
     }
@@ -90,10 +88,9 @@ public final class Response {
         }
     }
 
-    /** Responds with an error. */
     public void send(Problem problem) {
         if (stream != null) {
-            exchange.connection.close(); // A body that is not complete is all that can still tell the client.
+            exchange.connection.close(); // After the headers, only a truncated body can signal an error.
             return;
         }
         failure = problem.code().text();
@@ -108,27 +105,27 @@ public final class Response {
         send(problem.code().status(), Headers.PROBLEM_JSON, VertxInternals.bytesOf(json.toBuffer()));
     }
 
-    /** Responds without a body: 304 says nothing of its length (RFC 9110, 15.4.5). */
+    /** Responds with 304, without a body or {@code Content-Length} (RFC 9110, 15.4.5). */
     public void sendNotModified() {
         if (begin(304)) {
             build(304, Unpooled.EMPTY_BUFFER);
         }
     }
 
-    /** For a {@link #stream} that keeps nothing for a client that does not read: it gets the longer stall timeout. */
+    /** Selects the longer stall timeout, for a {@link #stream} that buffers nothing for a stalled client. */
     public void mayStall() {
         exchange.connection.times.mayStall();
     }
 
     /**
-     * Responds with pieces that {@code source} writes, as fast as the client reads them. Until the last one no other request of the
-     * connection begins.
+     * Responds with the chunks that {@code source} writes, as fast as the client reads them. No other request on the
+     * connection starts until the stream ends.
      */
     public void stream(int status, CharSequence contentType, ResponseStream.Source source) {
         if (committed) {
             throw new IllegalStateException("a response was already sent");
         }
-        exchange.delegate(); // The connection is not idle, however long no piece comes.
+        exchange.delegate(); // The connection does not count as idle between chunks.
         exchange.holdBackOthers();
         streams = true;
         header(HttpHeaders.CONTENT_TYPE, contentType);
@@ -146,7 +143,7 @@ public final class Response {
             return;
         }
         if (exchange.request().protocolVersion().equals(HttpVersion.HTTP_1_0)) {
-            closesConnection = true; // The end of the connection is that of the body.
+            closesConnection = true; // Closing the connection marks the end of the body.
         } else {
             header(HttpHeaders.TRANSFER_ENCODING, HttpHeaders.CHUNKED);
         }
@@ -184,7 +181,7 @@ public final class Response {
         exchange.connection.answered(exchange);
     }
 
-    /** What is to be sent now: the whole response, or the head of a {@link #stream}. */
+    /** Removes and returns the pending response, which for a {@link #stream} is only the head. */
     HttpResponse take() {
         HttpResponse built = Objects.requireNonNull(pending);
         pending = null;
@@ -200,7 +197,7 @@ public final class Response {
         return committed;
     }
 
-    /** The client is gone: nothing to response. Counted as 499, as some proxies do. */
+    /** Completes the request without a response, because the client has disconnected. Metrics count it as 499. */
     void abandon() {
         finish(499);
     }
@@ -209,7 +206,7 @@ public final class Response {
         return finish(status) && !exchange.connection.isClosed();
     }
 
-    /** Returns false when it was finished before. */
+    /** Commits the response. Returns false if it was already committed. */
     private boolean finish(int status) {
         if (committed) {
             return false;

@@ -8,33 +8,32 @@ import io.netty.handler.codec.http.LastHttpContent;
 import java.nio.ByteBuffer;
 
 /**
- * An answer without a length, sent in pieces as fast as the client reads them: for what is large, and for what goes on. Begun by
- * {@link Response#stream}. A {@link Source} writes while {@link #isWritable}, and is called when it may go on, so that a client
- * that reads slowly costs no more memory than one that does not.
+ * A response body of unknown length, for large or endless responses; see {@link Response#stream}. A {@link Source}
+ * writes while {@link #isWritable} and is called back when it may resume, so a slow client costs no extra memory.
  *
- * <p>Owned by the event loop of its connection. A source whose pieces come from elsewhere gets there by {@link Exchange#resume}.
+ * <p>Owned by the event loop of its connection. A source that gets data on another thread uses {@link Exchange#resume}.
  */
 public final class ResponseStream {
-    /** Where the pieces come from. All calls come on the event loop. */
+    /** Produces the chunks. All methods are called on the event loop. */
     public interface Source {
         /**
-         * The client takes more: called once at the beginning, and again each time that {@link #isWritable} was false and is true.
-         * Writes what there is. What comes later may be written then, if the stream is still writable.
+         * Writes the available data. Called once at the start, and whenever the stream becomes writable again. The
+         * source may also write later, while the stream is still writable.
          */
         void proceed(ResponseStream stream);
 
-        /** The server stops. A stream that has no end of its own should {@link #end} here; others have some seconds to finish. */
+        /** Called when the server stops. An endless stream should {@link #end}; others get some seconds to finish. */
         default void stopping(ResponseStream stream) {}
 
         /**
-         * Whether a client can reconnect and continue. Such a stream counts against the {@link ResponseMemory}, and is disconnected
-         * when a piece does not fit. Other sources must limit their own number.
+         * Returns whether a client can reconnect and continue. Such a stream counts against the {@link ResponseMemory},
+         * and is disconnected when a chunk does not fit. Other sources must limit their own number.
          */
         default boolean isResumable() {
             return false;
         }
 
-        /** It is over, because it was ended or the client is gone. Called once; lets go of what the source holds. */
+        /** Releases the source's resources. Called once, when the stream ends or the client disconnects. */
         void closed();
     }
 
@@ -53,20 +52,20 @@ public final class ResponseStream {
         this.status = status;
     }
 
-    /** Whether the client takes more now. False also before all earlier requests of the connection are answered, and at the end. */
+    /** Returns whether the client accepts more data. False before the stream has started and after it has ended. */
     public boolean isWritable() {
         return begun && !over && connection.isWritable();
     }
 
     /**
-     * Sends the remaining bytes of {@code piece}, which must not change any more. Only once {@link Source#proceed} was called; then
-     * also when it is not writable, for a piece that is already there. Does nothing when it is over.
+     * Sends the remaining bytes of {@code piece}, which must not change afterwards. Allowed after the first
+     * {@link Source#proceed}, even if the stream is not writable. Does nothing once the stream has ended.
      */
     public void write(ByteBuffer piece) {
         if (!begun) {
             throw new IllegalStateException("the stream cannot be used before Source.proceed is called");
         }
-        if (!over && piece.hasRemaining()) { // An empty chunk would be the last one.
+        if (!over && piece.hasRemaining()) { // An empty chunk would end the body.
             ByteBuf content = Unpooled.wrappedBuffer(piece);
             ByteBuf held = source.isResumable() ? connection.hold(content, false) : content;
             if (held == null) {
@@ -78,7 +77,6 @@ public final class ResponseStream {
         }
     }
 
-    /** There are no more pieces. */
     public void end() {
         if (!begun) {
             throw new IllegalStateException("the stream cannot be used before Source.proceed is called");
@@ -90,7 +88,7 @@ public final class ResponseStream {
         }
     }
 
-    /** Its header is sent. */
+    /** Starts the source, after the response head has been written. */
     void begin() {
         begun = true;
         proceed();
@@ -99,7 +97,6 @@ public final class ResponseStream {
         }
     }
 
-    /** The client takes more. */
     void proceed() {
         if (isWritable()) {
             exchange.run(() -> source.proceed(this));
@@ -112,7 +109,7 @@ public final class ResponseStream {
         }
     }
 
-    /** The connection is closed. Counted as 499, as some proxies do. */
+    /** Ends the stream because the connection has closed. Metrics count it as 499. */
     void abandon() {
         if (!over) {
             close(499);

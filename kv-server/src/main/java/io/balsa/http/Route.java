@@ -11,14 +11,14 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One method on one path: who answers it, which parameters and body it takes, and what may be under way beside it. Made by
- * {@link Routes} and described by the methods here while a {@link Service} registers; never changed afterwards.
+ * One method on one path, with its handler, accepted input and pipelining rule. A {@link Service} creates it through
+ * {@link Routes} and configures it during registration; it never changes afterwards.
  */
 public final class Route {
     /** Asks a follower to forward the request to the leader instead of redirecting it. */
     public static final Parameter FORWARD = new Parameter("forward");
 
-    /** A connection has requests of one kind under way side by side; those of {@code OTHER} go alone. */
+    /** Pipelined requests of the same kind run concurrently, except that {@code OTHER} requests run alone. */
     enum Kind {
         READ,
         ORDERED_WRITE,
@@ -61,43 +61,43 @@ public final class Route {
         return this;
     }
 
-    /** The query parameters that it understands. A request with any other one is refused: it might be a safeguard. */
+    /** Adds supported query parameters. Any other is rejected, because the client may rely on it as a safeguard. */
     public Route parameters(Parameter... known) {
         parameters = Stream.concat(parameters.stream(), Stream.of(known)).toList();
         return this;
     }
 
-    /** Those of its {@link #parameters} that a request may have more than once. */
+    /** Declares which of the {@link #parameters} may appear more than once. */
     public Route repeats(Parameter... several) {
         repeatable = List.of(several);
         return this;
     }
 
-    /** Requests may have a body, which the handler asks for with {@link Exchange#readBody}. Else one with a body is refused. */
+    /** Allows a request body, which the handler reads with {@link Exchange#readBody}. Otherwise a body is rejected. */
     public Route takesBody() {
         takesBody = true;
         return this;
     }
 
-    /** Requests may have an {@code If-Fence} header. Else one with it is refused: it is a safeguard. */
+    /** Allows the {@code If-Fence} header. Otherwise it is rejected, because the client relies on it. */
     public Route takesFence() {
         takesFence = true;
         return this;
     }
 
-    /** It writes: its connection moves to the event loop that {@link HttpServer#servesWritesOn} names. */
+    /** Marks the route as a write, which moves its connection to the loop of {@link HttpServer#servesWritesOn}. */
     public Route writes() {
         movesConnection = true;
         return this;
     }
 
-    /** The same, and a client need not wait for the answer before it sends more such requests: whoever gets them keeps their order. */
+    /** Like {@link #writes}, but pipelined requests run concurrently. The handler must preserve their order. */
     public Route writesInOrder() {
         kind = Kind.ORDERED_WRITE;
         return writes();
     }
 
-    /** Somebody may ask later who did it. */
+    /** Records requests to this route in the audit log. */
     public Route audited() {
         audited = true;
         return this;
@@ -107,15 +107,15 @@ public final class Route {
         return audited;
     }
 
-    /** Answered until the last connection is closed, not refused as others are once the server stops. */
+    /** Keeps serving this route during shutdown, when other routes are rejected. */
     public Route servedWhileStopping() {
         servedWhileStopping = true;
         return this;
     }
 
     /**
-     * Asks {@code redirect} before a client is told to send its body ({@code Expect: 100-continue}), which it may have only once,
-     * say from a pipe. True: it has answered the request. Such a route also takes {@link #FORWARD}.
+     * Calls {@code redirect} before sending {@code 100 Continue}, because a client may be unable to send its body
+     * twice, as from a pipe. The predicate returns true if it has responded. Also adds the parameter {@link #FORWARD}.
      */
     public Route redirectsEarly(Predicate<Exchange> redirect) {
         this.redirect = redirect;
@@ -138,7 +138,7 @@ public final class Route {
         return redirect != null && redirect.test(exchange);
     }
 
-    /** Throws {@link Refused} for what it does not take. */
+    /** Throws {@link Refused} if the request has a parameter, body or header that this route does not accept. */
     void check(Parameters given, RequestHead head) {
         String stranger = given.isEmpty() ? null : given.anyBut(parameters, resource.parameter());
         if (stranger != null) {

@@ -13,17 +13,16 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What one event loop serves. A {@link Service} registers its routes here; each is counted and timed by its method and template.
- * A template may have one variable, which stands for any text: {@code /v1/kv/{key}}.
+ * The routing table of one event loop, in which a {@link Service} registers its routes. Metrics are labeled by method
+ * and template. A template may have one variable, which matches any text: {@code /v1/kv/{key}}.
  */
 public final class Routes {
-    /** The most specific first. */
     private static final Comparator<Resource> SPECIFIC_FIRST = Comparator.<Resource>comparingInt(
                     resource -> resource.suffix.length())
             .thenComparingInt(resource -> resource.prefix.length())
             .reversed();
 
-    /** Runs what a service has to do between requests. */
+    /** Schedules tasks on the event loop. */
     interface Loop {
         void execute(Runnable task);
 
@@ -56,22 +55,21 @@ public final class Routes {
         this.loop = loop;
     }
 
-    /** How the server is set up. */
     public HttpConfig config() {
         return config;
     }
 
-    /** Runs {@code task} on the event loop that these are the routes of. Any thread. */
+    /** Runs {@code task} on the event loop of these routes. Callable from any thread. */
     public void execute(Runnable task) {
         loop.execute(task);
     }
 
-    /** Runs {@code task} on the event loop again and again, as long as that is there. */
+    /** Runs {@code task} periodically on the event loop. */
     public void every(long millis, Runnable task) {
         loop.every(millis, task);
     }
 
-    /** Runs {@code task} on the event loop, once. */
+    /** Runs {@code task} once on the event loop, after a delay. */
     public void after(long millis, Runnable task) {
         loop.after(millis, task);
     }
@@ -95,7 +93,7 @@ public final class Routes {
         }
     }
 
-    /** Also answers HEAD. */
+    /** Registers a GET route, which also serves HEAD. */
     public Route get(String template, Consumer<Exchange> handler) {
         return add(HttpMethod.GET, template, handler);
     }
@@ -137,8 +135,8 @@ public final class Routes {
     }
 
     /**
-     * Lets clients name the variable of {@code template} in the query, too, for libraries that change paths:
-     * {@code /v1/kv?key=a} is {@code /v1/kv/a}.
+     * Also accepts the variable of {@code template} in the query, for client libraries that normalize paths:
+     * {@code /v1/kv?key=a} is equivalent to {@code /v1/kv/a}.
      */
     public void nameInQueryToo(String template) {
         Resource resource = resource(template);
@@ -146,13 +144,13 @@ public final class Routes {
         resource.isNamedBy(new Parameter(name), resource(resource.prefix.substring(0, resource.prefix.length() - 1)));
     }
 
-    /** Puts a header on every answer, errors included. */
+    /** Adds a header to every response, including errors. */
     public void commonHeader(CharSequence name, CharSequence value) {
         commonHeaders.add(name);
         commonHeaders.add(value);
     }
 
-    /** Names and values in turn. */
+    /** Returns alternating names and values. */
     List<CharSequence> commonHeaders() {
         return commonHeaders;
     }
@@ -186,7 +184,7 @@ public final class Routes {
         }
     }
 
-    /** The parameter whose name stands from {@code from} to {@code to} in a raw query; null when no route understands it. */
+    /** Returns the parameter named by {@code raw} from {@code from} to {@code to}, or null if no route supports it. */
     @Nullable
     Parameter parameter(String raw, int from, int to) {
         for (Parameter parameter : parameters) {
@@ -197,7 +195,7 @@ public final class Routes {
         return null;
     }
 
-    /** What is served at the path of {@code uri}, whatever its query; null when nothing is. */
+    /** Returns the resource for the path of {@code uri}, ignoring the query, or null if there is none. */
     @Nullable
     Resource find(String uri) {
         int question = uri.indexOf('?');

@@ -1,11 +1,11 @@
 package io.balsa.http;
 
-/** Something to serve over HTTP: a set of routes and what answers them. */
+/** A set of HTTP routes and their handlers. */
 @FunctionalInterface
 public interface Service {
     /**
-     * Adds the routes. Called once for each event loop, before it serves anybody; requests are handled on that loop. So
-     * whatever is created here belongs to one thread and needs no lock.
+     * Adds the routes. Called once for each event loop before it serves requests. The handlers run on that loop, so
+     * state created here needs no locking.
      */
     void register(Routes routes);
 }

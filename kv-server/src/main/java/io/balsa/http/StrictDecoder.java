@@ -11,10 +11,10 @@ import java.util.List;
 import java.util.function.LongSupplier;
 
 /**
- * Vert.x' request decoder, which also refuses what it would put right silently: header lines that continue on the
- * next line (RFC 9112, 5.2), one of the ways to smuggle a request past a proxy. A target that is a whole URL becomes its
- * path. A handshake of TLS, in which the decoder might look for a line for ever, is a request that fails. It tells its connection
- * when a request begins and ends to arrive. Owned by the connection's event loop.
+ * Extends the Vert.x request decoder. It rejects folded header lines (RFC 9112, 5.2), which allow request smuggling
+ * past a proxy, and TLS handshakes, in which the decoder might wait forever for a line end. It also reduces an absolute
+ * URL to its path, and reports a request's progress to {@link ConnectionTimeouts}. Owned by the connection's event
+ * loop.
  */
 final class StrictDecoder extends VertxInternals.RequestDecoder {
     private static final byte LF = '\n';
@@ -23,9 +23,9 @@ final class StrictDecoder extends VertxInternals.RequestDecoder {
     private final LongSupplier clockMillis;
 
     private boolean inBody;
-    /** The header of the request that is arriving has a continued line. */
+    /** Whether the current request has a folded header line. */
     private boolean folded;
-    /** The last byte of the header so far ended a line. */
+    /** Whether the last header byte so far ended a line. */
     private boolean atLineStart;
 
     StrictDecoder(Http1ServerConfig config, ConnectionTimeouts times, LongSupplier clockMillis) {
@@ -81,7 +81,7 @@ final class StrictDecoder extends VertxInternals.RequestDecoder {
         return false;
     }
 
-    /** Looks for a line that begins with a blank. The decoder consumes a header by whole lines. */
+    /** Looks for a line that starts with a space or tab. The decoder consumes headers in complete lines. */
     private void scan(ByteBuf buffer, int start, int end) {
         int lineStart = start;
         if (atLineStart && lineStart < end) {

@@ -43,17 +43,17 @@ import io.vertx.core.net.NetSocket;
 final class VertxInternals {
     private VertxInternals() {}
 
-    /** The handler that Vert.x has put at the end of the socket's pipeline. */
+    /** Returns the handler that Vert.x has put at the end of the socket's pipeline. */
     static ChannelHandlerContext lastHandler(NetSocket socket) {
         return ((NetSocketInternal) socket).channelHandlerContext();
     }
 
-    /** Runs {@code handler} now, on the event loop of {@code context}, which is the current one, as a task of that context. */
+    /** Runs {@code handler} immediately as a task of {@code context}. Must be called on that context's event loop. */
     static <T> void dispatch(Context context, T argument, Handler<T> handler) {
         ((ContextInternal) context).dispatch(argument, handler);
     }
 
-    /** Has the event loop of {@code context} serve a channel that no event loop serves. */
+    /** Registers a deregistered channel with the event loop of {@code context}. */
     static ChannelFuture register(Context context, Channel channel) {
         return ((ContextInternal) context).nettyEventLoop().register(channel);
     }
@@ -62,18 +62,17 @@ final class VertxInternals {
         return new VertxHttpResponseEncoder();
     }
 
-    /** Headers of a response. */
     static MultiMap headers() {
         return Http1xHeaders.httpHeaders();
     }
 
-    /** @param headers made by {@link #headers} */
+    /** Builds a complete response. {@code headers} must come from {@link #headers}. */
     static FullHttpResponse response(HttpVersion version, int status, MultiMap headers, ByteBuf content) {
         return new DefaultFullHttpResponse(
                 version, HttpResponseStatus.valueOf(status), content, (HttpHeaders) headers, EmptyHttpHeaders.INSTANCE);
     }
 
-    /** The head of a response whose body comes in pieces. */
+    /** Builds the head of a streamed response. */
     static HttpResponse responseHead(HttpVersion version, int status, MultiMap headers) {
         return new DefaultHttpResponse(version, HttpResponseStatus.valueOf(status), (HttpHeaders) headers);
     }
@@ -82,7 +81,6 @@ final class VertxInternals {
         return ((BufferInternal) buffer).getByteBuf();
     }
 
-    /** Vert.x' decoder, for {@link StrictDecoder}. */
     static class RequestDecoder extends VertxHttpRequestDecoder {
         RequestDecoder(Http1ServerConfig config) {
             super(config);

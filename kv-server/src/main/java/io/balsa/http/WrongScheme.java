@@ -8,9 +8,9 @@ import io.netty.handler.codec.http.HttpMethod;
 import io.netty.handler.codec.http.HttpRequest;
 import io.netty.handler.codec.http.HttpVersion;
 
-/** A client that begins with {@code http://} where {@code https://} is spoken, or the other way round. */
+/** Signals that a client sent plain HTTP to an HTTPS port, or the reverse. */
 final class WrongScheme extends Exception {
-    /** The type of a TLS record that begins a handshake (RFC 8446, 5.1): no request of HTTP begins with it. */
+    /** The first byte of a TLS handshake record (RFC 8446, 5.1). No HTTP request starts with it. */
     static final int HANDSHAKE = 22;
 
     private static final long serialVersionUID = 1L;
@@ -28,7 +28,7 @@ final class WrongScheme extends Exception {
                 " sent plain HTTP to an HTTPS port; the client must use https://");
     }
 
-    /** What stands for the TLS handshake of a client: its answer is plain text, which TLS libraries know how to name. */
+    /** Returns an invalid request that represents a TLS handshake. TLS libraries recognize the plaintext response. */
     static HttpRequest request() {
         HttpRequest request = new DefaultFullHttpRequest(HttpVersion.HTTP_1_1, HttpMethod.GET, "/");
         request.setDecoderResult(DecoderResult.failure(new WrongScheme(
@@ -38,12 +38,12 @@ final class WrongScheme extends Exception {
         return request;
     }
 
-    /** For the log, behind the client's host. */
+    /** Returns the log message, which follows the client's host name. */
     String told() {
         return told;
     }
 
-    /** Has all requests of a connection refused. */
+    /** Marks all requests of a plain HTTP connection to an HTTPS port as invalid. */
     static final class Marker extends ChannelInboundHandlerAdapter {
         @Override
         public void channelRead(ChannelHandlerContext context, Object message) {
