@@ -33,10 +33,10 @@ final class InitialListings {
     private int asked;
 
     /**
-     * Has nothing to tell at first.
+     * Creates an empty queue of listings.
      *
-     * @param allowed whether a watch may still be told what was just read
-     * @param listed gets each watch that was told all its keys, as of {@link Watch#revision} or later
+     * @param allowed whether a watch may still receive what was just read
+     * @param listed receives each watch whose listing is complete, as of {@link Watch#revision} or later
      */
     InitialListings(Node node, Executor thread, Predicate<Watch> allowed, Consumer<Watch> listed) {
         this.allowed = allowed;
@@ -53,7 +53,7 @@ final class InitialListings {
         add(watch);
     }
 
-    /** Has the next page read, unless it is on its way. */
+    /** Queues the read of the watch's next page, unless one is already pending. */
     void add(Watch watch) {
         if (!watch.waits) {
             watch.waits = true;
@@ -62,13 +62,13 @@ final class InitialListings {
         }
     }
 
-    /** Called again now and then: a page may have been refused. */
+    /** Starts the next reads. Also called at every tick, because a read may have been rejected. */
     void ask() {
         while (asked < PAGES_MAX && !waiting.isEmpty()) {
             Watch watch = waiting.remove();
             if (watch.phase == Watch.Phase.LISTING) {
                 asked++;
-                // The watch has begun like a linearizable read, and the state that it read never goes back.
+                // The watch began with a linearizable read, and this server's state never goes back.
                 node.read(
                         next(watch),
                         Consistency.STALE,
@@ -99,7 +99,7 @@ final class InitialListings {
     private void answered(Watch watch, ReadResult result) {
         asked--;
         if (!(result instanceof ReadResult.Served served)) {
-            waiting.add(watch); // Asked for again at the next tick.
+            waiting.add(watch); // Retried at the next tick.
             return;
         }
         watch.waits = false;
@@ -111,7 +111,7 @@ final class InitialListings {
 
     private void tell(Watch watch, QueryResult page) {
         if (watch.revision < 0) {
-            watch.revision = page.revision(); // Later pages are newer: what is behind this one is told again.
+            watch.revision = page.revision(); // Later pages are newer, so all later changes are delivered too.
         }
         watch.lastKey = null;
         if (page instanceof QueryResult.Page items) {

@@ -11,12 +11,12 @@ import java.util.List;
 import java.util.concurrent.Executor;
 
 /**
- * The new watches that are waiting for the store's current revision. Each begins like a linearizable read, so that none
- * begins in front of what its client has seen elsewhere; all that come while one question is under way share the next
- * one. Owned by the thread of a {@link WatchLoop}.
+ * Holds new watches until the store's current revision is known. That takes a linearizable read, so that no watch
+ * starts before a revision that its client has seen elsewhere. All watches that arrive while a read is in flight share
+ * the next one. Owned by the thread of a {@link WatchLoop}.
  */
 final class PendingWatches {
-    /** Begins a watch in a store with this revision and history. */
+    /** Starts a watch, given the store's current revision and history status. */
     @FunctionalInterface
     interface Begin {
         void begin(Watch watch, QueryResult.History store);
@@ -41,7 +41,7 @@ final class PendingWatches {
         ask();
     }
 
-    /** Asks for all that wait. Called again now and then: the question may have been refused. */
+    /** Starts one read for all waiting watches. Also called at every tick, because a read may have been rejected. */
     void ask() {
         waiting.removeIf(watch -> watch.phase == Watch.Phase.CLOSED);
         if (asked || waiting.isEmpty()) {
@@ -65,9 +65,9 @@ final class PendingWatches {
             ask();
             return;
         }
-        waiting.addAll(those); // There may be a leader the next time.
+        waiting.addAll(those); // Retried at the next tick.
         if (result instanceof ReadResult.Refused refused && refused.reason() == Refusal.TIMEOUT) {
-            // It knows a leader, and cannot ask it, or is far behind: to its clients that is the same.
+            // The leader is unreachable or this server lags far behind. To a client, that equals having no leader.
             those.stream()
                     .filter(watch -> watch.phase == Watch.Phase.STARTING && watch.watcher.isReady())
                     .forEach(Watch::leaderless);

@@ -10,20 +10,23 @@ final class ProgressNotifier {
     private boolean isLeaderless;
     private int spread;
 
-    /** @param leaderlessMillis a server without a leader for longer says so */
+    /** Creates a notifier that reports a missing leader after {@code leaderlessMillis}. */
     ProgressNotifier(Node node, long leaderlessMillis, long nowMillis) {
         this.node = node;
         this.leaderlessMillis = leaderlessMillis;
         this.leaderSeenMillis = nowMillis;
     }
 
-    /** Of ten thousand watches that begin together no two seconds shall have all the reminders. */
+    /** Returns a watch's progress interval, varied so that watches that start together are not notified together. */
     int silenceMillis() {
         spread = (spread + 1_237) % (WatchLoop.SILENCE_MILLIS / 5 * 2);
         return WatchLoop.SILENCE_MILLIS / 5 * 4 + spread;
     }
 
-    /** To be called now and then, before {@link #remind}, also while nobody watches: the first one shall not wait to hear of it. */
+    /**
+     * Checks for a leader. Call at every tick before {@link #remind}, even without watches, so that the first watch
+     * learns of a missing leader without delay.
+     */
     void lookForLeader(long nowMillis) {
         if (node.status().leader() != null) {
             leaderSeenMillis = nowMillis;
@@ -48,7 +51,7 @@ final class ProgressNotifier {
         } else {
             watch.announces = true;
             if (watch.isReplaying && watch.revision() >= 0) {
-                watch.reportProgress(); // Otherwise the client would take the silence for a dead connection.
+                watch.reportProgress(); // Otherwise the client would assume a dead connection.
             }
         }
     }

@@ -11,16 +11,15 @@ import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** What a watch is about: some keys, all that begin with one of some texts, and some locks. */
+/** The keys, key prefixes and locks that a watch observes. */
 public final class Selection {
     enum Kind {
         KEY,
-        /** All keys that begin so. */
         PREFIX,
         LOCK
     }
 
-    /** One key, one beginning of keys, or one lock. With an {@code interval}, only those keys of the prefix. */
+    /** One key, prefix or lock. An {@code interval} restricts a prefix to the keys in that range. */
     @SuppressWarnings("ArrayRecordComponent") // Never compared.
     record Selector(byte[] bytes, Kind kind, @Nullable KeyRange interval) {
         Selector(byte[] bytes, Kind kind) {
@@ -53,16 +52,12 @@ public final class Selection {
     /** Whether {@link WatchIndex} also finds this selection for keys that it does not match. */
     boolean hasInterval;
 
-    /** @param prefixes an empty one: all keys */
+    /** Selects keys and prefixes for an anonymous caller. The empty prefix matches all keys. */
     public Selection(List<byte[]> keys, List<byte[]> prefixes) {
         this(keys, prefixes, List.of(), Credential.NOBODY);
     }
 
-    /**
-     * The same, and who holds some locks.
-     *
-     * @param caller who is to be told, as long as he may know
-     */
+    /** Selects keys, prefixes and locks. Changes are delivered only while {@code caller} is authorized. */
     public Selection(List<byte[]> keys, List<byte[]> prefixes, List<byte[]> locks, Credential caller) {
         this.caller = caller;
         keys.forEach(key -> selectors.add(new Selector(key, Kind.KEY)));
@@ -70,7 +65,7 @@ public final class Selection {
         locks.forEach(lock -> selectors.add(new Selector(lock, Kind.LOCK)));
     }
 
-    /** Selects any range of keys, for a watch that does not begin with the present keys. */
+    /** Selects an arbitrary key range, for a watch without an initial listing. */
     public static Selection ofRange(KeyRange range, Credential caller) {
         Selection selection = new Selection(List.of(), List.of(), List.of(), caller);
         byte[] start = range.start();
@@ -88,7 +83,7 @@ public final class Selection {
         return selection;
     }
 
-    /** Whether who asks may know all of it. */
+    /** Returns whether the caller may watch the entire selection. */
     public boolean isAllowed(Access access) {
         return !access.isOn()
                 || selectors.stream().allMatch(selector -> access.may(caller, Role.Right.WATCH, selector.range()));
@@ -109,7 +104,7 @@ public final class Selection {
                 .toList();
     }
 
-    /** Whether it wants what the reader is at. */
+    /** Returns whether the reader's current change is selected. */
     boolean matches(ChangeReader reader) {
         for (Selector selector : selectors) {
             if ((selector.kind == Kind.LOCK) == reader.isOfLock()
@@ -120,7 +115,7 @@ public final class Selection {
         return false;
     }
 
-    /** Whether the first {@code count} of the selectors want a key. */
+    /** Returns whether one of the first {@code count} selectors matches the key. */
     boolean matches(byte[] source, int from, int length, int count) {
         for (int i = 0; i < count; i++) {
             if (selectors.get(i).kind != Kind.LOCK && selectors.get(i).matches(source, from, length)) {

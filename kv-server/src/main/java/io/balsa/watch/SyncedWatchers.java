@@ -12,29 +12,29 @@ import org.jspecify.annotations.Nullable;
  * thread of a {@link WatchLoop}.
  */
 final class SyncedWatchers {
-    /** How often something is told before others have their turn on the thread. */
+    /** After this many deliveries, the next revision boundary yields the thread to other tasks. */
     private static final int TOLD_MAX = 1_000;
 
     private final ChangeLog log;
     private final ChangeReader reader;
-    /** All watches that have been live, until they are closed. */
+    /** All watches that have ever been live, until they are closed. */
     private final WatchIndex index = new WatchIndex();
-    /** Closed, and still in the index, which may just be read. */
+    /** Closed watches whose removal from the index is deferred, because a lookup may be iterating over it. */
     private final List<Watch> leaving = new ArrayList<>();
 
-    /** Everything in front of it was told. */
+    /** The change log position up to which all changes have been delivered. */
     private long position;
-    /** Everything up to it was told, and nothing behind it. */
+    /** The revision up to which all changes have been delivered. No later change has been. */
     private long revision;
 
     private long published;
     private long end;
 
-    /** What the reader is at, if a watch wants it. */
+    /** The reader's current change, decoded once if any watch matches it. */
     private @Nullable WatchEvent found;
 
     private int tellings;
-    /** Those that hold a change. */
+    /** The watches that have a {@link Watch#held} change. */
     private final List<Watch> holding = new ArrayList<>();
 
     private final Consumer<Watch> telling = this::tell;
@@ -52,7 +52,7 @@ final class SyncedWatchers {
         return revision;
     }
 
-    /** Goes on behind what is published: no watch is live, or the log has forgotten what was to come. */
+    /** Skips all published changes. Used when no watch is live, or the unread changes have been overwritten. */
     void skipToEnd() {
         do {
             revision = log.revision();
@@ -60,7 +60,7 @@ final class SyncedWatchers {
         position = reader.following();
     }
 
-    /** From here on it is told what it wants; it must have been told everything up to {@link #revision}. */
+    /** Makes the watch live. It must already have received all changes up to {@link #revision}. */
     void add(Watch watch) {
         watch.phase = Watch.Phase.LIVE;
         if (!watch.isIndexed) {
@@ -80,16 +80,16 @@ final class SyncedWatchers {
         leaving.clear();
     }
 
-    /** Looks how much is published: {@link #read} goes as far as that. */
+    /** Captures the published end of the log, which limits the next {@link #read}. */
     void look() {
         published = log.revision();
         end = reader.end();
     }
 
     /**
-     * Tells what was published between the last two times that it {@link #look}ed, or a part of it.
+     * Delivers the changes up to the end captured by {@link #look}, or a part of them.
      *
-     * @return whether there is more already
+     * @return whether it stopped early
      */
     boolean read() {
         long pause = position + log.blockBytes();
@@ -98,7 +98,7 @@ final class SyncedWatchers {
         tellings = 0;
         while (!more && reader.next(end)) {
             if (reader.revision() != reading && (reader.position() >= pause || tellings >= TOLD_MAX)) {
-                reader.back(); // Only between two revisions: a part of one is nowhere to stop at.
+                reader.back(); // Pause only between revisions, never within one.
                 more = true;
             } else {
                 reading = reader.revision();
@@ -115,7 +115,7 @@ final class SyncedWatchers {
         return more;
     }
 
-    /** The log went past the reader, as this thread has stood still for long, or the state is another one. */
+    /** Returns whether unread changes are gone, because this thread stalled or the state was replaced. */
     boolean isLost() {
         return reader.isLost();
     }
@@ -133,7 +133,7 @@ final class SyncedWatchers {
             found = change;
         }
         if (watch.held == change) {
-            return; // Another of its selectors has found it, too.
+            return; // Another of its selectors has already matched.
         }
         if (watch.held == null) {
             holding.add(watch);

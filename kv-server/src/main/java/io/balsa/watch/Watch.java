@@ -2,18 +2,17 @@ package io.balsa.watch;
 
 import org.jspecify.annotations.Nullable;
 
-/** One watch: what it wants, and how far it has been told. Owned by the thread of its {@link WatchLoop}. */
+/** The selection and delivery position of one watch. Owned by the thread of its {@link WatchLoop}. */
 public final class Watch {
     enum Phase {
-        /** Not started. */
         NEW,
-        /** Waits for the revision that the store has. */
+        /** Waiting for the store's current revision. */
         STARTING,
-        /** Is told the present keys. */
+        /** Receiving the initial listing of the current keys. */
         LISTING,
-        /** Reads the log or the stored history by itself, or would if its client took more. */
+        /** Catching up from the change log or the stored history, or waiting for a slow client. */
         BEHIND,
-        /** Is told each change as it comes. */
+        /** Receiving each change as it is published. */
         LIVE,
         CLOSED
     }
@@ -21,34 +20,34 @@ public final class Watch {
     final WatchLoop loop;
     final Selection selection;
     final Watcher watcher;
-    /** Where it cannot begin with a revision, it begins with the present keys. */
+    /** Whether to list the current keys first if there is no start revision, or it is no longer available. */
     final boolean initial;
 
     Phase phase = Phase.NEW;
 
-    /** It has been told everything up to here; negative: nothing. While it is live the loop knows better. */
+    /** The last completely delivered revision, or negative if none. Not updated while the watch is live. */
     long revision;
-    /** Where it reads on in the log; negative: behind {@link #revision}. */
+    /** The change log position to resume from, or negative to resume after {@link #revision}. */
     long position = -1;
     /**
-     * Some of the present keys that it was told are as new as this, so only from here on it has a whole state. Negative once it was told
-     * that it has.
+     * The revision of the last page of the initial listing. The client's state is consistent only once it has the
+     * changes up to this revision. Negative after that has been reported, or if there was no listing.
      */
     long wholeFrom = -1;
-    /** Found, and told once it is known whether more of its revision follows. */
+    /** A change that is held back until it is known whether it is the last of its revision. */
     @Nullable
     WatchEvent held;
 
-    /** The selector whose keys are told, and the last one of them. */
+    /** The index of the selector being listed. {@link #lastKey} is the last key listed for it. */
     int selector;
 
     byte @Nullable [] lastKey;
 
-    /** It is in a queue. */
+    /** Whether the watch is queued for a read. */
     boolean waits;
 
     boolean isIndexed;
-    /** It is waiting for a page of the stored history. */
+    /** Whether the watch is waiting for a page of the stored history. */
     boolean isReplaying;
     /** Where to continue in the stored history, so that a large revision is not read again from its start. */
     HistoryReplays.@Nullable PageStart replayedPage;
@@ -60,7 +59,7 @@ public final class Watch {
     /** How many of the next changes to skip, because a partly delivered revision is being read again. */
     int duplicates;
 
-    /** It is to be told how far it is as soon as it is live. */
+    /** Whether to send a progress notification as soon as the watch is live. */
     boolean announces = true;
 
     boolean knowsOfNoLeader;
@@ -76,24 +75,20 @@ public final class Watch {
         this.watcher = watcher;
     }
 
-    /**
-     * From here on the watcher is told.
-     *
-     * @param millisMax after which {@link Watcher#timeIsUp} comes; negative: never
-     */
+    /** Starts delivery. {@link Watcher#timeIsUp} is called after {@code millisMax}, or never if that is negative. */
     public void start(long millisMax) {
         loop.start(this, millisMax);
     }
 
-    /** The client takes more again. */
+    /** Resumes delivery after the watcher has become ready again. */
     public void proceed() {
         loop.proceed(this);
     }
 
     /**
-     * Takes the next change that it wants, and tells the one before.
+     * Holds {@code next} and delivers the previously held change.
      *
-     * @return false when the client takes no more: the watch stands
+     * @return false if the watch has paused for a slow client or was closed
      */
     boolean offer(WatchEvent next) {
         if (duplicates > 0) {
@@ -108,7 +103,7 @@ public final class Watch {
         return true;
     }
 
-    /** The same where nothing follows, of its revision at least. */
+    /** Delivers the held change, if any, as the last of its revision. Returns false like {@link #offer}. */
     boolean settle() {
         WatchEvent last = held;
         held = null;
@@ -123,11 +118,11 @@ public final class Watch {
         deliveredThrough = more ? change.revision() - 1 : change.revision();
         deliveredInRevision = more ? deliveredInRevision + 1 : 0;
         toldMillis = loop.nowMillis();
-        watcher.changed(change, more || wholeFrom >= 0); // Until it has a whole state there is no place to go on from.
+        watcher.changed(change, more || wholeFrom >= 0); // The client cannot resume until its state is consistent.
         return phase != Phase.CLOSED;
     }
 
-    /** It reads by itself from here on, once its client takes more. */
+    /** Takes the watch out of live delivery, to catch up after {@code ofRevision} from log position {@code at}. */
     void standAt(long ofRevision, long at) {
         phase = Phase.BEHIND;
         revision = ofRevision;
@@ -135,7 +130,7 @@ public final class Watch {
         held = null;
     }
 
-    /** Gives up the position in the log, which was overwritten. The client has at least the changes up to {@code atLeast}. */
+    /** Drops the log position, which was overwritten. The client has at least the changes up to {@code atLeast}. */
     void leaveLog(long atLeast) {
         standAt(Math.max(atLeast, deliveredThrough), -1);
     }
@@ -172,7 +167,7 @@ public final class Watch {
         watcher.leaderless();
     }
 
-    /** Everything up to this revision has been told; negative: that cannot be said of any. */
+    /** Returns the revision after which the client can resume, or a negative number if there is none now. */
     public long revision() {
         return switch (phase) {
             case LIVE -> wholeFrom >= 0 ? -1 : loop.liveRevision();
@@ -181,7 +176,7 @@ public final class Watch {
         };
     }
 
-    /** It is over: nothing more is told. Safe to call twice. */
+    /** Stops delivery. Idempotent. */
     public void close() {
         loop.close(this);
     }

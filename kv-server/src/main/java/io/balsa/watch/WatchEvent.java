@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 /** A change being delivered, which caches its encoded form so that all watchers share it. */
 public final class WatchEvent {
     private final Change change;
-    /** In the change log; negative: it is not from there. */
+    /** The position in the change log, or negative if the change came from elsewhere. */
     final long position;
 
     private final @Nullable ByteBuffer[] forms = new ByteBuffer[8];
@@ -27,9 +27,9 @@ public final class WatchEvent {
     }
 
     /**
-     * A view of what {@code write} has made of the change.
+     * Returns a view of the change as encoded by {@code write}, which is called only once per format.
      *
-     * @param number 0 to 7; the same for the same form
+     * @param number identifies the format, from 0 to 7
      */
     public ByteBuffer form(int number, Function<Change, ByteBuffer> write) {
         ByteBuffer known = forms[number];

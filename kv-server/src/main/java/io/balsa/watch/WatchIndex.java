@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * by one thread.
  */
 final class WatchIndex {
-    /** Some bytes of an array, as the key of a map; one of them is moved from look-up to look-up. */
+    /** An array slice as a map key. Lookups reuse one mutable instance to avoid allocation. */
     private static final class Bytes {
         private byte[] source;
         private int from;
@@ -90,7 +90,7 @@ final class WatchIndex {
         }
     }
 
-    /** Gives {@code found} each watch that wants what the reader is at, once for each of its selectors that do. */
+    /** Passes each watch that matches the reader's current change to {@code found}, once per matching selector. */
     void find(ChangeReader reader, Consumer<Watch> found) {
         if (!reader.isOfLock()) {
             find(reader.bytes(), reader.keyFrom(), reader.keyBytes(), found);
@@ -102,7 +102,7 @@ final class WatchIndex {
         }
     }
 
-    /** Gives {@code found} each watch that wants the key, once for each of its selectors that do. */
+    /** Passes each watch that matches the key to {@code found}, once per matching selector. */
     void find(byte[] source, int from, int length, Consumer<Watch> found) {
         int hash = 0;
         int hashed = 0;

@@ -1,35 +1,37 @@
 package io.balsa.watch;
 
-/** Whoever watches: is told what its {@link Watch} finds, on the thread of its {@link WatchLoop}. It may close the watch at any time. */
+/**
+ * Receives the events of a {@link Watch} on the thread of its {@link WatchLoop}. It may close the watch at any time.
+ */
 public interface Watcher {
-    /** Whether it takes more now. Once it does again after it did not, it calls {@link Watch#proceed}. */
+    /** Returns whether it accepts more events. On becoming ready again, it must call {@link Watch#proceed}. */
     boolean isReady();
 
     /**
-     * A key was changed; or it is there, while the present keys are told.
+     * Delivers a change, or an entry of the initial listing.
      *
-     * @param more this is no place to go on from later: more of the same revision follows, or more of the present keys
+     * @param more true if the client cannot resume from here, because the revision or the initial state is incomplete
      */
     void changed(WatchEvent change, boolean more);
 
-    /** It has been told everything up to {@code revision}. */
+    /** Reports that all changes up to {@code revision} have been delivered. */
     void upTo(long revision);
 
     /**
-     * Some changes will never be told. The present keys follow if the watch is one that begins with them; else {@link #upTo} does, and
-     * what was changed up to there is to be read by other means, from now on.
+     * Reports that some changes are no longer available. A new initial listing follows if the watch requested one.
+     * Otherwise {@link #upTo} follows, and the client must read the state up to that revision itself.
      *
-     * @param oldest the first revision that a watch can begin with
+     * @param oldest the first revision that a watch can start from
      */
     void lost(long oldest);
 
     /**
-     * The server has had no leader for an election timeout, or gets no answer from it. Said again now and then; {@link #upTo} follows
-     * once it does.
+     * Reports that the server has had no leader for an election timeout, or gets no response from it. Repeated
+     * periodically; {@link #upTo} follows on recovery.
      */
     void leaderless();
 
-    /** The right to know is gone. The watch is closed, and was told nothing that was changed since. */
+    /** Reports that permission is denied. The watch is closed, and has delivered no change made after a revocation. */
     void denied();
 
     /** Returns whether changes from the stored history should include the previous value. */
@@ -37,9 +39,9 @@ public interface Watcher {
         return false;
     }
 
-    /** A pause: everything up to {@code revision} was told, and what follows may take a while. */
+    /** Reports a pause in delivery, after all changes up to {@code revision}. */
     default void settled(long revision) {}
 
-    /** It has lasted as long as it was meant to. Said again until it is closed. */
+    /** Reports that the watch's time limit has expired. Repeated until the watch is closed. */
     default void timeIsUp() {}
 }

@@ -9,12 +9,11 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.LongSupplier;
 
-/** All watches of a server, and the log of changes that they read. Thread-safe. */
+/** All watches of a server, and the change log that they read. Thread-safe. */
 public final class Watches {
-    /** Of one server. */
     public static final int WATCHES_MAX = 10_000;
 
-    /** What the log takes while nobody has watched for {@link #UNWATCHED_MILLIS}. */
+    /** The size limit of the change log after {@link #UNWATCHED_MILLIS} without any watch. */
     private static final long UNWATCHED_BYTES = 4 << 20;
 
     private static final long UNWATCHED_MILLIS = TimeUnit.MINUTES.toMillis(10);
@@ -28,9 +27,11 @@ public final class Watches {
     private volatile long watchedMillis;
 
     /**
-     * @param logBytesMax what the log of changes takes while somebody watches
-     * @param leaderlessMillis a server without a leader for longer says so
-     * @param clockMillis monotonic
+     * Creates the change log, initially small.
+     *
+     * @param logBytesMax the size limit of the change log while there are watches
+     * @param leaderlessMillis the time after which watches are notified of a missing leader
+     * @param clockMillis a monotonic clock
      */
     public Watches(long logBytesMax, long leaderlessMillis, LongSupplier clockMillis) {
         this.log = new ChangeLog(Math.min(logBytesMax, UNWATCHED_BYTES));
@@ -39,12 +40,11 @@ public final class Watches {
         this.clockMillis = clockMillis;
     }
 
-    /** Hears of all changes. */
     public ChangeLog log() {
         return log;
     }
 
-    /** The state is at {@code revision}, and the log has all changes up to it. On Raft's thread, between two entries. */
+    /** Publishes the changes up to {@code revision}. Called on the Raft thread, between two entries. */
     public void stateAdvanced(long revision) {
         if (log.publish(revision)) {
             for (WatchLoop loop : loops) {
@@ -53,19 +53,14 @@ public final class Watches {
         }
     }
 
-    /**
-     * For the watches of one more thread.
-     *
-     * @param node asked by them
-     * @param thread runs one task after the other, all on that thread
-     */
+    /** Creates the watch loop for one thread. {@code thread} must run all tasks sequentially on that thread. */
     public WatchLoop on(Executor thread, Node node) {
         WatchLoop loop = new WatchLoop(this, thread, node, leaderlessMillis, clockMillis);
         loops.add(loop);
         return loop;
     }
 
-    /** Counts one more in; false: there are {@link #WATCHES_MAX}. */
+    /** Counts a new watch, or returns false if there are already {@link #WATCHES_MAX}. */
     synchronized boolean enter() {
         if (open.incrementAndGet() > WATCHES_MAX) {
             open.decrementAndGet();
@@ -80,7 +75,7 @@ public final class Watches {
         open.decrementAndGet();
     }
 
-    /** Takes less memory when nobody has watched for long. Called now and then. */
+    /** Shrinks the change log if there has been no watch for a long time. Called periodically. */
     public synchronized void relax() {
         if (open.get() == 0 && clockMillis.getAsLong() - watchedMillis > UNWATCHED_MILLIS) {
             log.limit(Math.min(logBytesMax, UNWATCHED_BYTES));
@@ -91,7 +86,7 @@ public final class Watches {
         return open.get();
     }
 
-    /** Those that have not been told all changes yet. */
+    /** Returns the number of watches that have not caught up. */
     public int behind() {
         int behind = 0;
         for (WatchLoop loop : loops) {
@@ -100,7 +95,7 @@ public final class Watches {
         return behind;
     }
 
-    /** The first revision whose changes are all known. */
+    /** Returns the first revision whose changes are all still in the change log. */
     public long oldestRevision() {
         return log.forgottenRevision() + 1;
     }
