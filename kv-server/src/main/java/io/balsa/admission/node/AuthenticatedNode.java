@@ -18,9 +18,10 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A view of the node that attaches the caller's credential to commands and queries. The state machine authorizes them
- * in log order. Only commands of unknown callers are rejected here, after a majority has confirmed that they are unknown.
+ * in log order. Only commands of unknown callers are rejected here, after a majority has confirmed that they are
+ * unknown.
  *
- * <p>Changes of the membership and the leader are no commands: each port checks the permission for them first.
+ * <p>Membership changes and leadership transfers are not commands, so each port must authorize them first.
  */
 public final class AuthenticatedNode extends DelegatingNode {
     /** The timeout of the reads and writes that the server makes around a wait for a lock. */
@@ -43,7 +44,7 @@ public final class AuthenticatedNode extends DelegatingNode {
         propose(command, timeoutMillis, reply, (signed, then) -> node.writeOnce(signed, since, timeoutMillis, then));
     }
 
-    /** Gives a command to the node. */
+    /** Submits a command to the node. */
     private interface Writing {
         void start(ByteBuffer command, Consumer<WriteResult> reply);
     }
@@ -53,7 +54,7 @@ public final class AuthenticatedNode extends DelegatingNode {
         if (!access.isOn() && needsCaller(command)) {
             writing.start(CommandCodec.by(caller, command), reply);
         } else if (!access.isOn()) {
-            // If that has changed a moment ago, the state refuses what has no caller.
+            // If authentication was just turned on, the command is denied and is retried with the caller.
             writing.start(
                     command,
                     caller.equals(Credential.NOBODY)
@@ -83,7 +84,10 @@ public final class AuthenticatedNode extends DelegatingNode {
         }
     }
 
-    /** Idempotency keys are per user, and a retry must find its first attempt even if authentication was turned off in between. */
+    /**
+     * Returns whether the command needs its caller although authentication is off. Idempotency keys are per user, and a
+     * retry must find its first attempt even if authentication was turned off in between.
+     */
     private boolean needsCaller(ByteBuffer command) {
         return !caller.equals(Credential.NOBODY)
                 && CommandCodec.idempotencyKey(command) != null
@@ -94,7 +98,7 @@ public final class AuthenticatedNode extends DelegatingNode {
         return result instanceof WriteResult.Applied applied && applied.outcome() instanceof Outcome.Denied;
     }
 
-    /** Null: he is known. */
+    /** Returns the result that rejects the write, or null if the read confirmed that the caller is known. */
     private @Nullable WriteResult refusal(ReadResult result) {
         if (result instanceof ReadResult.Refused refused) {
             return new WriteResult.NotApplied(refused.reason(), refused.leader(), refused.term());

@@ -9,24 +9,24 @@ import org.jspecify.annotations.Nullable;
 @FunctionalInterface
 public interface LeaderTransfer {
     /**
-     * Hands leadership over, and calls {@code reply} once, on any thread.
+     * Transfers leadership, and calls {@code reply} once, on any thread.
      *
-     * @param target null: the server that has caught up best
+     * @param target the new leader, or null for the most up-to-date server
      */
     void transfer(@Nullable NodeId target, long timeoutMillis, Consumer<Answer> reply);
 
-    /** What became of it. */
+    /** The outcome of a transfer. */
     sealed interface Answer {
-        /** {@code leader} leads now. */
+        /** The transfer succeeded. */
         record Done(NodeId leader, long term) implements Answer {}
 
-        /** Not tried. */
+        /** The transfer was not attempted. */
         record Refused(Refusal reason, @Nullable NodeId leader, long term) implements Answer {}
 
-        /** Not tried: no such server, or none that could lead; {@code reason} says why. */
+        /** The transfer was not attempted, because the target is unknown or no server is eligible. */
         record NoTarget(String reason) implements Answer {}
 
-        /** Tried, but no other leader was seen in time. */
+        /** The transfer was attempted, but no new leader was seen in time. */
         record TimedOut(@Nullable NodeId leader, long term) implements Answer {}
     }
 }

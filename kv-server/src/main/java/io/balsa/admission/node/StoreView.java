@@ -7,12 +7,12 @@ import java.util.function.Supplier;
 /**
  * The API's view of the store's size and free space.
  *
- * @param room in the cluster, as far as this server knows
- * @param quotaBytes the most that the state may take; told as a limit
- * @param minFreeBytes what must stay free on each disk; told as a limit
+ * @param room the cluster's disk space status, as far as this server knows
+ * @param quotaBytes the storage quota, for reporting
+ * @param minFreeBytes the space that must stay free on each disk, for reporting
  */
 public record StoreView(Supplier<StoreSizes> sizes, SpaceStatus room, long quotaBytes, long minFreeBytes) {
-    /** Without limits. */
+    /** Creates a view without limits. */
     public StoreView(Supplier<StoreSizes> sizes, SpaceStatus room) {
         this(sizes, room, Long.MAX_VALUE, 0);
     }

@@ -8,9 +8,9 @@ import java.security.SecureRandom;
 import java.util.Base64;
 import java.util.HexFormat;
 
-/** Generates and hashes bearer tokens. They are told once and kept nowhere; the state knows their hashes. */
+/** Generates and hashes bearer tokens. A token is shown once and never stored; the state keeps only its hash. */
 public final class Tokens {
-    /** So that a search for secrets in somebody's files finds them. */
+    /** Lets secret scanners recognize tokens. */
     private static final String PREFIX = "balsa_";
 
     private static final int SECRET_BYTES = 32;
@@ -18,14 +18,14 @@ public final class Tokens {
 
     private Tokens() {}
 
-    /** A new one, like no other. */
+    /** Generates a random token. */
     public static String draw() {
         byte[] secret = new byte[SECRET_BYTES];
         RANDOM.nextBytes(secret);
         return PREFIX + Base64.getUrlEncoder().withoutPadding().encodeToString(secret);
     }
 
-    /** What the state knows a token by. */
+    /** Returns the hashed form under which the state stores a token. */
     public static Credential credential(String token) {
         try {
             MessageDigest digest = MessageDigest.getInstance("SHA-256");

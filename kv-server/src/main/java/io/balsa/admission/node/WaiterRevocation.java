@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 final class WaiterRevocation implements Consumer<ReadResult> {
     private final Node node;
     private final Credential caller;
-    /** As of the start of the wait: a deleted token no longer identifies its user. */
+    /** The user at the start of the wait. A deleted token no longer identifies its user. */
     private final @Nullable String user;
 
     private final Consumer<ReadResult> reply;
@@ -69,7 +69,10 @@ final class WaiterRevocation implements Consumer<ReadResult> {
                 || access.may(credential, Role.OfCluster.OPERATE);
     }
 
-    /** Does nothing if the holder has changed, because another request may have acquired the lock with this entry since. */
+    /**
+     * Removes the queue entry, unless the holder has changed: another request may have acquired the lock with this
+     * entry since.
+     */
     private void remove(long lease, Holder holder, Runnable done) {
         Command end = new Command.By(
                 Credential.SERVER, new Command.Fenced(holder.name(), holder.fence(), new LeaseCommand.End(lease)));
@@ -82,7 +85,7 @@ final class WaiterRevocation implements Consumer<ReadResult> {
         });
     }
 
-    /** An operator can wait on another user's entry, which must stay. */
+    /** Returns whether the entry is this user's or has no owner. An operator can wait on another user's entry. */
     private boolean isOwn(long lease, ReadResult listed) {
         return listed instanceof ReadResult.Served served
                 && served.result() instanceof QueryResult.Leases page
