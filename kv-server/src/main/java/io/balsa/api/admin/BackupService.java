@@ -28,11 +28,11 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * {@code /v1/snapshot}: streams a full backup from any server. All that was acknowledged before the request is in it: a
- * linearizable read tells how far that is, and the answer waits for a checkpoint that has it.
+ * {@code /v1/snapshot}: streams a full backup from any server. The backup includes every write acknowledged before the
+ * request: it performs a linearizable read, then waits for a checkpoint that covers that read.
  */
 public final class BackupService implements Service {
-    /** A server makes a checkpoint after 5 s at most, if its disk can. */
+    /** A server with a healthy disk makes a checkpoint within 5 s. */
     private static final long WAIT_NANOS_MAX = TimeUnit.SECONDS.toNanos(30);
 
     private static final int LOOK_MILLIS = 20;
@@ -75,7 +75,7 @@ public final class BackupService implements Service {
                             } else if (((ReadResult.Served) result).result() instanceof QueryResult.Denied denied) {
                                 responses.denied(exchange, denied.known());
                             } else {
-                                // The status may be a tick old; the next one knows what the read has seen.
+                                // The status may be a tick old; wait for one that reflects the read.
                                 routes.after(LOOK_MILLIS, () -> await(exchange, routes, appliedIndex(), deadline));
                             }
                         }));
@@ -96,7 +96,7 @@ public final class BackupService implements Service {
         }
     }
 
-    /** What a worker thread has opened. */
+    /** Carries a nullable result from a worker thread. */
     private record Opened(Backups.@Nullable Reading reading) {}
 
     private void send(Exchange exchange, Backups.@Nullable Reading reading) {
@@ -108,7 +108,7 @@ public final class BackupService implements Service {
         exchange.response().stream(200, Headers.OCTETS, new Sending(exchange, reading));
     }
 
-    /** One backup on its way: a chunk is read while the client takes more, and never two. Owned by the event loop. */
+    /** Streams one backup, reading one chunk at a time while the client keeps up. Owned by the event loop. */
     private final class Sending implements ResponseStream.Source {
         private final Exchange exchange;
         private final Backups.Reading reading;
@@ -162,6 +162,6 @@ public final class BackupService implements Service {
         }
     }
 
-    /** What a worker thread has read. */
+    /** Carries a chunk from a worker thread; null marks the end. */
     private record Chunk(@Nullable ByteBuffer data) {}
 }

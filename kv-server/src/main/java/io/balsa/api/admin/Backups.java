@@ -5,19 +5,22 @@ import org.jspecify.annotations.Nullable;
 
 /** Opens the state for a backup. */
 public interface Backups {
-    /** The state at its last checkpoint; null: another backup is being made. Blocks. */
+    /** Opens the state at its last checkpoint, or returns null if another backup is in progress. Blocks. */
     @Nullable
     Reading open();
 
-    /** One thread at a time. */
+    /** An open backup. Used by one thread at a time. */
     interface Reading extends AutoCloseable {
-        /** The last entry that the state has applied. */
+        /** Returns the index of the last log entry that the backup includes. */
         long index();
 
         /** Returns whether history has ever been on in this state. */
         boolean hasHistory();
 
-        /** The next chunk, null behind the last. Blocks. Throws IllegalStateException when it took too long, or the state is another one now. */
+        /**
+         * Returns the next chunk, or null at the end. Blocks. Throws IllegalStateException if the backup took too long
+         * or the state was replaced.
+         */
         @Nullable
         ByteBuffer next();
 

@@ -33,8 +33,8 @@ public final class UiService implements Service {
             "svg", Headers.of("image/svg+xml"));
 
     /**
-     * A page runs these scripts alone, talks to its own server alone, and is shown in no other one. Trusted types keep even a mistake in
-     * a script from making HTML of a text.
+     * Security headers: the page may run only its own scripts, connect only to its own server, and not be framed.
+     * Trusted Types prevent a script bug from turning text into HTML.
      */
     private static final Map<CharSequence, CharSequence> GUARDS = Map.of(
             Headers.of("Content-Security-Policy"),
@@ -50,7 +50,6 @@ public final class UiService implements Service {
             Headers.of("Cross-Origin-Resource-Policy"),
             Headers.of("same-origin"));
 
-    /** A file as it is sent. */
     private record File(String tag, CharSequence type, ByteBuffer content) {}
 
     private final Map<String, File> read = new HashMap<>();
@@ -61,7 +60,7 @@ public final class UiService implements Service {
         routes.get(FILES, this::serve).requires(RoutePermission.NOTHING);
     }
 
-    /** The files' names in the page are relative, and so is this: a proxy may serve it below another path. */
+    /** Redirects to a relative location, because a proxy may serve the dashboard under another path. */
     private static void start(Exchange exchange) {
         exchange.response().header(Headers.LOCATION, "ui/");
         exchange.response().send(308, Headers.TEXT, "the dashboard is at /ui/\n");
@@ -89,7 +88,7 @@ public final class UiService implements Service {
         });
     }
 
-    /** @param file null: there is none of that name */
+    /** Carries a file from a worker thread; null means that it does not exist. */
     private record Found(@Nullable File file) {}
 
     private static Refused notThere() {
