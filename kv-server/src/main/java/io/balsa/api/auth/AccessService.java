@@ -37,8 +37,8 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 
 /**
- * The endpoints for {@code /v1/access}, roles, users and tokens. A token is told once, to who asks for it; only its
- * hash is kept.
+ * The endpoints for {@code /v1/access}, roles, users and tokens. A token is returned once, at its creation; only its
+ * hash is stored.
  */
 public final class AccessService implements Service {
     private static final String ACCESS = "/v1/access";
@@ -110,7 +110,7 @@ public final class AccessService implements Service {
                 .redirectsEarly(gateway::redirects);
     }
 
-    /** Throws {@link Refused} for what no user or role is called. */
+    /** Returns the user or role name in the path. Throws {@link Refused} if it is invalid. */
     private static String name(Exchange exchange) {
         String name = exchange.rawVariable();
         if (!Role.isName(name)) {
@@ -131,7 +131,7 @@ public final class AccessService implements Service {
         return HexFormat.fromHexDigitsToLong(id);
     }
 
-    /** Whether access is limited, and who this is. */
+    /** Reports whether authentication is on, and the caller's identity and permissions. */
     private void show(Exchange exchange) {
         Access access = responses.node.access();
         String user = access.userOf(responses.callers.credential(exchange));
@@ -274,7 +274,7 @@ public final class AccessService implements Service {
         });
     }
 
-    /** @param done called when it is so now */
+    /** Authorizes and submits the command. Calls {@code done} on success, and otherwise sends the error. */
     private void write(Exchange exchange, AccessCommand command, Consumer<Outcome.AccessChanged.Result> done) {
         write(exchange, command, command, done);
     }
@@ -343,7 +343,7 @@ public final class AccessService implements Service {
         });
     }
 
-    /** The ids of each user's. */
+    /** Returns the token IDs of each user. */
     private static Map<String, List<String>> tokens(Access access) {
         Map<String, List<String>> tokens = new TreeMap<>();
         access.tokens()

@@ -21,8 +21,8 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * Reads and writes roles and users as JSON. All that is not understood is refused: a right that is misspelt must not be
- * one that is missing.
+ * Reads and writes roles and users as JSON. Unknown input is rejected, so that a misspelled permission is not silently
+ * dropped.
  */
 final class RoleJson {
     private static final String ROLE_LIKE =
@@ -46,12 +46,12 @@ final class RoleJson {
         T read(RoleJson json) throws IOException;
     }
 
-    /** Throws {@link Refused} for what is no role. */
+    /** Parses a role. Throws {@link Refused} if it is invalid. */
     static Role role(String name, ByteBuffer body) {
         return read(body, ROLE_LIKE, json -> json.role(name));
     }
 
-    /** The roles of a user. Throws {@link Refused}. */
+    /** Parses the role names of a user. Throws {@link Refused} if they are invalid. */
     static List<String> roles(ByteBuffer body) {
         return read(body, USER_LIKE, RoleJson::user);
     }
@@ -127,7 +127,7 @@ final class RoleJson {
             }
         }
         if (prefix == null) {
-            throw bad(); // Left out by mistake it would be all keys.
+            throw bad(); // A forgotten prefix must not grant access to all keys.
         }
         return new Role.Grant(prefix.getBytes(StandardCharsets.UTF_8), rights);
     }
@@ -185,13 +185,12 @@ final class RoleJson {
         return new Refused(Problem.badRequest("the body must be a JSON object such as " + like));
     }
 
-    /** Writes the members of a role. */
     static void fields(JsonBuffer json, Role role) {
         json.field("name", role.name());
         rights(json, List.of(role));
     }
 
-    /** Writes what all of {@code roles} together allow. */
+    /** Writes the combined permissions of {@code roles}. */
     static void rights(JsonBuffer json, List<Role> roles) {
         Role.OfCluster cluster = Role.OfCluster.NOTHING;
         json.beginArray("grants");
