@@ -20,23 +20,23 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Executes the operations of a batch, each as a separate proposal or read. All of them enter the node's inbox in one
- * go, so as a rule they share one turn and one commit. Started by the event loop; the reply that is the last one sends
- * the request back to its event loop, on the Raft thread.
+ * Executes the operations of a batch, each as a separate proposal or read. They enter the node's inbox together, so
+ * they usually share one turn and one commit. The event loop starts the batch, and the last reply hands it back to that
+ * loop.
  */
 final class Batch implements Runnable {
     private final Exchange exchange;
     private final Consumer<Batch> answer;
     private final List<BatchOperation> operations;
-    /** Operations without an answer, and one for the loop that starts them. */
+    /** The number of operations without a result, plus one until all have been started. */
     private final AtomicInteger pending = new AtomicInteger(1);
-    /** Keys and values that were read. Written on the Raft thread, and published through {@link #pending}. */
+    /** The size of the keys and values read. Written on the Raft thread and published through {@link #pending}. */
     private int answerBytes;
 
-    /** Why the remaining reads are skipped; null while there is room. */
+    /** The error for the remaining reads once the response is full; null until then. */
     private volatile @Nullable Problem full;
 
-    /** @param answer is called on the event loop, once every operation has its result */
+    /** Creates a batch that calls {@code answer} on the event loop once every operation has its result. */
     Batch(Exchange exchange, List<BatchOperation> operations, Consumer<Batch> answer) {
         this.exchange = exchange;
         this.answer = answer;
@@ -78,7 +78,7 @@ final class Batch implements Runnable {
         ended();
     }
 
-    /** Once the response is full, further values are not even read. */
+    /** A read that is skipped once the response is full. */
     private final class Get implements OptionalRead {
         private final BatchOperation operation;
 
@@ -128,7 +128,7 @@ final class Batch implements Runnable {
         }
     }
 
-    /** What the node said when it refused every write because another server leads; null when it did anything else. */
+    /** Returns the rejection if every write was rejected because another server is the leader, otherwise null. */
     WriteResult.@Nullable NotApplied elsewhere() {
         WriteResult.NotApplied elsewhere = null;
         for (BatchOperation operation : operations) {

@@ -9,27 +9,27 @@ import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One operation of a {@link Batch} and its result. The results are put in by the Raft thread, and read by the event
- * loop once the batch has come back to it.
+ * One operation of a {@link Batch} and its result. The Raft thread sets the result, and the event loop reads it after
+ * the batch has completed.
  */
 final class BatchOperation {
-    /** The key has a lease of its own, which is called like the revision that writes it. */
+    /** Means that the key has a dedicated lease, whose ID is the revision of the write. */
     static final long OWN_LEASE = -1;
 
-    /** What a write does; null for a read, and for what was refused. */
+    /** The encoded command of a write; null for a read or a rejected operation. */
     final @Nullable ByteBuffer command;
-    /** Null when the operation was refused, or is about a lease. */
+    /** The key; null for a lease renewal or a rejected operation. */
     final @Nullable Key key;
-    /** What the key of a read must be, else 412. */
+    /** The {@code ifMatch} condition of a read. The status is 412 if it fails. */
     final Precondition condition;
-    /** The caller of a read has what this holds for: 304. */
+    /** The {@code ifNoneMatch} condition of a read. The status is 304 if it matches. */
     final @Nullable Precondition known;
-    /** A second attempt at the write cannot apply it twice. */
+    /** Whether a retry cannot apply the write twice. */
     final boolean repeatable;
-    /** Of the key that it writes; 0: none. */
+    /** The lease of the written key, {@link #OWN_LEASE}, or 0 for none. */
     final long lease;
 
-    /** Why the operation has no result from the node. */
+    /** The error of an operation that has no result from the node. */
     @Nullable
     Problem problem;
 
@@ -56,7 +56,6 @@ final class BatchOperation {
         this.problem = problem;
     }
 
-    /** A write, as {@code CommandCodec} encodes it. */
     static BatchOperation write(@Nullable Key key, ByteBuffer command, boolean repeatable, long lease) {
         return new BatchOperation(command, key, Precondition.NONE, null, repeatable, lease, null);
     }
@@ -65,7 +64,7 @@ final class BatchOperation {
         return new BatchOperation(null, key, condition, known, false, 0, null);
     }
 
-    /** One that the node never sees. */
+    /** Creates an invalid operation, which is not submitted to the node. */
     static BatchOperation refused(Problem problem) {
         return new BatchOperation(null, null, Precondition.NONE, null, false, 0, problem);
     }

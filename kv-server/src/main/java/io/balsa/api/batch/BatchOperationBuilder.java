@@ -26,11 +26,11 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Builds a batch operation from JSON fields in any order, and is reused for the next one. Text goes from the parser's
- * characters to bytes without a String between. Owned by one event loop.
+ * Builds a batch operation from JSON fields in any order, and is reused for the next one. Encodes the parser's
+ * characters directly to bytes, without an intermediate String. Owned by one event loop.
  */
 final class BatchOperationBuilder {
-    /** What an operation may say. */
+    /** The JSON members of an operation. */
     enum Member {
         OP("op"),
         KEY("key"),
@@ -49,7 +49,6 @@ final class BatchOperationBuilder {
             this.text = text;
         }
 
-        /** Null when there is none of that name. */
         static @Nullable Member named(String name) {
             return switch (name) {
                 case "op" -> OP;
@@ -67,7 +66,7 @@ final class BatchOperationBuilder {
         }
     }
 
-    /** What is asked for, and with which members beside {@code op}. */
+    /** The operation types and the members that each accepts. */
     @SuppressWarnings("ImmutableEnumChecker") // Its set is never changed.
     private enum Op {
         PUT(EnumSet.of(
@@ -96,7 +95,7 @@ final class BatchOperationBuilder {
 
     private final Set<Member> seen = EnumSet.noneOf(Member.class);
     private Op op = Op.GET;
-    /** Null: the text is not Unicode. So with the next two. */
+    /** This and the next two fields are null if the text has an unpaired surrogate. */
     private byte @Nullable [] key = NOTHING;
 
     private byte @Nullable [] value = NOTHING;
@@ -107,7 +106,7 @@ final class BatchOperationBuilder {
     private boolean base64;
     private @Nullable Precondition ifMatch;
     private @Nullable Precondition ifNoneMatch;
-    /** A condition named a revision that no key can have. */
+    /** Whether a condition specified a revision that is not positive. */
     private boolean impossibleRevision;
 
     void clear() {
@@ -118,12 +117,12 @@ final class BatchOperationBuilder {
         impossibleRevision = false;
     }
 
-    /** False when the operation has this member already. */
+    /** Records the member, and returns false if it is a duplicate. */
     boolean isNew(Member member) {
         return seen.add(member);
     }
 
-    /** Reads the value on which the parser stands; what is wrong with it ("is …"), or null. */
+    /** Reads the parser's current value. Returns an error message ("must be …"), or null if the value is valid. */
     @Nullable
     String read(Member member, JsonParser json) throws IOException {
         JsonToken token = json.currentToken();
@@ -187,7 +186,7 @@ final class BatchOperationBuilder {
         return any ? Precondition.PRESENT : null;
     }
 
-    /** What is wrong with the shape of the whole; null when nothing is. */
+    /** Returns an error message if a member is missing or not allowed, otherwise null. */
     @Nullable
     String complaint() {
         boolean aboutKey = op != Op.KEEPALIVE;
@@ -205,7 +204,7 @@ final class BatchOperationBuilder {
         return null;
     }
 
-    /** The operation, or one that is refused when it asks for what it may not have. */
+    /** Builds the operation. Invalid values yield a rejected operation instead of an exception. */
     BatchOperation toOperation() {
         try {
             return operation();

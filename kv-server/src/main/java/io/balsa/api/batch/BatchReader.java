@@ -18,9 +18,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads the JSON of a batch, token by token. What is not the shape that the contract says makes the whole batch
- * refused: {@link Refused}. What one operation asks for and may not have is that operation's own problem
- * ({@link BatchOperationBuilder}).
+ * Parses the JSON of a batch. A structural error rejects the entire batch with {@link Refused}. An operation that is
+ * well-formed but not allowed fails alone; see {@link BatchOperationBuilder}.
  */
 public final class BatchReader {
     private static final int DEPTH_MAX = 32;
@@ -38,7 +37,6 @@ public final class BatchReader {
         this.json = json;
     }
 
-    /** The operations, in their order. */
     static List<BatchOperation> read(ByteBuffer body) {
         try (JsonParser json = parser(body)) {
             return new BatchReader(json).document();
@@ -96,7 +94,7 @@ public final class BatchReader {
         return operations;
     }
 
-    /** Reads one operation into the draft; what is wrong with its shape, or null. */
+    /** Reads one operation into the builder. Returns a message for a structural error, otherwise null. */
     private @Nullable String operation() throws IOException {
         if (json.currentToken() != JsonToken.START_OBJECT) {
             return "an operation must be an object";

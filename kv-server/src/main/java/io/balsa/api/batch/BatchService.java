@@ -39,13 +39,13 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * {@code /v1/batch}: executes independent operations in one request and returns a result for each. A batch is 200 once
- * it was understood, and redirected when it has writes and another server leads.
+ * {@code /v1/batch}: executes independent operations in one request and returns a result for each. A well-formed batch
+ * gets status 200, or a redirect if it has writes and another server is the leader.
  */
 public final class BatchService implements Service {
     public static final int OPERATIONS_MAX = 1_024;
     public static final int BYTES_MAX = Limits.REQUEST_BYTES_MAX;
-    /** Keys and values that the reads of one batch answer with; further ones are to be asked for again. */
+    /** The limit on the keys and values that one batch returns. Reads beyond it fail and must be retried. */
     public static final int ANSWER_BYTES_MAX = 2 << 20;
 
     private static final int RETRY_AFTER_SECONDS = 1;
@@ -100,7 +100,7 @@ public final class BatchService implements Service {
                         exchange.head().idempotencySince());
     }
 
-    /** Every operation has its result. */
+    /** Sends the response, after every operation has its result. */
     private void ended(Batch batch) {
         Exchange exchange = batch.exchange();
         WriteResult.NotApplied elsewhere = batch.elsewhere();
@@ -118,7 +118,7 @@ public final class BatchService implements Service {
             revision = Math.max(revision, result(exchange, json, operation));
             json.endObject();
             if (operation.readResult instanceof ReadResult.Served served && consistency != Consistency.LEASE) {
-                consistency = served.consistency(); // Of reads in several turns some may have found no lease.
+                consistency = served.consistency(); // Report LEASE if any read used the leader's lease.
             }
         }
         json.endArray();
@@ -134,7 +134,7 @@ public final class BatchService implements Service {
         exchange.response().send(200, json);
     }
 
-    /** Writes one result; the store's revision that it shows, or -1. */
+    /** Writes one result, and returns the store revision that it reflects, or -1. */
     private long result(Exchange exchange, JsonBuffer json, BatchOperation operation) {
         if (operation.problem != null) {
             problem(json, operation.problem);
@@ -203,7 +203,7 @@ public final class BatchService implements Service {
         }
     }
 
-    /** What is a header of a single answer is a field here. */
+    /** Writes an error, with a field in place of the {@code Retry-After} header. */
     private static void problem(JsonBuffer json, Problem problem) {
         problem.fieldsTo(json);
         if (problem.code().retryAfter()) {
@@ -211,7 +211,7 @@ public final class BatchService implements Service {
         }
     }
 
-    /** The target of an operation of a batch, like {@code get app/1}. */
+    /** Returns the audit log target of an operation, such as {@code get app/1}. */
     private static String targetOf(BatchOperation operation) {
         if (operation.command == null) {
             return "get " + operation.key;
