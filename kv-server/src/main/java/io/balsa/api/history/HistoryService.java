@@ -145,7 +145,10 @@ public final class HistoryService implements Service {
         });
     }
 
-    /** While history is off the command has no effect, but proposing it would raise the command version and prevent a downgrade. */
+    /**
+     * Proposes the command only if history is on. Otherwise it has no effect, but would raise the command version and
+     * prevent a downgrade.
+     */
     private void proposeIfEnabled(Exchange exchange, HistoryCommand command) {
         long timeoutMillis = CommonParameters.timeoutMillis(exchange.parameters());
         exchange.delegate();
