@@ -80,7 +80,10 @@ public final class AppendService implements Service {
         exchange.response().send(201, json);
     }
 
-    /** @param rawPrefix as it came, so that it goes through whatever lies between; empty: it was named in the query */
+    /**
+     * Returns the URL of the new key. It keeps the client's encoding of the prefix, so that it passes the same proxies.
+     * {@code rawPrefix} is empty if the prefix was in the query.
+     */
     private static String location(String rawPrefix, String key) {
         return rawPrefix.isEmpty()
                 ? "/v1/kv?key=" + URLEncoder.encode(key, StandardCharsets.UTF_8).replace("+", "%20")

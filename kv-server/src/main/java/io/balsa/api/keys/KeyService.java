@@ -70,7 +70,7 @@ public final class KeyService implements Service {
         routes.nameInQueryToo(KEY);
     }
 
-    /** Throws {@link Refused} when it is too short or too long. */
+    /** Validates a key. Throws {@link Refused} if it is empty or too long. */
     public static Key key(byte[] bytes) {
         if (bytes.length == 0) {
             throw new Refused(Problem.badRequest("the key is empty; to list keys, omit the trailing slash"));
@@ -161,7 +161,7 @@ public final class KeyService implements Service {
         long modRevision = found.modRevision();
         boolean rawByTarget = exchange.parameters().flag(RAW);
         boolean raw = rawByTarget || Accept.prefersBytes(head.accept());
-        // At a target of their own the bytes are all that there is.
+        // With ?raw the URL has only one representation, so it needs no separate tag.
         String tag = raw && !rawByTarget ? EntityTags.ofBytes(modRevision) : EntityTags.ofJson(modRevision);
         exchange.response().header(Headers.ETAG, tag);
         exchange.response().dependsOnAccept();

@@ -38,7 +38,7 @@ public final class RangeService implements Service {
     public static final int PAGE_ITEMS_MAX = 1_000;
     public static final int PAGE_BYTES_MAX = 2 << 20;
     public static final int DELIMITER_BYTES_MAX = 16;
-    /** A count walks the keys on the Raft thread, so it stops here and says so. */
+    /** Counting scans the keys on the Raft thread, so it stops at this limit and reports {@code capped}. */
     public static final int COUNT_MAX = 100_000;
 
     public static final int DELETE_KEYS_MAX = 10_000;
@@ -88,7 +88,7 @@ public final class RangeService implements Service {
 
     private void list(Exchange exchange) {
         Parameters parameters = exchange.parameters();
-        refuseIfMatch(exchange); // A list has no tag, so no If-None-Match names it.
+        refuseIfMatch(exchange); // A list has no entity tag, so If-None-Match never matches.
         KeyRange range = range(parameters);
         long revision = RevisionParameter.of(parameters);
         if (parameters.flag(COUNT)) {
@@ -128,7 +128,10 @@ public final class RangeService implements Service {
                 (asked, query, result) -> listed(asked, (QueryResult.Page) result, pinned));
     }
 
-    /** A pinned cursor determines the revision, so a client may repeat its first request with the cursor added. */
+    /**
+     * Returns the revision to list at. A pinned cursor determines it, so a client may repeat its first request with the
+     * cursor added.
+     */
     private static long revisionAt(PageCursor.Position cursor, long requested) {
         if (!cursor.isPinned()) {
             return requested;
@@ -151,7 +154,7 @@ public final class RangeService implements Service {
         return delimiter;
     }
 
-    /** What both the prefix and the bounds allow. */
+    /** Returns the intersection of the prefix and the bounds. */
     private static KeyRange range(Parameters parameters) {
         byte[] prefix = bounded(parameters, PREFIX);
         byte[] start = bounded(parameters, START);
