@@ -104,7 +104,7 @@ public final class LeaseService implements Service {
         gateway.write(exchange, command, outcome -> ended(exchange, outcome));
     }
 
-    /** Answers how many keys have ended with a lease. */
+    /** Responds with the number of keys that were deleted with the lease. */
     static void ended(Exchange exchange, Outcome outcome) {
         JsonBuffer json = exchange.response().json();
         json.beginObject();

@@ -18,13 +18,13 @@ import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One request for a lock. When others hold it the client may wait here, or take a place in the queue, which it keeps alive, and come
- * back for the lock. Owned by the event loop of its exchange.
+ * One request to acquire a lock. If the lock is held, the client can wait in this request, or get a queue entry that it
+ * keeps alive and waits on later. Owned by the event loop of its exchange.
  */
 final class LockRequest {
-    /** How long the client waits for others to free the lock. */
+    /** How long to wait for the lock. */
     static final Parameter WAIT = new Parameter("wait");
-    /** Answer at once, with a place in the queue. */
+    /** Requests an immediate response, with a queue entry if the lock is held. */
     static final Parameter QUEUE = new Parameter("queue");
 
     private final NodeGateway gateway;
@@ -44,11 +44,11 @@ final class LockRequest {
                     Problem.badRequest("the parameter 'queue' cannot be combined with 'wait'; join the queue first, "
                             + "then wait with a GET request and the parameter 'place'"));
         }
-        // Whoever queues is there for a ttl, like the holder, unless he keeps his place alive.
+        // Any positive wait joins the queue. The entry then expires after its TTL unless the client renews it.
         this.waitMillis = queues ? 1 : parameters.millis(WAIT, 0, LeaseCommand.WAIT_MILLIS_MAX);
     }
 
-    /** Asks for the lock as {@code body} says. Throws {@link Refused}. */
+    /** Parses {@code body} and requests the lock. Throws {@link Refused} if the request is invalid. */
     static void start(NodeGateway gateway, Exchange exchange, Key name, ByteBuffer body) {
         JsonBody members = JsonBody.read(
                 body, "a JSON object such as {\"ttl\":\"15s\",\"value\":\"10.0.0.7:80\"}", "ttl", "value");

@@ -39,7 +39,7 @@ public final class LockService implements Service {
     private static final String LOCK = LOCKS + "/{name}";
 
     private static final Parameter FENCE = new Parameter("fence");
-    /** In the queue: the answer waits until it is the first. */
+    /** The lease ID of a queue entry. The request waits until that entry holds the lock. */
     private static final Parameter PLACE = new Parameter("place");
 
     private static final Parameter PREFIX = new Parameter("prefix");
@@ -47,15 +47,15 @@ public final class LockService implements Service {
 
     private static final int PAGE_ITEMS_DEFAULT = 100;
     private static final int PAGE_ITEMS_MAX = 1_000;
-    /** With their queues, whose places are looked up one by one on Raft's thread. */
+    /** The page size when queues are included, whose entries are looked up one by one on the Raft thread. */
     private static final int PAGE_QUEUES_MAX = 100;
 
-    /** Of each lock in a list, and of one alone. */
+    /** Queue entries shown per lock in a list. {@link #PLACES_MAX} applies to a single lock. */
     private static final int LISTED_PLACES_MAX = 10;
 
     private static final int PLACES_MAX = 1_000;
 
-    /** Where a cursor of keys has their delimiter, which is never empty: so none of them fits here. */
+    /** Replaces the delimiter in a cursor's checksum. A key listing's is never empty, so its cursors fail here. */
     private static final byte[] OF_LOCKS = {};
 
     private final NodeGateway gateway;
@@ -156,7 +156,10 @@ public final class LockService implements Service {
         exchange.response().send(200, json);
     }
 
-    /** @param asked how many places of the queue were: one more than are told; 0: none */
+    /**
+     * Writes a holder and its queue. {@code asked} is the number of queue entries requested, which is one more than are
+     * shown, or 0 to omit the queue.
+     */
     private static void fields(JsonBuffer json, Holder holder, int asked) {
         json.textField("name", holder.name().toBytes());
         json.field("fence", holder.fence());

@@ -22,13 +22,13 @@ import java.util.function.Consumer;
 
 /** A request that waits until its queue entry holds the lock. Owned by the event loop of its exchange. */
 final class LockWaiter {
-    /** What becomes of the place of whoever goes away, or has waited long enough. */
+    /** Determines what happens to the queue entry when the client disconnects or the wait times out. */
     enum Place {
-        /** It is given up. */
+        /** The entry is removed. */
         OF_THIS_REQUEST,
-        /** It lasts for another ttl: the same request may come again. */
+        /** The entry lasts for another TTL, because the request may be retried. */
         OF_AN_IDEMPOTENCY_KEY,
-        /** Somebody keeps it alive. */
+        /** The entry stays as long as its owner renews it. */
         OF_ITS_OWNER
     }
 
@@ -41,10 +41,10 @@ final class LockWaiter {
     private final Consumer<QueryResult.Place> holds;
 
     /**
-     * One that has not begun.
+     * Creates a waiter; {@link #start} begins the wait.
      *
-     * @param lease the place, and the fence
-     * @param holds answers once the lock is held
+     * @param lease the ID of the queue entry, which is also its fencing token
+     * @param holds sends the response once the lock is held
      */
     LockWaiter(
             NodeGateway gateway,
@@ -122,14 +122,14 @@ final class LockWaiter {
             responses.refused(exchange, refused.reason(), refused.leader(), refused.term());
             return;
         }
-        // A place was taken, and may still be there.
+        // A queue entry was created and may still exist, so the outcome is unknown.
         responses.raftHeaders(exchange, refused.leader(), refused.term());
         boolean repeatable = place == Place.OF_AN_IDEMPOTENCY_KEY;
         Uncertainty reason = isElsewhere ? Uncertainty.LEADER_CHANGED : Uncertainty.COMMIT_TIMEOUT;
         exchange.response().send(Problems.of(reason, refused.leader(), repeatable));
     }
 
-    /** The client is gone, or this server stops. */
+    /** Ends the wait because the client has disconnected or this server is stopping. */
     private void giveUp() {
         leave();
         NodeId leader = responses.node.status().leader();
@@ -140,7 +140,7 @@ final class LockWaiter {
                                 : responses.problem(Refusal.STOPPING, leader));
     }
 
-    /** Nobody waits for what becomes of it: without it the place ends by itself, somewhat later. */
+    /** Removes this request's queue entry without waiting for the result. If that fails, the entry expires. */
     private void leave() {
         if (place == Place.OF_THIS_REQUEST) {
             // The caller may have lost the permission to remove its entry.

@@ -10,8 +10,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
- * Delays lease renewals briefly, so that many share one turn and one disk write. Nobody is in a hurry: a client renews
- * long before its ttl is over, and the shortest is a second. Owned by one event loop.
+ * Delays lease renewals briefly, so that many share one turn and one disk write. The delay is harmless: clients renew
+ * well before expiry, and the shortest TTL is one second. Owned by one event loop.
  */
 public final class RenewalBatcher {
     private static final long INTERVAL_MILLIS = 50;
@@ -19,7 +19,7 @@ public final class RenewalBatcher {
     private final Timer timer;
     private List<Runnable> held = new ArrayList<>();
 
-    /** Of the event loop. */
+    /** Schedules a task on the event loop. */
     public interface Timer {
         void after(long millis, Runnable task);
     }
@@ -31,7 +31,7 @@ public final class RenewalBatcher {
     /** Schedules a task that submits one renewal to the node. */
     void add(Runnable renewal) {
         if (held.isEmpty()) {
-            // All event loops go at the same moments, and so in the same turn.
+            // All event loops flush at the same instants, so their renewals share a turn.
             long now = TimeUnit.NANOSECONDS.toMillis(System.nanoTime());
             timer.after(INTERVAL_MILLIS - Math.floorMod(now, INTERVAL_MILLIS), this::go);
         }
