@@ -16,7 +16,7 @@ public final class Authenticator {
 
     private final Node node;
 
-    /** The last token that came: most requests have the same one as those before. */
+    /** Caches the last header and its credential, because most requests repeat the previous token. */
     private @Nullable String lastAuthorization;
 
     private Credential lastCredential = Credential.NOBODY;
@@ -25,7 +25,7 @@ public final class Authenticator {
         this.node = node;
     }
 
-    /** Throws {@link Refused} for an Authorization that is no token. */
+    /** Returns the caller's credential. Throws {@link Refused} if {@code Authorization} is not a bearer token. */
     public Credential credential(Exchange exchange) {
         String authorization = exchange.head().authorization();
         if (authorization == null) {

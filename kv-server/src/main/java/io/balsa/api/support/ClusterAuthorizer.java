@@ -13,7 +13,7 @@ import io.balsa.node.ReadResult;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 
-/** Checks cluster permissions. What is done with keys is decided where it is done ({@link AuthenticatedNode}). */
+/** Checks cluster permissions. The state machine checks key permissions; see {@link AuthenticatedNode}. */
 public final class ClusterAuthorizer implements Routes.Guard {
     private final Responses responses;
 
@@ -35,12 +35,15 @@ public final class ClusterAuthorizer implements Routes.Guard {
         };
     }
 
-    /** Goes on with {@code next} if the caller is an operator, or access is not limited, as a majority knows it. */
+    /** Runs {@code next} if a majority confirms that the caller is an operator or that authentication is off. */
     public void operates(Exchange exchange, Runnable next) {
         ask(exchange, Role.OfCluster.OPERATE, next);
     }
 
-    /** The same for who only wants to see something. What this server knows is enough for a yes: people look when there is no leader. */
+    /**
+     * Runs {@code next} if the caller has a read-only permission. Local state is enough to allow it, so that a cluster
+     * without a leader can still be inspected. A denial needs a majority.
+     */
     void lets(Exchange exchange, Role.OfCluster right, Runnable next) {
         if (responses.node.access().may(responses.callers.credential(exchange), right)) {
             next.run();
@@ -50,8 +53,8 @@ public final class ClusterAuthorizer implements Routes.Guard {
     }
 
     /**
-     * Goes on with {@code next} if what this server knows allows it, once it knows all that a majority does. Later the watch itself looks
-     * after its rights.
+     * Runs {@code next} if the watch is allowed. Before denying it, this server catches up with a linearizable read. A
+     * running watch rechecks its permissions itself.
      */
     public void watches(Exchange exchange, Predicate<Access> allowed, Runnable next) {
         if (allowed.test(responses.node.access())) {
@@ -100,7 +103,7 @@ public final class ClusterAuthorizer implements Routes.Guard {
             ReadResult.Refused refused = (ReadResult.Refused) result;
             responses.refused(exchange, refused.reason(), refused.leader(), refused.term());
         } else {
-            next.run(); // It cannot be done without a leader, and says so itself.
+            next.run(); // An operation that needs a leader reports that itself.
         }
     }
 }

@@ -9,8 +9,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * The API's view of the local node and its cluster.
  *
- * @param httpUrl where a server answers HTTP, like {@code http://10.0.0.1:7070}; null when not known
- * @param removedBy who says that this server was removed from the cluster; null: nobody does
+ * @param httpUrl returns a server's URL, such as {@code http://10.0.0.1:7070}, or null if it is unknown
+ * @param removedBy returns the server that reported this server's removal from the cluster, or null
  */
 public record ClusterView(
         Supplier<String> currentId,

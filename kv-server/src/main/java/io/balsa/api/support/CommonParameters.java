@@ -11,11 +11,9 @@ import java.util.regex.Pattern;
 
 /** The query parameters that several endpoints share. */
 public final class CommonParameters {
-    /** How long the client wants to wait for an answer. */
     public static final Parameter TIMEOUT = new Parameter("timeout");
-    /** How fresh a read must be. */
     public static final Parameter CONSISTENCY = new Parameter("consistency");
-    /** How many items a list has at most. */
+    /** The maximum number of items in a page. */
     public static final Parameter LIMIT = new Parameter("limit");
 
     public static final long TIMEOUT_MILLIS_DEFAULT = 5_000;
@@ -45,7 +43,7 @@ public final class CommonParameters {
         };
     }
 
-    /** The remaining bytes, copied. */
+    /** Returns a copy of the remaining bytes. */
     public static byte[] bytes(ByteBuffer buffer) {
         byte[] bytes = new byte[buffer.remaining()];
         buffer.get(buffer.position(), bytes);

@@ -8,22 +8,21 @@ import io.balsa.raft.MembershipChange;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Parses and evaluates the {@code If-Match} and {@code If-None-Match} preconditions (RFC 9110, 13). A read is judged
- * here, once the key was found: a missing key is missing whatever the condition, then comes {@code If-Match}, then
- * {@code If-None-Match}. A write takes its condition along to the state machine, which knows those of
- * {@link Precondition}.
+ * Parses and evaluates the {@code If-Match} and {@code If-None-Match} preconditions (RFC 9110, 13). For a read they are
+ * evaluated here, in that order, and only if the key exists. For a write they become a {@link Precondition}, which the
+ * state machine evaluates.
  */
 public final class Conditions {
     private static final String IF_MATCH = "If-Match";
     private static final String IF_NONE_MATCH = "If-None-Match";
     private static final String ANY = "*";
 
-    /** No key gets as far: what names it can only fail, and the answer says at which revision the key is. */
+    /** A revision that no key reaches. The write fails, and its response reports the key's actual revision. */
     private static final Precondition NEVER = new Precondition.ModRevision(Long.MAX_VALUE);
 
     private Conditions() {}
 
-    /** Throws {@link Refused} for conditions that nobody can read, before anybody works for the request. */
+    /** Throws {@link Refused} for a malformed condition, before any work is done for the request. */
     public static void check(RequestHead head) {
         check(IF_MATCH, head.ifMatch());
         check(IF_NONE_MATCH, head.ifNoneMatch());
@@ -39,12 +38,12 @@ public final class Conditions {
         }
     }
 
-    /** Whether a read's {@code If-Match} allows for a key at {@code modRevision}, in whatever representation. */
+    /** Returns whether {@code If-Match} is absent or matches {@code modRevision}, in either representation. */
     public static boolean match(@Nullable String ifMatch, long modRevision) {
         return ifMatch == null || ifMatch.equals(ANY) || names(ifMatch, modRevision);
     }
 
-    /** Whether {@code ifMatch} has a strong tag of {@code revision}. */
+    /** Returns whether {@code ifMatch} has a strong tag for {@code revision}. */
     static boolean names(String ifMatch, long revision) {
         EntityTags tags = new EntityTags(IF_MATCH, ifMatch);
         boolean found = false;
@@ -54,13 +53,13 @@ public final class Conditions {
         return found;
     }
 
-    /** Whether {@code ifMatch} has a tag of {@code revision}, strong or weak. */
+    /** Returns whether {@code ifMatch} has a strong or weak tag for {@code revision}. */
     static boolean namesWeakly(@Nullable String ifMatch, long revision) {
         return ifMatch != null
                 && (has(ifMatch, EntityTags.ofJson(revision)) || has(ifMatch, EntityTags.ofBytes(revision)));
     }
 
-    /** Whether a read's {@code If-None-Match} says that the client has what {@code tag} stands for. */
+    /** Returns whether {@code If-None-Match} matches {@code tag}, which means that the client's copy is current. */
     public static boolean has(@Nullable String ifNoneMatch, String tag) {
         if (ifNoneMatch == null || ifNoneMatch.equals(ANY)) {
             return ifNoneMatch != null;
@@ -74,10 +73,10 @@ public final class Conditions {
     }
 
     /**
-     * The condition of a write. Of several revisions it is the newest: a key never goes back behind one that its client has
-     * seen. {@link #namesOthers} tells whether there are more.
+     * Returns the precondition of a write. Of several revisions it picks the newest, because a key never returns to an
+     * older revision than its client has seen. {@link #namesOthers} detects the others.
      *
-     * @throws Refused when there are two conditions, or one that does not fit or is not understood
+     * @throws Refused if both headers are present, or one is malformed or not supported for this write
      */
     public static Precondition ofWrite(RequestHead head, boolean mayCreate) {
         String ifMatch = head.ifMatch();
@@ -117,7 +116,7 @@ public final class Conditions {
         return newest;
     }
 
-    /** Whether {@code ifMatch} names a revision beside that of {@code condition}. */
+    /** Returns whether {@code ifMatch} lists a revision other than that of {@code condition}. */
     public static boolean namesOthers(@Nullable String ifMatch, Precondition condition) {
         if (ifMatch == null || ifMatch.indexOf(',') < 0) {
             return false;
@@ -131,9 +130,9 @@ public final class Conditions {
     }
 
     /**
-     * The membership's revision in an {@code If-Match} header, or that any will do.
+     * Returns the membership revision that {@code If-Match} expects, or {@link MembershipChange#ANY_REVISION}.
      *
-     * @param now where the membership is as far as is known; counts only where several are named
+     * @param now the latest known membership revision, which is preferred if the header lists several
      */
     public static long membershipRevision(@Nullable String ifMatch, long now) {
         if (ifMatch == null || ifMatch.equals(ANY)) {
@@ -151,7 +150,7 @@ public final class Conditions {
         return new Refused(Problem.badRequest(detail));
     }
 
-    /** A write under this condition takes place once at most. */
+    /** Returns whether a write with this condition is safe to retry, because it applies at most once. */
     public static boolean isRepeatable(Precondition condition) {
         return condition instanceof Precondition.Absent || condition instanceof Precondition.ModRevision;
     }

@@ -4,48 +4,47 @@ import io.balsa.http.Problem;
 import io.balsa.http.Refused;
 
 /**
- * Parses and formats entity tags (RFC 9110, 8.8.3). A key has a tag for each representation: its modRevision in quotes,
- * {@code "57"}, and {@code "57-raw"} for the bytes of the value where an {@code Accept} header has asked for them at
- * the target of the JSON, so that no cache takes one for the other. A tag that is neither, say one that a proxy has
- * made, is a tag all the same, and fits nothing.
+ * Parses and formats entity tags (RFC 9110, 8.8.3). A key's tag is its quoted modRevision, such as {@code "57"}. When
+ * {@code Accept} selects the raw value at the same URL, the tag is {@code "57-raw"}, so that caches do not confuse the
+ * two. Any other tag, such as one made by a proxy, is valid but matches nothing.
  */
 public final class EntityTags {
-    /** In place of a revision: the tag is not one that a key can have. */
+    /** Stands for a tag that no key can have. */
     static final long NO_REVISION = -1;
 
     private static final String RAW_END = "-raw\"";
     private static final int DIGITS_MAX = 18;
-    /** Of what is refused. */
+    /** The maximum length of input quoted in an error message. */
     private static final int SHOWN_MAX = 64;
 
     private final String header;
     private final String text;
 
-    /** Where the next tag is looked for. */
+    /** The offset at which to look for the next tag. */
     private int at;
-    /** The tag on which this stands, with its quotes and without its {@code W/}. */
+    /** The bounds of the current tag, including its quotes and excluding {@code W/}. */
     private int from;
 
     private int to;
     private boolean weak;
 
-    /** @param header is named in a refusal */
+    /** Creates a parser for {@code text}. {@code header} names it in error messages. */
     EntityTags(String header, String text) {
         this.header = header;
         this.text = text;
     }
 
-    /** The tag of a key's JSON, and of what has a target of its own; also what a write answers with. */
+    /** Returns the tag for a key's JSON, for a {@code ?raw} read and for the response to a write. */
     public static String ofJson(long modRevision) {
         return "\"" + modRevision + "\"";
     }
 
-    /** The tag of the bytes of a key's value at the target of its JSON. */
+    /** Returns the tag for a raw value that was selected by the {@code Accept} header. */
     public static String ofBytes(long modRevision) {
         return "\"" + modRevision + RAW_END;
     }
 
-    /** Goes to the next tag; false behind the last one. Throws {@link Refused} for what is no list of tags. */
+    /** Advances to the next tag, or returns false at the end. Throws {@link Refused} if the list is malformed. */
     boolean next() {
         boolean separated = at == 0;
         while (at < text.length() && (isBlank(text.charAt(at)) || text.charAt(at) == ',')) {
@@ -71,12 +70,12 @@ public final class EntityTags {
         return c == ' ' || c == '\t';
     }
 
-    /** Whether it is {@code tag}, strong or weak: enough to say that a client has the same (8.8.3.2). */
+    /** Compares the current tag with {@code tag}, ignoring {@code W/} (weak comparison, RFC 9110, 8.8.3.2). */
     boolean isWeakly(String tag) {
         return to - from == tag.length() && text.startsWith(tag, from);
     }
 
-    /** The revision of either representation; {@link #NO_REVISION} for a weak tag, and for one that is not ours. */
+    /** Returns the current tag's revision, or {@link #NO_REVISION} for a weak or foreign tag. */
     long revision() {
         int end = to - 1;
         if (text.startsWith(RAW_END, to - RAW_END.length())) {

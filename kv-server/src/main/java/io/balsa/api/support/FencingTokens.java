@@ -14,7 +14,7 @@ public final class FencingTokens {
 
     private FencingTokens() {}
 
-    /** The command as the request's header guards it. Throws {@link Refused}. */
+    /** Guards the command with the request's {@code If-Fence}, if any. Throws {@link Refused} if it is malformed. */
     static Command guard(Exchange exchange, Command command) {
         String header = exchange.head().ifFence();
         return header == null ? command : guard(header, command);

@@ -11,7 +11,7 @@ public final class IdempotencyKeys {
     private IdempotencyKeys() {}
 
     static IdempotencyKey parse(String text) {
-        // Headers come as Latin-1; the bytes are what counts.
+        // Headers are decoded as Latin-1; recover the original bytes.
         byte[] bytes = StructuredString.read(text).getBytes(StandardCharsets.ISO_8859_1);
         if (!Utf8.isValid(bytes)) {
             throw new Refused(Problem.badRequest("the Idempotency-Key is not valid UTF-8"));

@@ -23,7 +23,7 @@ public final class LeaseParameters {
 
     private LeaseParameters() {}
 
-    /** The write of a key as the request's parameters ask for it. Throws {@link Refused}. */
+    /** Attaches the write to the lease that the parameters specify. Throws {@link Refused} if they are invalid. */
     public static Command of(Exchange exchange, Command write) {
         Parameters parameters = exchange.parameters();
         String ttl = parameters.word(TTL);
@@ -37,7 +37,7 @@ public final class LeaseParameters {
         return lease == null ? write : new Command.Attached(id(lease), 0, write);
     }
 
-    /** Tells the lease of a key that was written so. */
+    /** Writes the {@code lease} field if the request attached the key to a lease. */
     public static void field(JsonBuffer json, Parameters parameters, Outcome.Written written) {
         byte[] lease = parameters.bytes(LEASE);
         if (lease != null) {
@@ -47,7 +47,7 @@ public final class LeaseParameters {
         }
     }
 
-    /** Reads a time like {@code 30s} or {@code 24h}. Throws {@link Refused} for one that no lease may have. */
+    /** Parses a TTL such as {@code 30s} or {@code 24h}. Throws {@link Refused} if it is malformed or out of range. */
     public static long ttlMillis(String text) {
         long millis = CommonParameters.durationMillis(text);
         if (millis < LeaseCommand.TTL_MILLIS_MIN || millis > LeaseCommand.TTL_MILLIS_MAX) {
@@ -58,7 +58,7 @@ public final class LeaseParameters {
         return millis;
     }
 
-    /** Reads the number of a lease. Throws {@link Refused}. */
+    /** Parses a lease ID. Throws {@link Refused} if it is invalid. */
     public static long id(byte[] text) {
         String digits = new String(text, StandardCharsets.ISO_8859_1);
         if (!isId(digits)) {
@@ -73,7 +73,7 @@ public final class LeaseParameters {
         return text.matches("[1-9][0-9]{0,18}") && Long.parseUnsignedLong(text) > 0;
     }
 
-    /** Throws {@link Refused} when it is too short, too long or not UTF-8. */
+    /** Validates a lock name. Throws {@link Refused} if it is empty, too long or not UTF-8. */
     public static Key lockName(byte[] bytes) {
         if (bytes.length == 0) {
             throw new Refused(Problem.badRequest("the lock name is empty"));

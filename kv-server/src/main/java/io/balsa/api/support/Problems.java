@@ -64,7 +64,7 @@ public final class Problems {
         return new Code(status, text, title).withOutcome(Problem.Outcome.UNKNOWN);
     }
 
-    /** The same, whatever is there and whatever is not. */
+    /** Returns 403 for a known caller and 401 otherwise. The text reveals nothing about stored data. */
     static Problem denied(boolean known) {
         return known
                 ? Problem.of(FORBIDDEN, "the user's roles do not permit this request; nothing was changed")
@@ -93,7 +93,7 @@ public final class Problems {
         return Problem.of(USER_NOT_FOUND, "user '" + name + "' does not exist");
     }
 
-    /** Null: it is now as it was to be. */
+    /** Returns the error for a failed change of users, roles or tokens, or null on success. */
     public static @Nullable Problem of(Outcome.AccessChanged.Result result) {
         return switch (result) {
             case CREATED, REPLACED, DELETED, NOTHING -> null;
@@ -130,7 +130,7 @@ public final class Problems {
                 .with("limit", limit);
     }
 
-    /** @param shortage null: there is room again */
+    /** Reports insufficient storage. {@code shortage} is null if space has since been recovered. */
     static Problem spaceQuota(@Nullable SpaceShortage shortage) {
         String reads = "; reads and deletes still work, and writes resume when space is available";
         if (shortage == null) {
@@ -154,7 +154,7 @@ public final class Problems {
                 modRevision);
     }
 
-    /** A weak tag of the current revision looks as if it should do. */
+    /** Explains why a weak tag did not match although it has the current revision. */
     static Problem weakTag(long modRevision) {
         return preconditionFailed(
                 "If-Match contains a weak entity tag (W/) for the current revision, "
@@ -167,11 +167,7 @@ public final class Problems {
         return Problem.of(PRECONDITION_FAILED, detail).with("modRevision", modRevision);
     }
 
-    /**
-     * The node refused.
-     *
-     * @param leaderUrl where {@code leader} serves HTTP, null when that is not known
-     */
+    /** Returns the error for a request that the node rejected. {@code leaderUrl} is null if it is unknown. */
     static Problem of(Refusal refusal, @Nullable NodeId leader, @Nullable String leaderUrl) {
         return switch (refusal) {
             case NOT_LEADER ->
@@ -207,13 +203,13 @@ public final class Problems {
                 .thatMayPass();
     }
 
-    /** This server has no leader and never will. */
+    /** Reports that there is no leader because, according to a peer, this server was removed. */
     static Problem removed(NodeId by) {
         return passing(
                 NO_LEADER, by + " reports that this server was removed from the cluster; use another server", null);
     }
 
-    /** This server has no leader, and its own log says that it is not a member. */
+    /** Reports that there is no leader because, according to its own log, this server is not a member. */
     static Problem notAMember() {
         return passing(
                 NO_LEADER,
@@ -222,9 +218,9 @@ public final class Problems {
     }
 
     /**
-     * The outcome of a write is not known.
+     * Returns the error for a write with an unknown outcome.
      *
-     * @param repeatable a second attempt cannot apply it twice
+     * @param repeatable whether a retry cannot apply the write twice
      */
     public static Problem of(Uncertainty uncertainty, @Nullable NodeId leader, boolean repeatable) {
         String advice = repeatable
@@ -249,7 +245,7 @@ public final class Problems {
         return leading(again ? problem.thatMayPass() : problem, leader);
     }
 
-    /** The state machine refused; null when it did not. */
+    /** Returns the error for a command that the state machine rejected, or null on success. */
     public static @Nullable Problem of(Outcome outcome) {
         if (outcome instanceof Outcome.Denied denied) {
             return denied(denied.known());
@@ -342,7 +338,7 @@ public final class Problems {
         return Problem.of(NOT_HELD, "lock '" + name + "' is not held");
     }
 
-    /** A transfer of leadership was tried; nobody is known to lead instead. */
+    /** Reports that a leadership transfer was attempted, but no new leader was seen in time. */
     public static Problem transferTimedOut(@Nullable NodeId leader) {
         return passing(
                 TRANSFER_TIMEOUT,

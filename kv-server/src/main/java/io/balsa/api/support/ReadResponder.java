@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Receives the result of a query on the Raft thread and sends the response on the request's event loop. */
 public final class ReadResponder implements Consumer<ReadResult>, Runnable {
-    /** Answers with what was found. Of a {@link Query.At}, it receives the inner query and result. */
+    /** Sends the response for a result. For a {@link Query.At}, it receives the inner query and result. */
     @FunctionalInterface
     public interface Sink {
         void found(Exchange exchange, Query query, QueryResult result);
@@ -58,7 +58,7 @@ public final class ReadResponder implements Consumer<ReadResult>, Runnable {
         }
     }
 
-    /** A revision that this server has not reached may exist on the others. */
+    /** Returns whether a stale read asked for a revision that this server lacks, but others may have. */
     private static boolean mayBeLagging(ReadResult.Served served) {
         return served.consistency() == Consistency.STALE
                 && served.result() instanceof QueryResult.NoHistory missing

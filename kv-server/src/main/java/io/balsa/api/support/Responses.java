@@ -31,7 +31,7 @@ public final class Responses {
     private final ClusterView cluster;
     private final SpaceStatus room;
 
-    /** The last values of the headers, each with its text: most answers share them. */
+    /** The last header values and their encoded forms, cached because most responses repeat them. */
     private long term = -1;
 
     private CharSequence termText = "";
@@ -48,7 +48,7 @@ public final class Responses {
         this.room = room;
     }
 
-    /** Says who leads, and in which term. */
+    /** Sets the headers that identify the leader and the term. */
     public void raftHeaders(Exchange exchange, @Nullable NodeId leads, long inTerm) {
         if (inTerm != term) {
             term = inTerm;
@@ -69,7 +69,7 @@ public final class Responses {
         }
     }
 
-    /** Says at which revision the store is. Reads see the same one more often than it changes. */
+    /** Sets {@code Kv-Revision}. The text is cached, because reads often see the same revision. */
     public void revisionHeader(Exchange exchange, long ofStore) {
         if (ofStore != revision) {
             revision = ofStore;
@@ -78,7 +78,7 @@ public final class Responses {
         exchange.response().header(KV_REVISION, revisionText);
     }
 
-    /** Says how fresh the read was. */
+    /** Sets {@code Raft-Consistency} to the level at which the read was served. */
     public void consistencyHeader(Exchange exchange, Consistency served) {
         exchange.response()
                 .header(
@@ -90,17 +90,17 @@ public final class Responses {
                         });
     }
 
-    /** Whoever reads later what was done finds the user who did it. */
+    /** Records the authenticated user for the audit log. */
     void named(Exchange exchange) {
         exchange.isOf(user(exchange));
     }
 
-    /** The authenticated user; null: none. */
+    /** Returns the authenticated user, or null if there is none. */
     public @Nullable String user(Exchange exchange) {
         return node.access().userOf(callers.credential(exchange));
     }
 
-    /** Answers that the caller has no right to this. */
+    /** Responds with 403 for a known caller and 401 otherwise. */
     public void denied(Exchange exchange, boolean known) {
         named(exchange);
         if (!known) {
@@ -125,7 +125,7 @@ public final class Responses {
         return user == null ? Problems.denied(known) : ((RoutePermission) exchange.permission()).deniedTo(user);
     }
 
-    /** Answers that the node refused; sends the client to the leader, same path and query, when that is what helps. */
+    /** Responds to a request that the node rejected, with a redirect if another server is the leader. */
     public void refused(Exchange exchange, Refusal reason, @Nullable NodeId leads, long inTerm) {
         raftHeaders(exchange, leads, inTerm);
         Problem problem = problem(reason, leads);
@@ -146,18 +146,17 @@ public final class Responses {
                 : Problems.of(reason, leads, url(leads));
     }
 
-    /** Where the client finds the leader, when {@code problem} says that another server leads; else null. */
+    /** Returns the request's URL at the leader if {@code problem} is a redirect, otherwise null. */
     public @Nullable String location(Exchange exchange, Problem problem, @Nullable NodeId leads) {
         String url = problem.code().equals(Problems.NOT_LEADER) ? url(leads) : null;
         return url == null ? null : (url.endsWith("/") ? url.substring(0, url.length() - 1) : url) + exchange.target();
     }
 
-    /** Where {@code server} serves HTTP; null when that is not known. */
+    /** Returns the HTTP URL of {@code server}, or null if it is unknown. */
     public @Nullable String url(@Nullable NodeId server) {
         return server == null ? null : cluster.httpUrl().apply(server);
     }
 
-    /** The fields {@code leader} and {@code leaderUrl}. */
     public void leaderFields(JsonBuffer json, NodeStatus status) {
         json.nullable("leader", status.leader());
         json.nullable("leaderUrl", url(status.leader()));

@@ -1,10 +1,10 @@
 package io.balsa.api.support;
 
-/** A string as structured fields write it (RFC 9651, 3.3.3): in quotes, with a backslash before a quote or a backslash. */
+/** Parses a structured field string (RFC 9651, 3.3.3): quoted, with backslash escapes for quote and backslash. */
 final class StructuredString {
     private StructuredString() {}
 
-    /** What {@code value} means; a value that is no such string means itself. */
+    /** Returns the unquoted string, or {@code value} unchanged if it is not a structured string. */
     static String read(String value) {
         int last = value.length() - 1;
         if (last < 1 || value.charAt(0) != '"' || value.charAt(last) != '"') {

@@ -22,7 +22,7 @@ public abstract class WriteResponder implements Consumer<WriteResult>, Runnable 
     private final boolean idempotent;
     private @Nullable WriteResult result;
 
-    /** @param idempotent whether a retry is safe even without an idempotency key */
+    /** Creates a responder. {@code idempotent} means that a retry is safe even without an idempotency key. */
     protected WriteResponder(Responses responses, Exchange exchange, boolean idempotent) {
         this.responses = responses;
         this.exchange = exchange;
@@ -83,7 +83,7 @@ public abstract class WriteResponder implements Consumer<WriteResult>, Runnable 
         }
     }
 
-    /** @param modRevision the key's; 0: it does not exist, or that is not what is wrong */
+    /** Sends the error. {@code modRevision} is the key's if it exists and a precondition failed, otherwise 0. */
     private void refused(Problem problem, long modRevision) {
         if (modRevision > 0) {
             exchange.response().header(Headers.ETAG, EntityTags.ofJson(modRevision));
