@@ -84,7 +84,7 @@ public final class TxnService implements Service {
         exchange.response().send(200, json);
     }
 
-    /** Writes what the request for this key or prefix alone would have been answered. */
+    /** Writes an operation's result in the form of the equivalent standalone response. */
     private static void result(JsonBuffer json, TxnOperation operation, TxnResult result, long revision) {
         Key key = keyOf(operation);
         if (result instanceof TxnResult.Found found && found.keyValue() == null) {
@@ -120,7 +120,7 @@ public final class TxnService implements Service {
         KeyJson.fields(json, key, new Outcome.Written(revision, version, createRevision, null));
     }
 
-    /** The keys and prefixes of a transaction, as its target in the audit log. */
+    /** Returns the keys and prefixes of a transaction, as its target in the audit log. */
     private static Set<Key> keysOf(Command.Txn txn) {
         Set<Key> keys = new LinkedHashSet<>();
         txn.conditions()
