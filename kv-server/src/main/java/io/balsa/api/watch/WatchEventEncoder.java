@@ -9,8 +9,8 @@ import io.balsa.watch.WatchEvent;
 import java.nio.ByteBuffer;
 
 /**
- * Encodes watch events as JSON lines or Server-Sent Events. What a client has written stays within the JSON, whose
- * texts have no line ends. Owned by one event loop.
+ * Encodes watch events as JSON lines or Server-Sent Events. Client data cannot break the framing, because JSON escapes
+ * line breaks. Owned by one event loop.
  */
 final class WatchEventEncoder {
     private static final String PUT = "put";
@@ -20,9 +20,11 @@ final class WatchEventEncoder {
     private final JsonBuffer json = new JsonBuffer();
 
     /**
-     * @param asEvent for a stream of Server-Sent Events; else a line of JSON
-     * @param more see {@link io.balsa.watch.Watcher#changed}; only what has nothing behind it gets an id, so that a client which is
-     *     cut off goes on with a whole revision
+     * Encodes a change.
+     *
+     * @param asEvent true for a Server-Sent Event, false for a line of JSON
+     * @param more see {@link io.balsa.watch.Watcher#changed}; if true, the event gets no ID, so that a reconnecting
+     *     client resumes at a revision boundary
      * @param previous whether to include the previous value, if it is known
      */
     ByteBuffer change(WatchEvent told, boolean asEvent, boolean more, boolean previous) {

@@ -31,7 +31,7 @@ final class WatchPoll implements Watcher {
     private final List<ByteBuffer> events = new ArrayList<>();
     private long bytes;
 
-    /** @param open see {@link WatchStream} */
+    /** Creates the watch with {@code open}, which returns null if there are too many watches. */
     WatchPoll(
             Responses responses,
             WatchEventEncoder texts,
@@ -97,7 +97,7 @@ final class WatchPoll implements Watcher {
     @Override
     public void leaderless() {
         if (watch != null && watch.revision() < 0) {
-            timeIsUp(); // A watch that has begun has something to answer in time.
+            timeIsUp(); // A started watch can still report its revision at the timeout.
         }
     }
 
@@ -107,7 +107,7 @@ final class WatchPoll implements Watcher {
         endWith(responses.problem(status.leader() == null ? Refusal.NO_LEADER : Refusal.TIMEOUT, status.leader()));
     }
 
-    /** Answers how far it is, or, if it has not begun, with {@code problem}. */
+    /** Responds with the watch's events and position, or with {@code problem} if it has no position yet. */
     private void endWith(Problem problem) {
         long told = watch == null ? -1 : watch.revision();
         if (told >= 0) {
@@ -126,7 +126,7 @@ final class WatchPoll implements Watcher {
         body.put(begin);
         for (int i = 0; i < events.size(); i++) {
             if (i > 0) {
-                body.put(body.position() - 1, (byte) ','); // In place of the line's end.
+                body.put(body.position() - 1, (byte) ','); // Replaces the newline.
             }
             body.put(events.get(i));
         }

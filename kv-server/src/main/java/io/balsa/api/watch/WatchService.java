@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
 
 /** {@code /v1/watch}: delivers changes to keys and locks. */
 public final class WatchService implements Service {
-    /** Keys, prefixes and locks of one watch. */
+    /** The maximum total number of keys, prefixes and locks in one watch. */
     public static final int SELECTORS_MAX = 16;
 
     public static final long WAIT_MILLIS_MAX = 60_000;
@@ -132,7 +132,7 @@ public final class WatchService implements Service {
         refuseIf(stream.isRefused());
         exchange.response().mayStall();
         exchange.response().dependsOnAccept();
-        exchange.response().header(BUFFERING, NO); // Else nginx keeps events until it has some kilobytes of them.
+        exchange.response().header(BUFFERING, NO); // Otherwise nginx buffers several kilobytes of events.
         exchange.response().stream(200, asEvents ? EVENTS_TYPE : LINES_TYPE, stream);
     }
 
@@ -162,7 +162,7 @@ public final class WatchService implements Service {
         return new Selection(keys, all ? List.of(new byte[0]) : prefixes, locks, caller);
     }
 
-    /** The first revision that is wanted; -1: from now on. Who was cut off knows best where to go on. */
+    /** Returns the first revision to deliver, or -1 for now. {@code Last-Event-ID} overrides {@code from}. */
     private static long from(Exchange exchange) {
         String last = exchange.head().lastEventId();
         if (last == null || last.isEmpty()) {

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 
 /** A streaming watch, which continues until the client disconnects or the server stops. Owned by its event loop. */
 final class WatchStream implements ResponseStream.Source, Watcher {
-    /** Read only after the server has ended a stream: a browser comes back sooner than after its own 3 s or more. */
+    /** Makes a browser reconnect after 1 s instead of its default of 3 s or more. */
     private static final byte[] RETRY = "retry: 1000\n\n".getBytes(StandardCharsets.US_ASCII);
 
     private final WatchEventEncoder texts;
@@ -22,7 +22,7 @@ final class WatchStream implements ResponseStream.Source, Watcher {
     private final @Nullable Watch watch;
     private @Nullable ResponseStream stream;
 
-    /** @param open makes the watch for this watcher, as {@link WatchLoop#watch} does */
+    /** Creates the watch with {@code open}, which behaves like {@link WatchLoop#watch}. */
     WatchStream(
             WatchEventEncoder texts,
             boolean asEvents,
@@ -36,7 +36,7 @@ final class WatchStream implements ResponseStream.Source, Watcher {
         this.watch = open.apply(this);
     }
 
-    /** There are too many others. */
+    /** Returns whether the watch was rejected because there are too many. */
     boolean isRefused() {
         return watch == null;
     }
@@ -61,7 +61,7 @@ final class WatchStream implements ResponseStream.Source, Watcher {
     public void stopping(ResponseStream ending) {
         long told = watch == null ? -1 : watch.revision();
         if (told >= 0) {
-            upTo(told); // The client goes on from there at another server.
+            upTo(told); // Lets the client resume at another server.
         }
         ending.end();
     }
@@ -109,7 +109,7 @@ final class WatchStream implements ResponseStream.Source, Watcher {
         write(texts.compacted(oldest, asEvents));
     }
 
-    /** Who comes back hears why. */
+    /** Ends the stream. The client learns the reason when it reconnects. */
     @Override
     public void denied() {
         auditDenial.run();
