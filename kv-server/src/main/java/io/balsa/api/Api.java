@@ -46,13 +46,11 @@ import java.util.List;
 import java.util.function.LongSupplier;
 
 /**
- * The HTTP API: registers the routes of all services. What it needs of the rest of the server is thread-safe and never
- * blocks.
+ * The HTTP API, which registers the routes of all services. Its dependencies are thread-safe and never block the event
+ * loop.
  *
  * @param lastTurnAgeMillis how long ago the Raft thread finished its last turn
- * @param watches of this server
- * @param backups of this server's state
- * @param version of the software
+ * @param version the software version
  */
 public record Api(
         ClusterView cluster,
@@ -72,7 +70,7 @@ public record Api(
 
     private static final CharSequence RAFT_NODE = Headers.of("Raft-Node");
 
-    /** What this server tells the others of itself; see {@link RemoteServers#ask}. */
+    /** Returns the status report that this server gives its peers; see {@link RemoteServers#ask}. */
     public byte[] report() {
         return own().report();
     }
