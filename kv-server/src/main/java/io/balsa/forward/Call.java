@@ -24,7 +24,7 @@ abstract class Call<R> {
     private final long deadlineNanos;
     private final Consumer<R> reply;
 
-    /** How often it was found not to have reached a leader. */
+    /** The number of attempts that did not reach a leader. */
     int retries;
 
     Call(byte kind, long timeoutMillis, Consumer<R> reply) {
@@ -33,7 +33,7 @@ abstract class Call<R> {
         this.reply = reply;
     }
 
-    /** Negative after the deadline. */
+    /** Returns the time until the deadline, which is negative once it has passed. */
     final long remainingMillis() {
         return TimeUnit.NANOSECONDS.toMillis(deadlineNanos - System.nanoTime());
     }
@@ -59,7 +59,7 @@ abstract class Call<R> {
         LARGE
     }
 
-    /** @param resultBytes the memory to reserve for the result */
+    /** The traffic class of a request, and the memory to reserve for its result. */
     record Cost(Traffic traffic, int resultBytes) {}
 
     Cost cost() {
@@ -76,7 +76,7 @@ abstract class Call<R> {
 
     abstract R notApplied(Refusal reason, @Nullable NodeId leader, long term);
 
-    /** Completes it with the leader's result. */
+    /** Completes the request with the leader's result. */
     void received(R result, Node local) {
         complete(result);
     }

@@ -41,7 +41,7 @@ final class Fields {
         }
     }
 
-    /** Writes how a result begins: {@code kind:1 | leader:4 | term:8}. */
+    /** Writes the head of a result: {@code kind:1 | leader:4 | term:8}. */
     static void writeHead(DataOutputStream out, int kind, @Nullable NodeId leader, long term) throws IOException {
         out.writeByte(kind);
         out.writeInt(leader == null ? 0 : leader.value());

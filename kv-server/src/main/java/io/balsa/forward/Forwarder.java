@@ -50,7 +50,7 @@ final class Forwarder {
         this.hasResultMemory = hasResultMemory;
     }
 
-    /** Any thread. At the leader this adds no change of thread. */
+    /** Starts the call. Callable from any thread; on the leader it runs without a thread handoff. */
     void start(Call<?> call, long timeoutMillis) {
         if (node.status().isLeader()) {
             runLocally(call, timeoutMillis);
@@ -59,7 +59,7 @@ final class Forwarder {
         }
     }
 
-    /** Any thread. */
+    /** Queues the call for routing on the Raft thread. Callable from any thread. */
     void submit(Call<?> call) {
         synchronized (this) {
             if (!closed) {
@@ -109,7 +109,10 @@ final class Forwarder {
         });
     }
 
-    /** Any thread. A lock wait is left to its client, because a new leader may not have applied its queue entry yet. */
+    /**
+     * Retries the call after a delay, or rejects it once it is out of time or attempts. A lock wait is left for its
+     * client to retry, because a new leader may not have applied its queue entry yet. Callable from any thread.
+     */
     void retry(Call<?> call) {
         if (call.kind == Call.LOCK_WAIT || ++call.retries > RETRIES_MAX || call.remainingMillis() <= RETRY_MILLIS) {
             call.reject(Refusal.NO_LEADER, node.status());

@@ -65,7 +65,7 @@ public final class ForwardingNode extends DelegatingNode implements AutoCloseabl
         forwarder.start(new LockWaitCall(lease, keepsPlace, timeoutMillis, reply), timeoutMillis);
     }
 
-    /** Like {@link #transferLeadership}, but at whichever server leads. */
+    /** Like {@link #transferLeadership}, but forwarded to the current leader. */
     public void requestTransfer(@Nullable NodeId target, long timeoutMillis, Consumer<TransferResult> reply) {
         forwarder.start(new TransferCall(target, timeoutMillis, reply), timeoutMillis);
     }
@@ -86,7 +86,10 @@ public final class ForwardingNode extends DelegatingNode implements AutoCloseabl
         forwarder.start(new ChangeCall(change, expectedRevision, timeoutMillis, then), timeoutMillis);
     }
 
-    /** Removing the leader closes the connection that would carry the result, so this server's log has to show it. */
+    /**
+     * Polls this server's log for a removal with an unknown outcome. Removing the leader closes the connection that
+     * would carry the result.
+     */
     private void confirmRemoval(NodeId server, ChangeResult result, long deadlineNanos, Consumer<ChangeResult> reply) {
         NodeStatus now = status();
         Membership members = now.membership();

@@ -22,7 +22,7 @@ final class FrameBuilder {
     private final ByteBuffer reused = ByteBuffer.allocate(FRAME_BYTES);
     private ByteBuffer frame = reused;
 
-    /** @param sink must copy a frame before it returns */
+    /** Creates a builder whose {@code sink} must copy each frame before it returns. */
     FrameBuilder(Consumer<ByteBuffer> sink) {
         this.sink = sink;
     }

@@ -15,7 +15,9 @@ final class Lane {
 
     private static final int OBJECT_BYTES = 256;
 
-    /** @param expiryMillis it is rejected if it is still queued when only this much of its timeout remains */
+    /**
+     * A request, which is rejected if it is still queued when less than {@code expiryMillis} of its timeout remains.
+     */
     record Entry(Call<?> call, int requestBytes, Call.Cost cost, long expiryMillis) {}
 
     private final ArrayDeque<Entry> queue = new ArrayDeque<>();

@@ -45,7 +45,7 @@ final class LockWaitCall extends Call<ReadResult> {
         return ByteBuffer.wrap(new byte[] {(byte) (keepsPlace ? 1 : 0)});
     }
 
-    /** Waits must not use up the window of renewals. {@link Node#LOCK_WAITS_MAX} bounds their results. */
+    /** Reserves nothing, so that waits cannot block renewals. {@link Node#LOCK_WAITS_MAX} bounds their results. */
     @Override
     Cost cost() {
         return new Cost(Traffic.URGENT, 0);

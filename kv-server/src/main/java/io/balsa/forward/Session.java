@@ -17,9 +17,9 @@ import org.jspecify.annotations.Nullable;
  * unknown outcome until its result arrives. Owned by the Raft thread.
  */
 final class Session {
-    /** The leader enforces the timeout; this is for its result to arrive. */
+    /** The extra time for a result to arrive after the timeout, which the leader enforces. */
     private static final long GRACE_MILLIS = 1_000;
-    /** A former leader that is running reports its results sooner. */
+    /** How long to wait for results from a deposed leader. One that is still running reports them sooner. */
     private static final int DEPOSED_TICKS_MAX = 50;
 
     private static final int EXPIRE_TICKS = 10;
@@ -33,9 +33,9 @@ final class Session {
     private final Lane small = new Lane();
     private final Lane large = new Lane();
 
-    /** Sent, and without a result. */
+    /** Requests that were sent and have no result yet. */
     private final Map<Long, Lane.Entry> inFlight = new HashMap<>();
-    /** The same, but already completed as unknown. They stay in the window, because the leader may still hold them. */
+    /** Sent requests already completed as unknown. They stay in the window, because the leader may still hold them. */
     private final Map<Long, Lane.Entry> abandoned = new HashMap<>();
 
     private long lastId;

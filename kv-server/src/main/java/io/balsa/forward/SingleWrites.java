@@ -10,18 +10,17 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
 
 /**
- * Forwarding as release 3fc103a does it, for rolling upgrades: one question per write, which blocks a thread of the leader.
+ * The forwarding protocol of release 3fc103a, kept for rolling upgrades. Each write is a separate peer request, which
+ * blocks a thread on the leader.
  *
- * <pre>
- *   kind:1 = -2 | since:8 | timeoutMillis:4 | command
- * </pre>
+ * <p>The format is {@code kind:1 = -2 | since:8 | timeoutMillis:4 | command}.
  */
 public final class SingleWrites {
-    /** The first byte of such a question. */
+    /** The first byte of such a request. */
     public static final byte KIND = -2;
 
     private static final int AT_ONCE_MAX = 10;
-    /** Besides these, each lane may always have one in flight. */
+    /** The limit on writes in flight, except that each lane may always have one. */
     static final int PER_FOLLOWER_MAX = 4;
 
     private final Semaphore threads = new Semaphore(AT_ONCE_MAX);

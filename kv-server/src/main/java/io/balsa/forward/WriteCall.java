@@ -122,7 +122,7 @@ final class WriteCall extends Call<WriteResult> {
         return new WriteResult.NotApplied(reason, leader, term);
     }
 
-    /** Release 3fc103a would apply an access command, and then fail to encode its result. */
+    /** Excludes access commands: release 3fc103a would apply one, and then fail to encode its result. */
     @Override
     boolean fitsSingleWrite() {
         try {
