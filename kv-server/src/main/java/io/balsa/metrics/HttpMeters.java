@@ -3,7 +3,7 @@ package io.balsa.metrics;
 import java.util.function.IntSupplier;
 import java.util.function.LongSupplier;
 
-/** Clients' connections and requests. */
+/** Metrics of client connections and requests. */
 final class HttpMeters {
     private final Meters meters;
 

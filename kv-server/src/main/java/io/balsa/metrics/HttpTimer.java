@@ -4,7 +4,7 @@ import io.micrometer.core.instrument.Timer;
 import java.util.concurrent.atomic.AtomicReferenceArray;
 import java.util.function.IntFunction;
 
-/** How long one kind of HTTP request takes, by the status of its answer. Thread-safe; recording allocates nothing. */
+/** Records the latency of one HTTP route, by response status. Thread-safe; recording does not allocate. */
 public final class HttpTimer {
     private static final int STATUS_MIN = 100;
     private static final int STATUS_MAX = 599;
@@ -16,12 +16,11 @@ public final class HttpTimer {
         this.timers = timers;
     }
 
-    /** One request was answered with {@code status} after {@code nanos}. */
     public void record(int status, long nanos) {
         int at = Math.max(STATUS_MIN, Math.min(STATUS_MAX, status)) - STATUS_MIN;
         Timer timer = byStatus.get(at);
         if (timer == null) {
-            timer = timers.apply(at + STATUS_MIN); // The registry gives the same one to whoever asks twice.
+            timer = timers.apply(at + STATUS_MIN); // A race is harmless: the registry returns the same timer.
             byStatus.set(at, timer);
         }
         timer.record(nanos, java.util.concurrent.TimeUnit.NANOSECONDS);

@@ -9,12 +9,12 @@ import io.micrometer.core.instrument.binder.system.ProcessorMetrics;
 import io.micrometer.core.instrument.binder.system.UptimeMetrics;
 import org.jspecify.annotations.Nullable;
 
-/** The JVM and the process. Thread-safe. */
+/** JVM and process metrics. Thread-safe. */
 final class JvmMeters implements AutoCloseable {
     private @Nullable JvmGcMetrics collections;
     private boolean closed;
 
-    /** Adds them, unless they are there. */
+    /** Registers the metrics on the first call. */
     synchronized void addTo(MeterRegistry registry) {
         if (collections == null && !closed) {
             collections = new JvmGcMetrics();

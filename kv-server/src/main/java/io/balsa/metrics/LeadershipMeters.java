@@ -3,7 +3,7 @@ package io.balsa.metrics;
 import io.micrometer.core.instrument.Timer;
 import java.util.concurrent.TimeUnit;
 
-/** Elections, and the pauses that many of them come from. */
+/** Metrics of elections, and of the process pauses that often cause them. */
 public final class LeadershipMeters {
     private final Meters meters;
     private final Timer pauses;
@@ -16,18 +16,18 @@ public final class LeadershipMeters {
                 Meters.REQUEST_BUCKETS);
     }
 
-    /** The whole process stood still. */
+    /** Records a pause of the entire process. */
     public void paused(long nanos) {
         pauses.record(nanos, TimeUnit.NANOSECONDS);
     }
 
     /**
-     * This server's part in an election is over.
+     * Records an election that this server took part in.
      *
-     * @param trigger one of a few words
+     * @param trigger a label from a small, fixed set
      * @param outcome {@code won}, {@code followed} or {@code none}
-     * @param durationMillis until it knew the leader; negative: not known
-     * @param leaderlessMillis since it had last heard from a leader; negative: not known
+     * @param durationMillis the time until the leader was known, or negative if unknown
+     * @param leaderlessMillis the time since the last message from a leader, or negative if unknown
      */
     public void election(String trigger, String outcome, long durationMillis, long leaderlessMillis) {
         meters.counter(

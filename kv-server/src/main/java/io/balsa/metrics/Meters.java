@@ -12,13 +12,13 @@ import java.util.function.Supplier;
 import java.util.function.ToDoubleFunction;
 import org.jspecify.annotations.Nullable;
 
-/** How meters are made here: what the areas have in common. */
+/** Creates meters, with the histogram buckets that all areas share. */
 final class Meters {
     static final Duration[] DISK_BUCKETS = millis(0.1, 0.2, 0.5, 1, 2, 5, 10, 20, 50, 100, 250, 500, 1000, 5000);
     static final Duration[] REQUEST_BUCKETS = millis(0.25, 0.5, 1, 2, 5, 10, 20, 50, 100, 250, 500, 1000, 2500, 5000);
 
     final MeterRegistry registry;
-    /** What {@link #total} reads: Micrometer itself would let it be collected. */
+    /** Keeps the sources of {@link #total} reachable, because Micrometer holds them only weakly. */
     private final Queue<Supplier<?>> sources = new ConcurrentLinkedQueue<>();
 
     Meters(MeterRegistry registry) {
@@ -41,7 +41,7 @@ final class Meters {
                 .register(registry);
     }
 
-    /** @param unit null: it counts events */
+    /** Registers a counter. {@code unit} is null for a count of events. */
     Counter counter(String name, String description, @Nullable String unit, String... tags) {
         return Counter.builder(name)
                 .description(description)
@@ -50,7 +50,7 @@ final class Meters {
                 .register(registry);
     }
 
-    /** Reads {@code value} of {@code source} when it is scraped. */
+    /** Registers a gauge that reads {@code value} from {@code source} at each scrape. */
     <T> void gauge(
             String name,
             String description,
@@ -66,7 +66,7 @@ final class Meters {
                 .register(registry);
     }
 
-    /** The same for what only grows. */
+    /** Registers a counter that reads {@code value} from {@code source} at each scrape. */
     <T> void total(
             String name,
             String description,

@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.function.Supplier;
 import java.util.function.ToDoubleFunction;
 
-/** How far the other servers are, one gauge for each that belongs to the cluster: servers come and go. Thread-safe. */
+/** Gauges of each peer's replication lag and last contact, which follow membership changes. Thread-safe. */
 final class PeerGauges {
     private final Supplier<NodeStatus> status;
     private final MultiGauge lag;
@@ -29,7 +29,7 @@ final class PeerGauges {
                 .register(registry);
     }
 
-    /** Before each scrape: one for each server that belongs to the cluster now, but for this one. */
+    /** Updates the gauges to the current set of peers. Called before each scrape. */
     synchronized void follow() {
         NodeStatus now = status.get();
         List<NodeId> others = new ArrayList<>();

@@ -7,7 +7,7 @@ import java.util.function.Supplier;
 import java.util.function.ToDoubleFunction;
 import org.jspecify.annotations.Nullable;
 
-/** The Raft thread, and what it says of itself. */
+/** Metrics of the Raft thread and the node's status. */
 public final class RaftMeters {
     private final Meters meters;
     private final Timer turn;
@@ -21,7 +21,7 @@ public final class RaftMeters {
         turn = meters.timer("balsa.raft.turn", "Duration of one iteration of the Raft loop", Meters.DISK_BUCKETS);
     }
 
-    /** The Raft thread begins a turn, at this {@link System#nanoTime}. */
+    /** Marks the start of a turn. {@code nowNanos} is a {@link System#nanoTime} value. */
     public void turnBegins(long nowNanos) {
         TurnCpu measured = cpu;
         if (measured != null) {
@@ -29,7 +29,7 @@ public final class RaftMeters {
         }
     }
 
-    /** The Raft thread finished a turn. */
+    /** Records the duration of a turn. */
     public void turn(long nanos) {
         turn.record(nanos, TimeUnit.NANOSECONDS);
         TurnCpu measured = cpu;
@@ -38,7 +38,7 @@ public final class RaftMeters {
         }
     }
 
-    /** Gauges and counters that are read from the node's status when they are scraped. Once. */
+    /** Registers the meters that read the node's status at each scrape. Call it once. */
     public void node(Supplier<NodeStatus> status) {
         leadership(status);
         log(status);
@@ -184,7 +184,7 @@ public final class RaftMeters {
         meters.gauge(name, description, null, status, value);
     }
 
-    /** Before each scrape: the cluster's servers come and go. */
+    /** Starts measuring CPU time and updates the per-peer gauges. Called before each scrape. */
     void follow() {
         if (cpu == null) {
             cpu = new TurnCpu(meters);

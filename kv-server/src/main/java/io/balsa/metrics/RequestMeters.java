@@ -11,7 +11,7 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 
-/** What clients ask of the node: writes, which are proposals to Raft, and reads. */
+/** Metrics of client writes (Raft proposals) and reads. */
 public final class RequestMeters {
     private final Meters meters;
     private final Timer proposal;
@@ -27,12 +27,12 @@ public final class RequestMeters {
                 Meters.REQUEST_BUCKETS);
     }
 
-    /** A write was committed {@code nanos} after it was proposed. */
+    /** Records the time from a write's proposal to its commit. */
     public void proposalCommitted(long nanos) {
         proposal.record(nanos, TimeUnit.NANOSECONDS);
     }
 
-    /** A write was refused, or its outcome is not known; {@code reason} is one of a few words. */
+    /** Counts a write that was rejected or has an unknown outcome. {@code reason} is from a small, fixed set. */
     public void proposalFailed(String reason) {
         proposalFailures
                 .computeIfAbsent(
@@ -46,7 +46,7 @@ public final class RequestMeters {
                 .increment();
     }
 
-    /** A read of that consistency was served {@code nanos} after it reached the Raft thread; 0 when it had to wait for nothing. */
+    /** Records how long a read waited after it reached the Raft thread; 0 if it was served immediately. */
     public void readServed(String consistency, long nanos) {
         reads.computeIfAbsent(
                         consistency,
@@ -59,19 +59,19 @@ public final class RequestMeters {
                 .record(nanos, TimeUnit.NANOSECONDS);
     }
 
-    /** The bounds of {@link #writes} and {@link #reads}, in microseconds. */
+    /** Returns the upper bounds of the buckets of {@link #writes} and {@link #reads}, in microseconds. */
     public static List<Long> boundsMicros() {
         return Arrays.stream(Meters.REQUEST_BUCKETS)
                 .map(bound -> TimeUnit.NANOSECONDS.toMicros(bound.toNanos()))
                 .toList();
     }
 
-    /** How many writes took up to each bound, and at last how many took longer; since the process began. */
+    /** Returns the number of writes in each latency bucket since startup. The last bucket has no upper bound. */
     public List<Long> writes() {
         return counts(List.of(proposal));
     }
 
-    /** The same for reads. */
+    /** Returns the number of reads in each latency bucket, like {@link #writes}. */
     public List<Long> reads() {
         return counts(reads.values());
     }
@@ -93,7 +93,7 @@ public final class RequestMeters {
         return Arrays.stream(counts).boxed().toList();
     }
 
-    /** A read was refused; {@code reason} is one of a few words. */
+    /** Counts a rejected read. {@code reason} is from a small, fixed set. */
     public void readFailed(String reason) {
         readFailures
                 .computeIfAbsent(

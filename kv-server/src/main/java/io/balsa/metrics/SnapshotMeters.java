@@ -7,7 +7,7 @@ import java.time.Instant;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** Snapshots that go to other servers and come from them. */
+/** Metrics of snapshot transfers and backups. */
 public final class SnapshotMeters {
     private static final Duration[] BUCKETS =
             Meters.millis(10, 100, 1000, 5000, 10_000, 30_000, 60_000, 300_000, 1_800_000);
@@ -18,7 +18,7 @@ public final class SnapshotMeters {
     private final Timer installed;
     private final Counter sentBytes;
     private final Counter receivedBytes;
-    /** 0: none since the start. */
+    /** The time of the last backup, or 0 if there was none since startup. */
     private final AtomicLong backupMillis = new AtomicLong();
 
     SnapshotMeters(Meters meters) {
@@ -34,7 +34,7 @@ public final class SnapshotMeters {
                 meters.counter("balsa.snapshots.chunks.received", "Bytes of snapshots received and stored", "bytes");
     }
 
-    /** A client has taken a whole backup. Without one there is no time of the last: it would be that of the start, or of the big bang. */
+    /** Records a completed backup. The first one registers the gauge, which has no meaningful value before that. */
     public void backedUp(Instant now) {
         if (backupMillis.getAndSet(now.toEpochMilli()) == 0) {
             meters.gauge(
@@ -46,17 +46,17 @@ public final class SnapshotMeters {
         }
     }
 
-    /** A whole snapshot was sent, {@code nanos} after its first chunk. */
+    /** Records the time to send a complete snapshot, from its first chunk. */
     public void sent(long nanos) {
         sent.record(nanos, TimeUnit.NANOSECONDS);
     }
 
-    /** A whole snapshot was received and stored, {@code nanos} after its first chunk. */
+    /** Records the time to receive and store a complete snapshot, from its first chunk. */
     public void received(long nanos) {
         received.record(nanos, TimeUnit.NANOSECONDS);
     }
 
-    /** A snapshot has replaced state and log, which took the Raft thread {@code nanos}. */
+    /** Records the time that the Raft thread took to install a snapshot. */
     public void installed(long nanos) {
         installed.record(nanos, TimeUnit.NANOSECONDS);
     }
@@ -69,7 +69,7 @@ public final class SnapshotMeters {
         receivedBytes.increment(bytes);
     }
 
-    /** A snapshot was not {@code sent} to its end, or could not be used as {@code received}. */
+    /** Counts an aborted or unusable snapshot. {@code direction} is {@code sent} or {@code received}. */
     public void failed(String direction) {
         meters.counter(
                         "balsa.snapshots.failed",

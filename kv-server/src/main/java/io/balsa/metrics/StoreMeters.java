@@ -9,7 +9,7 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.function.ToDoubleFunction;
 
-/** The disk: commits, sizes and room. */
+/** Metrics of disk commits, store sizes and free space. */
 public final class StoreMeters {
     private static final double[] ENTRY_BUCKETS = {1, 2, 5, 10, 20, 50, 100, 200, 500, 1000, 2000, 5000};
 
@@ -35,27 +35,27 @@ public final class StoreMeters {
                 meters.counter("balsa.log.commit.slow", "Log writes that took longer than --slow-commit-ms", null);
     }
 
-    /** The log committed {@code entryCount} entries of {@code bytes} bytes to disk, which took {@code nanos}. */
+    /** Records one write of log entries to disk. */
     public void logCommit(long nanos, int entryCount, long bytes) {
         logCommit.record(nanos, TimeUnit.NANOSECONDS);
         entries.record(entryCount);
         logBytes.increment((double) bytes);
     }
 
-    /** A commit of the log took longer than the threshold. */
+    /** Counts a log write that exceeded the slow commit threshold. */
     public void slowCommit() {
         slowCommits.increment();
     }
 
-    /** The state was committed to disk. */
+    /** Records the duration of a checkpoint. */
     public void stateCommit(long nanos) {
         checkpoint.record(nanos, TimeUnit.NANOSECONDS);
     }
 
     /**
-     * Sizes of the data directory. Once.
+     * Registers the size gauges. Call it once.
      *
-     * @param setAside how many damaged stores this process has set aside
+     * @param setAside the number of corrupt stores that this process has quarantined
      */
     public void sizes(Supplier<StoreSizes> sizes, int setAside) {
         meters.total(
@@ -87,12 +87,10 @@ public final class StoreMeters {
     }
 
     /**
-     * The room that is left. Once.
+     * Registers the free space and quota gauges. Call it once.
      *
-     * @param roomBytes what can still be written here
-     * @param quotaUsedBytes what counts against the quota
-     * @param quotaBytes the most that the state may take
-     * @param isShort whether this server, or another as far as it knows, has too little
+     * @param roomBytes the space available on this server
+     * @param isShort whether this server, or another as far as it knows, is low on space
      */
     public void space(LongSupplier roomBytes, LongSupplier quotaUsedBytes, long quotaBytes, BooleanSupplier isShort) {
         meters.gauge(

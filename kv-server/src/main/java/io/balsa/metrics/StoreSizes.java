@@ -1,12 +1,12 @@
 package io.balsa.metrics;
 
 /**
- * What the data directory takes on disk, in bytes.
+ * The disk usage of the data directory.
  *
- * @param setAsideStores how many damaged stores lie in it
- * @param setAsideBytes what they take
- * @param roomBytes what can still be written
- * @param quotaUsedBytes what counts against the quota
+ * @param setAsideStores the number of quarantined corrupt stores
+ * @param setAsideBytes their total size
+ * @param roomBytes the space available for writes
+ * @param quotaUsedBytes the size that counts toward the quota
  */
 public record StoreSizes(
         long logBytes, long stateBytes, int setAsideStores, long setAsideBytes, long roomBytes, long quotaUsedBytes) {}

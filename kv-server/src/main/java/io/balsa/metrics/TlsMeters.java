@@ -2,7 +2,7 @@ package io.balsa.metrics;
 
 import java.util.function.LongSupplier;
 
-/** Certificates and handshakes of a port. */
+/** Metrics of a port's TLS certificate and handshakes. */
 final class TlsMeters {
     private TlsMeters() {}
 

@@ -4,7 +4,7 @@ import java.util.function.Supplier;
 import java.util.function.ToDoubleFunction;
 import org.jspecify.annotations.Nullable;
 
-/** What goes between the servers. */
+/** Metrics of the traffic between servers. */
 final class TransportMeters {
     private final Meters meters;
     private final Supplier<TransportTotals> totals;

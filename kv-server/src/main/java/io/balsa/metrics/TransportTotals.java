@@ -1,6 +1,6 @@
 package io.balsa.metrics;
 
-/** What has gone between this server and its peers since it started, all peers together. */
+/** The traffic between this server and all its peers since startup. */
 public record TransportTotals(
         long messagesSent,
         long bytesSent,
