@@ -10,14 +10,14 @@ import java.time.temporal.ChronoUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What somebody did, or wanted to do.
+ * An executed or attempted operation in the audit log.
  *
- * @param who the user, or the names in the client's certificate; null: nobody that is known
+ * @param who the user or the names in the client's certificate, or null if unknown
  * @param from the client's address
- * @param what the operation, like {@code DELETE /v1/cluster/members/{id}}
- * @param on what it was about, like {@code n4}; null: nothing further
- * @param status of the answer, as HTTP has it; 499: the client went before it came
- * @param problem why it failed, as in the answer; null: it succeeded
+ * @param what the operation, such as {@code DELETE /v1/cluster/members/{id}}
+ * @param on the target, such as {@code n4}, or null if there is none
+ * @param status the HTTP status; 499 if the client disconnected before the response
+ * @param problem the error code, or null on success
  */
 public record AuditEntry(
         Instant time,
@@ -34,12 +34,12 @@ public record AuditEntry(
         return new AuditEntry(Instant.now(), null, "server", what, on, 200, null);
     }
 
-    /** Whether it was refused for want of a right, as anybody can have it happen in a loop. */
+    /** Returns whether this is a denial, which any client can cause at a high rate. */
     boolean isDenied() {
         return status == 401 || status == 403;
     }
 
-    /** One line of JSON, without its end. */
+    /** Returns the entry as one line of JSON, without a newline. */
     String toJson(String server) {
         StringWriter line = new StringWriter();
         try (JsonGenerator json = JSON.createGenerator(line)) {

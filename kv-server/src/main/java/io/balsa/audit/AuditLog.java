@@ -18,15 +18,15 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes {@link AuditEntry entries} as lines of JSON. The file is renamed when it is full, and the oldest of the renamed ones is
- * deleted. There is no file and no thread before the first entry. Thread-safe, and waits for no disk.
+ * Writes {@link AuditEntry entries} as JSON lines to a file that is rotated by size. The file and the writer thread are
+ * created with the first entry. Thread-safe; recording does not wait for the write.
  */
 public final class AuditLog implements AutoCloseable {
     private static final long FILE_BYTES_MAX = 10 << 20;
     private static final int OLD_FILES_MAX = 9;
-    /** Room for several batches in which every operation is denied. */
+    /** The queue size, enough for several batches in which every operation is denied. */
     private static final int WAITING_MAX = 8_192;
-    /** How often it is looked whether a file is full. */
+    /** The interval between checks of the file size. */
     private static final int CHECK_MILLIS = 100;
 
     private static final int CLOSE_MILLIS_MAX = 2_000;
@@ -38,7 +38,7 @@ public final class AuditLog implements AutoCloseable {
     private @Nullable Queue queue;
     private boolean closed;
 
-    /** @param server who writes */
+    /** Creates a log whose entries name {@code server} as their origin. */
     public AuditLog(Path file, String server) {
         this(file, server, FILE_BYTES_MAX);
     }
@@ -49,7 +49,7 @@ public final class AuditLog implements AutoCloseable {
         this.fileBytesMax = fileBytesMax;
     }
 
-    /** When the disk cannot keep up, denials are dropped first, and an entry states how many. */
+    /** Queues an entry. If the disk cannot keep up, denials are dropped first, and an entry states how many. */
     public void record(AuditEntry entry) {
         Queue opened = queue();
         if (opened != null) {
@@ -67,7 +67,7 @@ public final class AuditLog implements AutoCloseable {
     private Queue open() {
         ContextBase context = new ContextBase();
         RollingFileAppender<AuditEntry> files = new GuardedFiles();
-        files.setFile(file.toString()); // First, since the policies ask for it.
+        files.setFile(file.toString()); // Set first, because the policies read it.
         FixedWindowRollingPolicy names = new FixedWindowRollingPolicy();
         names.setContext(context);
         names.setParent(files);
@@ -99,7 +99,7 @@ public final class AuditLog implements AutoCloseable {
         return opened;
     }
 
-    /** Writes what it has been given. */
+    /** Writes the queued entries, waiting at most two seconds, and closes the file. */
     @Override
     public synchronized void close() {
         closed = true;
@@ -108,7 +108,7 @@ public final class AuditLog implements AutoCloseable {
         }
     }
 
-    /** Only the server's user may read them, and a group that whoever collects them can join. */
+    /** Creates files that only the server's user and group can read. A log collector can join the group. */
     private static final class GuardedFiles extends RollingFileAppender<AuditEntry> {
         private static final FileAttribute<?> PERMISSIONS =
                 PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-r-----"));
