@@ -22,21 +22,20 @@ import org.objectweb.asm.Opcodes;
 import org.objectweb.asm.Type;
 
 /**
- * Changes class files of a jar that would make every start of it longer; what they do stays as it is.
+ * Rewrites the class files of a jar that would slow down every startup, without changing their behavior.
  *
  * <ul>
- *   <li>Those older than Java 6's format lack the frames that the verifier reads, so a JVM keeps them out of its class archives,
- *       and reads and verifies them at each start: all of picocli and of ASM. They get frames, and Java 17's format.
- *   <li>Where strings are joined by {@code invokedynamic}, as Logback and Vert.x do, the JVM makes classes for each such place at
- *       run time, which no archive can hold. A method of the same class joins them
- *       instead, with a {@code StringBuilder}, as older compilers had it.
+ *   <li>Classes older than Java 6 (all of picocli and ASM) lack stack map frames, so the JVM excludes them from class
+ *       data sharing archives and verifies them at each start. They get frames and the Java 17 format.
+ *   <li>String concatenation by {@code invokedynamic}, as in Logback and Vert.x, generates classes at run time that
+ *       cannot be archived. Each call site is replaced by a generated method that uses a {@code StringBuilder}.
  * </ul>
  *
- * <p>A jar that holds no such class file is left alone. {@code java -cp asm.jar StartUpClasses.java the.jar}, as {@code kv-server/pom.xml}
- * calls it. Every class that it has written is verified by this JVM before the jar is replaced.
+ * <p>{@code kv-server/pom.xml} runs {@code java -cp asm.jar StartUpClasses.java the.jar}. Every rewritten class is
+ * verified before the jar is replaced. A jar without such classes is left unchanged.
  */
 public final class StartUpClasses {
-    /** The first version whose class files have frames. */
+    /** The first class file version with stack map frames. */
     private static final int FRAMES_SINCE = Opcodes.V1_6;
 
     private static final String CONCAT_FACTORY = "java/lang/invoke/StringConcatFactory";
@@ -57,7 +56,7 @@ public final class StartUpClasses {
         System.out.println(changed.size() + " class files of " + jar.getFileName() + " were made fit for a class archive");
     }
 
-    /** Writes all that {@code source} holds to {@code target}; returns the names of the classes that were changed. */
+    /** Copies {@code source} to {@code target}, and returns the names of the classes that were rewritten. */
     private static List<String> rewrite(Path source, Path target) throws IOException {
         List<String> changed = new ArrayList<>();
         try (JarFile jar = new JarFile(source.toFile());
@@ -67,7 +66,7 @@ public final class StartUpClasses {
             for (JarEntry entry : (Iterable<JarEntry>) jar.stream()::iterator) {
                 byte[] bytes = jar.getInputStream(entry).readAllBytes();
                 String name = entry.getName();
-                if (name.endsWith(".class") && !name.startsWith("META-INF/")) { // There for other versions of Java.
+                if (name.endsWith(".class") && !name.startsWith("META-INF/")) { // Skips multi-release classes.
                     byte[] better = majorVersion(bytes) < FRAMES_SINCE ? withFrames(bytes, classes) : withoutConcats(bytes);
                     if (better != bytes) {
                         changed.add(name.substring(0, name.length() - ".class".length()).replace('/', '.'));
@@ -109,7 +108,7 @@ public final class StartUpClasses {
         return writer.toByteArray();
     }
 
-    /** The same bytes where no strings are joined by {@code invokedynamic}; else each such place calls a method of its own. */
+    /** Replaces each {@code invokedynamic} string concatenation with a method call. Returns the same array if none. */
     private static byte[] withoutConcats(byte[] classFile) {
         // Few classes name the factory, and searching is much faster than parsing.
         if (!new String(classFile, StandardCharsets.ISO_8859_1).contains(CONCAT_FACTORY)) {
@@ -143,9 +142,9 @@ public final class StartUpClasses {
     }
 
     /**
-     * The method that joins its parameters.
+     * Generates a method that concatenates its parameters.
      *
-     * @param recipe how, as {@link java.lang.invoke.StringConcatFactory} documents it, and the constants that it uses
+     * @param recipe the recipe of {@link java.lang.invoke.StringConcatFactory}, followed by its constants
      */
     private static void join(MethodVisitor code, String descriptor, Object[] recipe) {
         code.visitCode();
@@ -190,7 +189,7 @@ public final class StartUpClasses {
         code.visitMethodInsn(Opcodes.INVOKEVIRTUAL, BUILDER, "append", descriptor, false);
     }
 
-    /** Of the {@code append} that takes a value of that type. */
+    /** Returns the parameter descriptor of the {@code append} overload for this type. */
     private static String appended(Type type) {
         return switch (type.getSort()) {
             case Type.BYTE, Type.SHORT, Type.INT -> "I";
@@ -199,14 +198,14 @@ public final class StartUpClasses {
         };
     }
 
-    /** To list its methods the JVM links a class, and verifies it for that. */
+    /** Verifies the classes: listing a class's methods makes the JVM link it, which runs the verifier. */
     private static void verify(Path jar, List<String> names) throws IOException {
         try (URLClassLoader classes = loader(jar)) {
             for (String name : names) {
                 try {
                     Class.forName(name, false, classes).getDeclaredMethods();
                 } catch (ClassNotFoundException | NoClassDefFoundError optional) {
-                    // It needs a class that is not in the jar, so nobody uses it.
+                    // It needs a class that is not in the jar, so it cannot be used.
                 }
             }
         }
