@@ -22,15 +22,15 @@ import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Model.PositionalParamSpec;
 
 /**
- * Writes what a package has besides the program, made of the commands themselves: the man page, the shell's completion, and the
- * changelog that Debian asks for. {@code java -cp kv-server.jar Documents.java DIRECTORY VERSION MAINTAINER TIME}, as {@code pom.xml} calls it.
+ * Generates the man page and shell completion from the command definitions, and the changelog that Debian requires.
+ * {@code pom.xml} runs {@code java -cp kv-server.jar Documents.java DIRECTORY VERSION MAINTAINER TIME}.
  */
 public final class Documents {
-    /** In how many commands an option means the same before it is explained in a place of its own. */
+    /** An option that this many commands share is documented once, under COMMON OPTIONS. */
     private static final int COMMON = 6;
 
     private final StringBuilder page = new StringBuilder();
-    /** The options of many commands, by what is said of them. */
+    /** The shared options, keyed by their names and description. */
     private final Map<String, OptionSpec> common = new LinkedHashMap<>();
 
     private Documents(CommandLine balsa) {
@@ -59,7 +59,7 @@ public final class Documents {
         Files.writeString(directory.resolve("balsa.1"), page);
         zip(directory.resolve("balsa.1.gz"), page);
         String completion = AutoComplete.bash("balsa", balsa);
-        // Its first line is for programs; this is read by a shell that runs.
+        // Drops the shebang line, because the file is sourced rather than executed.
         Files.writeString(directory.resolve("completion"), completion.substring(completion.indexOf('\n') + 1));
         zip(directory.resolve("changelog.gz"), changelog(args[1], args[2], time));
     }
@@ -70,7 +70,7 @@ public final class Documents {
             out.write(text.getBytes(StandardCharsets.UTF_8));
         }
         byte[] zipped = bytes.toByteArray();
-        zipped[8] = 2; // Says that it was packed as tightly as can be, which Debian asks for.
+        zipped[8] = 2; // Sets the gzip header's maximum compression flag, which Debian requires.
         Files.write(file, zipped);
     }
 
@@ -131,14 +131,14 @@ public final class Documents {
 
     private void describe(ArgSpec argument, String title) {
         if (!argument.hidden()) {
-            // As the help has it, with its defaults filled in.
+            // Uses the help text, with the default value filled in.
             String[] texts = argument.description();
             String value = argument.defaultValue() == null ? "" : argument.defaultValue();
             item(title, String.join(" ", List.of(texts)).replace("${DEFAULT-VALUE}", value));
         }
     }
 
-    /** What is to be typed stands as in the help, line by line; the rest is text. */
+    /** Writes a help footer. Indented lines are commands and stay verbatim; other lines are filled as text. */
     private void example(String... lines) {
         request("PP");
         for (String line : lines) {
@@ -167,7 +167,7 @@ public final class Documents {
 
     private void text(String text) {
         String escaped = escaped(text.replace("%n", "\n").replace("%%", "%"));
-        // A line that begins with a point or an apostrophe would be a request.
+        // A line that starts with a period or an apostrophe would be a roff request.
         page.append(escaped.startsWith(".") || escaped.startsWith("'") ? "\\&" : "").append(escaped).append('\n');
     }
 
