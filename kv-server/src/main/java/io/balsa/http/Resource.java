@@ -18,6 +18,7 @@ final class Resource {
     final String variable;
     /** The part of the template before the variable, or all of it if there is no variable. */
     final String prefix;
+
     final String suffix;
 
     private final List<Route> routes = new ArrayList<>();
