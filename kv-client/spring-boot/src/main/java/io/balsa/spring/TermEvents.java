@@ -46,6 +46,7 @@ final class TermEvents {
     }
 
     /** Waits until all listeners have returned, even if the thread is interrupted. */
+    @SuppressWarnings("ThreadJoinLoop") // The suggested helper is Guava's.
     void await() {
         while (thread.isAlive()) {
             try {
