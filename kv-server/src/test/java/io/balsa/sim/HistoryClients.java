@@ -28,6 +28,9 @@ final class HistoryClients {
     /** Pinned hashes and planted bugs rely on lower seeds, whose runs must not change. */
     static final long FIRST_SEED = 11_001;
 
+    /** From this seed on, the operator also freezes history, as a leader does on a full disk. */
+    private static final long FIRST_SEED_WITH_FREEZE = 12_001;
+
     private static final int ETCD_CLIENTS = 3;
     private static final List<String> PREFIXES = List.of("", Simulation.KEYS, Simulation.RANGE_KEYS);
 
@@ -46,16 +49,21 @@ final class HistoryClients {
     /** Whether the limits are out of reach, so that only the operator makes revisions unavailable. */
     private final boolean roomy;
 
+    private final boolean freezes;
+
     private @Nullable Listing lastListing;
 
     /** Returns the clients for half of the seeds from {@link #FIRST_SEED} on. */
     static @Nullable HistoryClients of(Simulation world, long seed) {
         SplittableRandom random = new SplittableRandom(67 * seed);
-        return seed >= FIRST_SEED && !world.blind && random.nextBoolean() ? new HistoryClients(world, random) : null;
+        return seed >= FIRST_SEED && !world.blind && random.nextBoolean()
+                ? new HistoryClients(world, random, seed)
+                : null;
     }
 
-    private HistoryClients(Simulation world, SplittableRandom random) {
+    private HistoryClients(Simulation world, SplittableRandom random, long seed) {
         this.world = world;
+        this.freezes = seed >= FIRST_SEED_WITH_FREEZE;
         this.random = random;
         this.operator = new SimulatedCaller(world, "history's operator", random);
         this.reader = new SimulatedCaller(world, "history's reader", random);
@@ -93,6 +101,8 @@ final class HistoryClients {
         } else if (random.nextInt(40) == 0) {
             command =
                     random.nextInt(3) == 0 ? new HistoryCommand.Disable() : new HistoryCommand.Compact(someRevision());
+        } else if (freezes && random.nextInt(20) == 0) {
+            command = new HistoryCommand.Freeze();
         }
         if (command == null) {
             later(this::operate);

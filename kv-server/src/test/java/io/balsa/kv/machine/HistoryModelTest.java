@@ -137,7 +137,7 @@ class HistoryModelTest {
             int kind = random.nextInt(200);
             if (kind < (machine.history().enabled() ? 2 : 20)) {
                 return roomy
-                        ? new HistoryCommand.Enable(0, 0)
+                        ? kind % 2 == 0 ? new HistoryCommand.Enable(0, 0) : new HistoryCommand.AdvanceForEtcd()
                         : new HistoryCommand.Enable(1L << random.nextInt(8, 17), random.nextInt(3) * 1_000L);
             }
             Key hot = Key.of("n" + random.nextInt(4));

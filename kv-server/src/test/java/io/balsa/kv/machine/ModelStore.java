@@ -100,6 +100,7 @@ final class ModelStore {
         boolean isOfServers = command instanceof LeaseCommand.Elapsed
                 || (command instanceof LeaseCommand.KeepAlive renewal && !renewal.etcd())
                 || command instanceof HistoryCommand.Trim
+                || command instanceof HistoryCommand.AdvanceForEtcd
                 || command instanceof HistoryCommand.Freeze;
         if (access.isOn() && !isOfServers) {
             return new Outcome.Denied(revision, false);
@@ -110,6 +111,10 @@ final class ModelStore {
     }
 
     private Outcome applyAllowed(Command command, boolean hasCaller, @Nullable String user) {
+        if (command instanceof HistoryCommand.AdvanceForEtcd) {
+            applyAllowed(new HistoryCommand.Enable(0, 0), hasCaller, user);
+            revision += history.status().changesAfter() >= revision ? 1 : 0;
+        }
         if (command instanceof HistoryCommand aboutHistory) {
             Outcome outcome = history.apply(aboutHistory, revision);
             history.record(revision, keys);
