@@ -42,8 +42,9 @@ need_etcd() {
   [[ $("$ETCD" --version) == "etcd Version: $ETCD_VERSION"$'\n'* ]] || fail "$ETCD is not version $ETCD_VERSION"
 }
 
-# compare_with_etcd REQUESTS SEED: compares three Balsa servers with the real etcd.
+# compare_with_etcd REQUESTS SEED [TEST]: compares three Balsa servers with the real etcd, and runs another test that needs it.
 compare_with_etcd() {
   need_etcd
-  maven_tests EtcdComparison -Dbalsa.etcd.home="${ETCD%/*}" -Dbalsa.etcd.requests="$1" -Dbalsa.etcd.seed="$2" -pl kv-server -am test
+  maven_tests "EtcdComparison${3:+,$3}" -Dbalsa.etcd.home="${ETCD%/*}" \
+    -Dbalsa.etcd.requests="$1" -Dbalsa.etcd.seed="$2" -pl kv-server -am test
 }
