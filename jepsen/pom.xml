@@ -30,6 +30,10 @@
       <groupId>io.balsa</groupId>
       <artifactId>kv-server</artifactId>
     </dependency>
+    <dependency>
+      <groupId>io.etcd</groupId>
+      <artifactId>jetcd-core</artifactId>
+    </dependency>
     <!-- The linearizability checker of the simulation, and what starts servers and cuts links for the process tests. -->
     <dependency>
       <groupId>io.balsa</groupId>
@@ -91,7 +95,8 @@
             </goals>
             <configuration>
               <outputDirectory>${project.build.directory}/lib</outputDirectory>
-              <includeGroupIds>org.clojure</includeGroupIds>
+              <includeGroupIds>org.clojure,io.etcd,io.grpc,io.perfmark,io.vertx,dev.failsafe,com.google.guava,com.google.api.grpc</includeGroupIds>
+              <excludeArtifactIds>vertx-core,vertx-core-logging</excludeArtifactIds>
             </configuration>
           </execution>
         </executions>

@@ -4,6 +4,7 @@
   ;; From 0.3.12 on a kill finds no process, and the test passes without a fault.
   :dependencies [[org.clojure/clojure "1.12.6"]
                  [org.clojure/data.json "2.5.2"]
+                 [io.etcd/jetcd-core "0.8.7"]
                  [jepsen "0.3.11"]]
   :source-paths ["src" "library"]
   ;; Built by: mvn -DskipTests -pl kv-server -am package

@@ -12,7 +12,7 @@
 (defrecord Prober [server]
   client/Client
   (open! [client test node]
-    (assoc client :server (db/url test node)))
+    (assoc client :server (db/probe-server test node)))
 
   (invoke! [_ _test {:keys [value] :as op}]
     (binding [kv/*timeout-ms* patience-ms]

@@ -7,6 +7,7 @@
             [jepsen.balsa.checker :as checker]
             [jepsen.balsa.controls :as controls]
             [jepsen.balsa.core :as core]
+            [jepsen.balsa.etcd.workloads :as etcd]
             [jepsen.balsa.nemesis :as nemesis]
             [jepsen.balsa.obstacles :as obstacles]
             [jepsen.balsa.serve :as serve]
@@ -44,6 +45,8 @@
     :default "proxies" :validate [#{"proxies" "netns"} "must be proxies or netns"]]
    [nil "--via ROUTE" "How the Java client connects: direct, or proxy (through a TCP load balancer)"
     :default "direct" :validate [#{"direct" "proxy"} "must be direct or proxy"]]
+   [nil "--etcd PROGRAM" "Run a jetcd workload against this etcd executable instead of Balsa (requires --net netns)"
+    :validate [#(.canExecute (io/file %)) "must be the absolute path of an executable"]]
    [nil "--seed N" "Seed for generating operations and faults (default: random)"
     :parse-fn parse-long :validate [some? "must be an integer"]]
    [nil "--only TEXTS" "Run only the controls whose name contains one of these comma-separated strings"
@@ -60,6 +63,7 @@
              "  test         run one workload with the selected faults"
              "  test-all     run every native workload with the faults most likely to break it"
              "  test-recipes run the Java client workloads with kills, pauses and partitions, directly and via a proxy"
+             "  test-jetcd   run the jetcd workloads with pauses, partitions, restarts and kills"
              "  controls     run servers with planted bugs; each bug must be detected within two minutes"
              "  analyze DIR  check the history of an earlier run again"
              "  serve        start a web server for browsing the results"
@@ -106,9 +110,14 @@
       errors (do (run! println errors) 2)
       (and (= ["test"] arguments) (= "proxy" (:via options)) (not-any? #{(:workload options)} tests/recipes))
       (do (println (str "--via proxy needs one of these workloads: " (str/join ", " tests/recipes))) 2)
+      (and (:etcd options)
+           (not (or (= ["test-jetcd"] arguments)
+                    (and (= ["test"] arguments) (some #{(:workload options)} etcd/through-jetcd)))))
+      (do (println (str "--etcd needs test-jetcd, or one of these workloads: " (str/join ", " etcd/through-jetcd))) 2)
       (= ["test"] arguments) (exit-code (test! options true))
       (= ["test-all"] arguments) (exit-code (test-all! options tests/matrix))
       (= ["test-recipes"] arguments) (exit-code (test-all! options tests/recipe-matrix))
+      (= ["test-jetcd"] arguments) (exit-code (test-all! options tests/jetcd-matrix))
       (= ["controls"] arguments) (if (controls/run-all! options) 0 1)
       (= ["serve"] arguments) (serve/serve! (:port options))
       (and (= "analyze" command) (= 2 (count arguments)) (.isFile (io/file dir "history.edn")))

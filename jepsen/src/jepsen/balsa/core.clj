@@ -183,7 +183,7 @@
           (spit (io/file dir "perf.svg") (perf/svg test history))
           (spit (io/file dir "timeline.html") (timeline/html test history)))
         (store! test "test.edn" (select-keys test [:workload :faults :nodes :net :time-limit :rate :concurrency :threads
-                                                   :via :seed :cut-short :ended-by-themselves]))
+                                                   :via :etcd :seed :cut-short :ended-by-themselves]))
         (let [results (analyze test history)]
           (store! test "results.edn" results)
           results))

@@ -1,77 +1,34 @@
 (ns jepsen.balsa.db
-  "The cluster under test: servers from the executable jar, as processes of their own."
+  "The cluster under test: servers from the executable jar, as processes of their own. A test of another system
+  replaces :launch, :status and :probe-server."
   (:require [clojure.data.json :as json]
             [clojure.java.io :as io]
             [clojure.string :as str]
             [jepsen.balsa.clock :as clock]
             [jepsen.balsa.disk :as disk]
-            [jepsen.balsa.jvm :as jvm]
             [jepsen.balsa.kv :as kv]
+            [jepsen.balsa.launch :as launch]
             [jepsen.balsa.net :as net]
             [jepsen.balsa.signals :as signals])
   (:import (clojure.lang ExceptionInfo)
-           (io.balsa.process Ports ServerProcess)
+           (io.balsa.process ServerProcess)
            (java.io File IOException)
            (java.util.concurrent Semaphore)))
 
 (def ^:private patience-ms 180000)
-
-(defn data-dir
-  "Where the node keeps its log and state."
-  [{:keys [dir disks]} node]
-  (if disks
-    (disk/data (disks node))
-    (io/file dir "data" node)))
-
-(defn- unreachable-url!
-  "Returns a URL at which nothing listens, for the server at this address to advertise."
-  [address]
-  (let [advertised (str "127.0.0.1:" (Ports/free))]
-    (swap! kv/real-addresses assoc advertised address)
-    (str "http://" advertised)))
-
-(defn- server
-  "A node's place on disk and on the network; the process is not started yet."
-  ^ServerProcess [{:keys [dir etcd-ports faults server-args via] :as test} net node arguments]
-  (let [{:keys [host http raft]} (net/address net node)
-        java (cond->> (jvm/command test)
-               (:clock faults) (clock/command test node))
-        arguments (concat ["--id" node
-                           "--data-dir" (str (data-dir test node))
-                           "--http" (str host ":" http)
-                           "--raft" (str host ":" raft)
-                           "--cluster-id" "jepsen"
-                           "--log-map-gb" "2"
-                           "--state-map-gb" "2"]
-                          (when (= "proxy" via) ["--advertise-http" (unreachable-url! (str host ":" http))])
-                          (when (:snapshot faults) ["--compact-entries" "60" "--compact-tail" "10"])
-                          (when etcd-ports ["--etcd-port" (str (etcd-ports node))])
-                          arguments
-                          server-args)]
-    (ServerProcess. node http (net/command net node java) arguments
-                    (.toPath (io/file dir (str node ".log"))))))
-
-(defn- own-address
-  "Where a node says that it is. Behind proxies nobody listens there: others would find a way round a proxy. One that joins
-  anew has no other way to them."
-  [{:keys [faults] :as test} net node]
-  (if (and (= "proxies" (:net test)) (not-any? faults [:member :wipe]))
-    (str "127.0.0.1:" (Ports/free))
-    (net/dialled net node node)))
 
 (defn cluster
   "The servers of a test: the :net that they are on and, behind atoms, their :processes, which of them are :down since
   somebody killed them, which are :away, removed or without their disk, and what the nemesis has :counted. There is :room for
   two faults at a time."
   [{:keys [nodes] :as test} net]
-  (let [peers (fn [node] (str/join "," (map #(str % "=" (net/dialled net node %)) nodes)))
-        arguments (fn [node] ["--peers" (peers node), "--advertise-raft" (own-address test net node)])]
+  (let [server (:launch test launch/initial)]
     {:net net
      :down (atom #{})
      :away (atom {})
      :counted (atom {})
      :room (Semaphore. 2 true)
-     :processes (atom (into {} (map (fn [node] [node (server test net node (arguments node))])) nodes))}))
+     :processes (atom (into {} (map (fn [node] [node (server test net node)])) nodes))}))
 
 (defn process
   "The server of a node."
@@ -99,12 +56,22 @@
     command
     (net/command (get-in test [:db :net]) node command)))
 
+(defn probe-server
+  "A node as a server for the harness's own reads and writes."
+  [test node]
+  ((:probe-server test identity) (url test node)))
+
+(defn- native-status
+  "The status of the Balsa server at this URL."
+  [url]
+  (:body (kv/exchange! "GET" (str url "/v1/status") {})))
+
 (defn status
   "What a node says of itself, or nil when it does not answer soon."
   [test node]
   (try
     (binding [kv/*timeout-ms* 400]
-      (:body (kv/exchange! "GET" (str (url test node) "/v1/status") {})))
+      ((:status test native-status) (url test node)))
     (catch IOException _ nil)))
 
 (defn leader
@@ -164,7 +131,7 @@
   (doseq [node (:nodes test)]
     (await! test (str node " answers")
             #(try
-               (kv/get (url test node) "ready")
+               (kv/get (probe-server test node) "ready")
                (catch ExceptionInfo _ nil)))))
 
 (defn- ask!
@@ -225,7 +192,7 @@
 (defn join!
   "Starts the node on an empty disk as a server that waits to be taken into the cluster."
   [test node]
-  (let [joining (server test (get-in test [:db :net]) node ["--join"])]
+  (let [joining (launch/server test (get-in test [:db :net]) node ["--join"])]
     (swap! (get-in test [:db :processes]) assoc node joining)
     (start! test node)))
 

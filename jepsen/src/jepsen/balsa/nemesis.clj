@@ -20,6 +20,7 @@
   "By name, the operations that begin and end a fault. Some are in the namespaces below jepsen.balsa.nemesis."
   {:kill [:kill :start]
    :kill-all [:kill-all :start]
+   :quorum [:kill-majority :start]
    :pause [:pause :resume]
    :partition [:start-partition :stop-partition]
    :slow [:slow-links :fast-links]
@@ -92,6 +93,14 @@
 
 (defmethod invoke! :kill-all [test op]
   (kill! test op (:nodes test)))
+
+(def ^:private no-quorum-ms
+  "Longer than a request on the etcd port waits for a leader."
+  8000)
+
+(defmethod invoke! :kill-majority [{:keys [nodes] :as test} op]
+  (let [{:keys [proof] :as done} (kill! test op (vec (take (inc (quot (count nodes) 2)) (random/shuffled nodes))))]
+    (assoc done :await #(do (Thread/sleep (long no-quorum-ms)) proof))))
 
 (defmethod invoke! :start [test op]
   (let [away (map first (vals @(get-in test [:db :away])))]

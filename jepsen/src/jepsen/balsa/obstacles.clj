@@ -23,11 +23,14 @@
 
 (defn obstacle
   "Why a test with this network and these faults cannot run here; nil when it can."
-  [{:keys [net nemesis]}]
+  [{:keys [etcd net nemesis]}]
   (let [fault? (set nemesis)]
     (cond
       (and (= "netns" net) (not (and (root?) (commands? "ip" "nft"))))
       "network namespaces need root, ip and nft (Debian: iproute2, nftables)"
+
+      (and etcd (not= "netns" net))
+      "etcd needs --net netns, because its members must all use the same peer addresses"
 
       (and (= "netns" net) (fault? :slow))
       "links are slow by proxies only"

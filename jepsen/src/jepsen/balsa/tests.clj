@@ -82,7 +82,15 @@
    ["semaphore" [:pause :partition]]
    ["client-lock" [:pause :partition] {:via "proxy"}]
    ["client-election" [:kill :partition]]
-   ["cache" [:kill :partition] {:via "proxy"}]])
+   ["cache" [:kill :partition] {:via "proxy"}]
+   ["jetcd-lock" [:pause]]
+   ["jetcd-election" [:partition]]
+   ["jetcd-watch" [:quorum]]])
+
+(def jetcd-matrix
+  "What test-jetcd runs."
+  (for [workload etcd/through-jetcd, nemesis [[:pause :partition] [:restart] [:quorum] [:kill-all]]]
+    [workload nemesis]))
 
 (def recipes
   "The workloads that use the Java client."
@@ -105,7 +113,8 @@
                     :nodes (mapv #(str "n" (inc %)) (range nodes))
                     :seed (or seed (rand-int Integer/MAX_VALUE))
                     :faults (into (sorted-map) (select-keys nemesis/faults nemesis)))
-        run-name (str/join "-" (concat [workload] (map name nemesis) (filter #{"proxy"} [via])))
+        run-name (str/join "-" (concat [workload] (map name nemesis) (filter #{"proxy"} [via])
+                                       (when (:etcd opts) ["reference"])))
         time (.format (LocalDateTime/now) (DateTimeFormatter/ofPattern "yyyyMMdd'T'HHmmss.SSS"))]
     (merge opts
            {:dir (.getAbsoluteFile (io/file "store" run-name time))}

@@ -13,6 +13,7 @@
             [jepsen.balsa.etcd-test]
             [jepsen.balsa.expiry-test]
             [jepsen.balsa.idempotency-test]
+            [jepsen.balsa.jetcd-test]
             [jepsen.balsa.kv-test]
             [jepsen.balsa.linearizable-random-test]
             [jepsen.balsa.linearizable-test]

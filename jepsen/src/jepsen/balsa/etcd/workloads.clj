@@ -1,7 +1,10 @@
 (ns jepsen.balsa.etcd.workloads
-  "The register, transaction, watch and lease workloads through the etcd port. Each client stays with one server, which
+  "The workloads of the etcd port, through jetcd or the JSON gateway. A client of the gateway stays with one server, which
   never redirects it, so most requests go to followers."
   (:require [jepsen.balsa.etcd.gateway :as gateway]
+            [jepsen.balsa.etcd.holders :as holders]
+            [jepsen.balsa.etcd.reference :as reference]
+            [jepsen.balsa.etcd.watchers :as watchers]
             [jepsen.balsa.expiry :as expiry]
             [jepsen.balsa.net :as net]
             [jepsen.balsa.register :as register]
@@ -25,23 +28,57 @@
                {:put! (partial gateway/put-with-lease! url), :keep-alive! (partial gateway/keep-alive! url)}))
    :ttl-ms 2000})
 
-(def workloads
-  "By name, as in jepsen.balsa.tests."
+(defn- with-ports
+  "Returns the workload with an etcd port on each server, or with the real etcd if the options name one."
+  [workload]
+  (fn [{:keys [etcd nodes] :as opts}]
+    (merge (workload opts)
+           {:etcd-ports (zipmap nodes (repeatedly #(Ports/free))), :etcd-url etcd-url}
+           (when etcd reference/system))))
+
+(def ^:private gateway-workloads
   (update-vals {"etcd-lease" expiry/workload
                 "etcd-register" register/workload
                 "etcd-txn" txn/workload
                 "etcd-watch" watch/workload}
-               (fn [workload]
-                 (fn [opts]
-                   (merge (workload opts) api {:etcd-ports (zipmap (:nodes opts) (repeatedly #(Ports/free)))})))))
+               (fn [workload] #(merge (workload %) api))))
+
+(def ^:private jetcd-workloads
+  {"jetcd-election" (partial holders/workload holders/election)
+   "jetcd-lock" (partial holders/workload holders/lock)
+   "jetcd-watch" watchers/workload})
+
+(def through-jetcd
+  "The names of the workloads that use jetcd."
+  (sort (keys jetcd-workloads)))
+
+(def workloads
+  "By name, as in jepsen.balsa.tests."
+  (update-vals (merge gateway-workloads jetcd-workloads) with-ports))
 
 (def controls
   "As in jepsen.balsa.controls."
-  [["the etcd port serves a linearizable Range as a stale read" "etcd-register" [:partition]]])
+  [["the etcd port serves a linearizable Range as a stale read" "etcd-register" [:partition]]
+   ["the etcd port releases a lock when a repeated call is abandoned" "jetcd-lock" [:pause]
+    {:anomalies [:two-holders :released-without-unlock]}]
+   ["the etcd port deposes a leader when a repeated call is abandoned" "jetcd-election" [:pause]
+    {:anomalies [:two-holders :released-without-unlock]}]
+   ["the etcd port ends a watch that resumes without a leader" "jetcd-watch" [:quorum] {:anomalies [:ended]}]])
+
+(def ^:private careless-cleanup
+  "Any abandoned call deletes the key if its own write is the latest."
+  [["etcd/lock/Candidacy.java" "if (entry.createdKey()) {" "if (true) {"]])
 
 (def patches
   "The planted bugs of the controls."
   {"the etcd port serves a linearizable Range as a stale read"
    [["etcd/kv/KvService.java"
      "request.getSerializable() ? Consistency.STALE : Consistency.LINEARIZABLE"
-     "Consistency.STALE"]]})
+     "Consistency.STALE"]]
+   "the etcd port releases a lock when a repeated call is abandoned" careless-cleanup
+   "the etcd port deposes a leader when a repeated call is abandoned" careless-cleanup
+   "the etcd port ends a watch that resumes without a leader"
+   [["etcd/support/EtcdNode.java"
+     "call.after(RETRY_MILLIS, () -> awaitRevision(call, next))"
+     "call.fail(Errors.NO_LEADER)"]
+    ["etcd/server/ResumableErrors.java" "overloaded || error.equals(Errors.NO_LEADER)" "overloaded"]]})

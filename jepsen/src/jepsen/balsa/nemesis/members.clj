@@ -1,6 +1,7 @@
 (ns jepsen.balsa.nemesis.members
   "Faults that change who belongs to the cluster: a server is removed and comes back with nothing, or loses its disk."
   (:require [jepsen.balsa.db :as db]
+            [jepsen.balsa.launch :as launch]
             [jepsen.balsa.nemesis :as nemesis]
             [jepsen.balsa.random :as random]))
 
@@ -28,7 +29,7 @@
   "Kills the node and deletes its data."
   [test node]
   (db/kill! test node)
-  (db/delete! (db/data-dir test node)))
+  (db/delete! (launch/data-dir test node)))
 
 (defmethod nemesis/invoke! :remove-member [test op]
   (let [node (random/one-of (:nodes test))

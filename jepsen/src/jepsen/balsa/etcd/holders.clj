@@ -1,0 +1,92 @@
+(ns jepsen.balsa.etcd.holders
+  "etcd's Lock and Election services through jetcd. Each operation has a new lease, which outlasts it. It requests a lock
+  with short deadlines, retries at other servers, repeats the call while it holds the lock, and then releases it."
+  (:require [jepsen.balsa.checker :as checker]
+            [jepsen.balsa.client :as client]
+            [jepsen.balsa.etcd.exclusion :as exclusion]
+            [jepsen.balsa.etcd.jetcd :as jetcd]
+            [jepsen.balsa.history :as history]
+            [jepsen.balsa.random :as random])
+  (:import (io.etcd.jetcd Client)
+           (io.etcd.jetcd.election CampaignResponse)
+           (io.etcd.jetcd.kv GetResponse)
+           (io.etcd.jetcd.lease LeaseGrantResponse)
+           (io.etcd.jetcd.lock LockResponse)
+           (java.lang AutoCloseable)))
+
+(def ^:private ttl-s 3600)
+(def ^:private attempts-max 6)
+
+(def lock
+  "The calls of the Lock service. :kept? checks with the servers that a grant is still valid."
+  {:acquire (fn [^Client client lock-name lease] (.lock (.getLockClient client) (jetcd/->bytes lock-name) lease))
+   :release (fn [^Client client ^LockResponse grant] (.unlock (.getLockClient client) (.getKey grant)))
+   :revision (fn [^LockResponse grant] (.getRevision (.getHeader grant)))
+   :kept? (fn [servers ^LockResponse grant]
+            (let [{:keys [result]} (jetcd/persist! servers #{} #(.get (.getKVClient ^Client %) (.getKey grant)))]
+              (pos? (.getCount ^GetResponse result))))})
+
+(def election
+  "The same for the Election service."
+  {:acquire (fn [^Client client election-name lease]
+              (.campaign (.getElectionClient client) (jetcd/->bytes election-name) lease (jetcd/->bytes "candidate")))
+   :release (fn [^Client client ^CampaignResponse grant] (.resign (.getElectionClient client) (.getLeader grant)))
+   :revision (fn [^CampaignResponse grant] (.getRevision (.getLeader grant)))
+   :kept? (fn [servers ^CampaignResponse grant]
+            (let [proclaim #(.proclaim (.getElectionClient ^Client %) (.getLeader grant) (jetcd/->bytes "leader"))]
+              (nil? (:error (jetcd/persist! servers #{:notleaderexception} proclaim)))))})
+
+(defn- acquire!
+  "Returns the :grant, if any attempt got one, and the errors of the attempts that were :abandoned."
+  [servers request]
+  (loop [abandoned []]
+    (let [{:keys [result error]} (jetcd/call! servers (random/one-of [10 50 200 200 700]) request)]
+      (cond
+        result {:grant result, :abandoned abandoned}
+        (< (inc (count abandoned)) attempts-max) (recur (conj abandoned error))
+        :else {:abandoned (conj abandoned error)}))))
+
+(defn- repeat-call!
+  "Repeats the request a few times at other servers, with deadlines near the commit latency. Returns how many failed."
+  [servers request]
+  (jetcd/next-server! servers)
+  (count (filterv :error (repeatedly (random/below 3) #(jetcd/call! servers (random/between 2 20) request)))))
+
+(defn- hold!
+  "Holds a granted lock for a while, and releases it. Returns what the checker needs."
+  [{:keys [release revision kept?]} servers request {:keys [grant abandoned]}]
+  (let [from (history/now)
+        repeated (repeat-call! servers request)]
+    ;; An abandoned call may be at a paused server, and only arrive when that resumes.
+    (Thread/sleep (long (random/below (if (and (seq abandoned) (zero? (random/below 8))) 3000 60))))
+    (let [held {:from from, :revision (revision grant), :repeated repeated, :kept? (kept? servers grant), :to (history/now)}]
+      (jetcd/call! servers #(release % grant))
+      held)))
+
+(defrecord Holder [service servers]
+  client/Client
+  (open! [this test node]
+    (assoc this :servers (jetcd/servers test node)))
+
+  (invoke! [_ _test {lock-name :value :as op}]
+    (let [{:keys [result]} (jetcd/persist! servers #{} #(.grant (.getLeaseClient ^Client %) ttl-s))
+          lease (.getID ^LeaseGrantResponse result)
+          request #((:acquire service) % lock-name lease)
+          {:keys [grant abandoned] :as attempts} (acquire! servers request)
+          held (when grant (hold! service servers request attempts))]
+      (jetcd/persist! servers #{:requested-lease-not-found} #(.revoke (.getLeaseClient ^Client %) lease))
+      (cond-> (assoc op :lease lease :abandoned abandoned)
+        held (assoc :type :ok :held held)
+        (not held) (assoc :type :fail :error (peek abandoned)))))
+
+  AutoCloseable
+  (close [_] (jetcd/close! servers)))
+
+(defn workload
+  "Clients that compete for a few names with this service."
+  [service _opts]
+  {:client (->Holder service nil)
+   :generator (fn [_test _ctx] {:f :hold, :value (random/one-of ["a" "b" "c" "d" "e"])})
+   :enough exclusion/checker
+   :early-checker exclusion/checker
+   :checker (checker/compose {:exclusion exclusion/checker})})

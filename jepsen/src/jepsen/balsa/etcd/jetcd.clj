@@ -1,0 +1,97 @@
+(ns jepsen.balsa.etcd.jetcd
+  "Calls through jetcd and gRPC, each with its own deadline. After a failure, the next call goes to another server."
+  (:require [clojure.string :as str])
+  (:import (io.etcd.jetcd ByteSequence Client ClientBuilder)
+           (io.etcd.jetcd.common.exception EtcdException)
+           (io.grpc ClientInterceptor Status)
+           (java.nio.charset StandardCharsets)
+           (java.util.concurrent CompletableFuture ExecutionException TimeUnit)
+           (java.util.logging Level Logger)
+           (org.slf4j LoggerFactory)))
+
+(def ^:private deadline-ms
+  "For calls that do not wait for other clients."
+  700)
+
+(def ^:private outage-ms-max 120000)
+
+(def ^:private logging
+  "Silences the reports of failed calls, which the history has. Refers to gRPC's logger, so that it keeps its level."
+  (delay (.setLevel ^ch.qos.logback.classic.Logger (LoggerFactory/getLogger "io.etcd.jetcd")
+                    ch.qos.logback.classic.Level/ERROR)
+         (doto (Logger/getLogger "io.grpc") (.setLevel Level/WARNING))))
+
+(defn ->bytes
+  "Text as a key or value."
+  ^ByteSequence [^String text]
+  (ByteSequence/from text StandardCharsets/UTF_8))
+
+(defn ->text
+  "A key or value as text."
+  [^ByteSequence data]
+  (.toString data StandardCharsets/UTF_8))
+
+(defn- builder
+  "A builder with jetcd's defaults and these nodes as its endpoints."
+  ^ClientBuilder [{:keys [etcd-url] :as test} nodes]
+  (force logging)
+  (.endpoints (Client/builder) ^String/1 (into-array String (map #(etcd-url test %) nodes))))
+
+(defn default-client
+  "A client with all servers as endpoints, and otherwise jetcd's defaults."
+  ^Client [test]
+  (.build (builder test (:nodes test))))
+
+(defn servers
+  "One client for each server, without retries of its own, for use by one thread. The first call goes to this node."
+  [{:keys [nodes] :as test} node]
+  (let [deadline (atom deadline-ms)
+        interceptor (reify ClientInterceptor
+                      (interceptCall [_ method options channel]
+                        (.newCall channel method (.withDeadlineAfter options (long @deadline) TimeUnit/MILLISECONDS))))
+        client #(-> (builder test [%]) (.retryMaxAttempts 0) (.interceptors [interceptor]) .build)]
+    {:clients (mapv client nodes), :current (atom (.indexOf ^java.util.List nodes node)), :deadline deadline}))
+
+(defn close!
+  "Closes the clients of `servers`."
+  [{:keys [clients]}]
+  (run! Client/.close clients))
+
+(defn next-server!
+  "Sends the following calls to another server."
+  [{:keys [clients current]}]
+  (swap! current #(mod (inc %) (count clients))))
+
+(defn error
+  "A keyword for a failure: etcd's message if it has one, and otherwise the gRPC status or jetcd's exception."
+  [^Throwable failure]
+  (let [cause (last (take-while some? (iterate ex-cause failure)))
+        code (str (if (instance? EtcdException cause)
+                    (.getErrorCode ^EtcdException cause)
+                    (.getCode (Status/fromThrowable failure))))
+        text (or (second (re-find #"(?:etcdserver|election|mutex): ([\w ]+)" (str (ex-message cause))))
+                 (if (= "UNKNOWN" code) (.getSimpleName (class cause)) code))]
+    (keyword (str/replace (str/lower-case text) #"[\W_]+" "-"))))
+
+(defn call!
+  "Waits for the future that (f client) returns. Returns its :result, or the :error."
+  ([servers f]
+   (call! servers deadline-ms f))
+  ([{:keys [clients current deadline] :as servers} millis f]
+   (reset! deadline millis)
+   (try
+     {:result (.get ^CompletableFuture (f (clients @current)))}
+     (catch ExecutionException failure
+       (next-server! servers)
+       {:error (error failure)}))))
+
+(defn persist!
+  "Like call!, but retries until the call succeeds or has one of these errors. Throws an ex-info if that takes minutes."
+  [servers final-errors f]
+  (let [end (+ (System/currentTimeMillis) outage-ms-max)]
+    (loop []
+      (let [{:keys [error] :as outcome} (call! servers f)]
+        (cond
+          (or (nil? error) (final-errors error)) outcome
+          (< end (System/currentTimeMillis)) (throw (ex-info "no server responds" {:type :info, :error error}))
+          :else (do (Thread/sleep 50) (recur)))))))

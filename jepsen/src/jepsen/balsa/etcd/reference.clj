@@ -1,0 +1,38 @@
+(ns jepsen.balsa.etcd.reference
+  "The real etcd in place of Balsa. A workload that passes against it demands nothing that etcd does not provide."
+  (:require [clojure.java.io :as io]
+            [clojure.string :as str]
+            [jepsen.balsa.etcd.gateway :as gateway]
+            [jepsen.balsa.kv :as kv]
+            [jepsen.balsa.launch :as launch]
+            [jepsen.balsa.net :as net])
+  (:import (io.balsa.process ServerProcess)))
+
+(defn- server
+  "A node's etcd process, not yet started. It serves the harness on the HTTP port, and the clients on the etcd port."
+  [{:keys [dir etcd etcd-ports nodes] :as test} net node]
+  (let [{:keys [host http]} (net/address net node)
+        peer-url #(str "http://" (net/dialled net % %))
+        client-urls (str/join "," (map #(str "http://" host ":" %) [http (etcd-ports node)]))]
+    (ServerProcess. node http
+                    ;; ServerProcess inserts Balsa's subcommand, which the shell drops.
+                    (net/command net node ["sh" "-c" "shift; exec \"$0\" \"$@\"" etcd])
+                    ["--name" node
+                     "--data-dir" (str (launch/data-dir test node))
+                     "--listen-client-urls" client-urls
+                     "--advertise-client-urls" client-urls
+                     "--listen-peer-urls" (peer-url node)
+                     "--initial-advertise-peer-urls" (peer-url node)
+                     "--initial-cluster" (str/join "," (map #(str % "=" (peer-url %)) nodes))]
+                    (.toPath (io/file dir (str node ".log"))))))
+
+(defn- status
+  "The :role and :term of the etcd at this URL; nil if it does not serve requests."
+  [url]
+  (let [{:keys [header leader raftTerm]} (:body (kv/exchange! "POST" (str url "/v3/maintenance/status") {:body "{}"}))]
+    (when raftTerm
+      {:role (if (= leader (:member_id header)) "leader" "follower"), :term (parse-long raftTerm)})))
+
+(def system
+  "Replaces the defaults of jepsen.balsa.db."
+  {:launch server, :status status, :probe-server gateway/server})

@@ -1,0 +1,59 @@
+(ns jepsen.balsa.launch
+  "The arguments and directories of Balsa's servers."
+  (:require [clojure.java.io :as io]
+            [clojure.string :as str]
+            [jepsen.balsa.clock :as clock]
+            [jepsen.balsa.disk :as disk]
+            [jepsen.balsa.jvm :as jvm]
+            [jepsen.balsa.kv :as kv]
+            [jepsen.balsa.net :as net])
+  (:import (io.balsa.process Ports ServerProcess)))
+
+(defn data-dir
+  "Where the node keeps its log and state."
+  [{:keys [dir disks]} node]
+  (if disks
+    (disk/data (disks node))
+    (io/file dir "data" node)))
+
+(defn- unreachable-url!
+  "Returns a URL at which nothing listens, for the server at this address to advertise."
+  [address]
+  (let [advertised (str "127.0.0.1:" (Ports/free))]
+    (swap! kv/real-addresses assoc advertised address)
+    (str "http://" advertised)))
+
+(defn server
+  "A node's place on disk and on the network; the process is not started yet."
+  ^ServerProcess [{:keys [dir etcd-ports faults server-args via] :as test} net node arguments]
+  (let [{:keys [host http raft]} (net/address net node)
+        java (cond->> (jvm/command test)
+               (:clock faults) (clock/command test node))
+        arguments (concat ["--id" node
+                           "--data-dir" (str (data-dir test node))
+                           "--http" (str host ":" http)
+                           "--raft" (str host ":" raft)
+                           "--cluster-id" "jepsen"
+                           "--log-map-gb" "2"
+                           "--state-map-gb" "2"]
+                          (when (= "proxy" via) ["--advertise-http" (unreachable-url! (str host ":" http))])
+                          (when (:snapshot faults) ["--compact-entries" "60" "--compact-tail" "10"])
+                          (when etcd-ports ["--etcd-port" (str (etcd-ports node))])
+                          arguments
+                          server-args)]
+    (ServerProcess. node http (net/command net node java) arguments
+                    (.toPath (io/file dir (str node ".log"))))))
+
+(defn- own-address
+  "Where a node says that it is. Behind proxies nobody listens there: others would find a way round a proxy. One that joins
+  anew has no other way to them."
+  [{:keys [faults] :as test} net node]
+  (if (and (= "proxies" (:net test)) (not-any? faults [:member :wipe]))
+    (str "127.0.0.1:" (Ports/free))
+    (net/dialled net node node)))
+
+(defn initial
+  "A node's server as one of the first members of the cluster."
+  [{:keys [nodes] :as test} net node]
+  (server test net node ["--peers" (str/join "," (map #(str % "=" (net/dialled net node %)) nodes))
+                         "--advertise-raft" (own-address test net node)]))
