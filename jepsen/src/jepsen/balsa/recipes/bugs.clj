@@ -29,7 +29,7 @@
     ["client/RenewingLease.java" "failed(failure);" "renewed(sentAtNanos);"]]
 
    "a deposed leader's work is not interrupted"
-   [["client/LeaderElection.java" "var unused = won.lost().thenRun(() -> interrupt(won));" ""]]
+   [["client/LeaderElection.java" "lease.interruptOnLoss(thread);" ""]]
 
    "two clients may take the last permit"
    [["client/Semaphore.java"
