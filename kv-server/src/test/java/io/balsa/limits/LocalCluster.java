@@ -26,18 +26,23 @@ final class LocalCluster {
 
     private final Path directory;
     private final int basePort;
+private final String token;
     private final HttpClient http = HttpClient.newBuilder()
             .version(HttpClient.Version.HTTP_1_1)
             .followRedirects(HttpClient.Redirect.NORMAL)
             .build();
 
-    LocalCluster(Path directory, int basePort) {
+    LocalCluster(Path directory, int basePort) { this(directory, basePort, ""); }
+
+/** The requests and clients of this instance carry {@code token}, unless it is empty. */
+LocalCluster(Path directory, int basePort, String token) {
+this.token = token;
         this.directory = directory;
         this.basePort = basePort;
     }
 
     BalsaClient connect() {
-        return clientBuilder().build();
+        return (token.isEmpty() ? clientBuilder() : clientBuilder().token(token)).build();
     }
 
     ClientBuilder clientBuilder() {
@@ -50,11 +55,11 @@ final class LocalCluster {
 
     /** Returns the response's body. */
     String request(int port, String method, String target, String body) throws IOException, InterruptedException {
-        HttpRequest request = HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port + target))
+        HttpRequest.Builder request = HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port + target))
                 .method(method, HttpRequest.BodyPublishers.ofString(body))
-                .timeout(Duration.ofSeconds(60))
-                .build();
-        return http.send(request, HttpResponse.BodyHandlers.ofString()).body();
+                .timeout(Duration.ofSeconds(60));
+ if (!token.isEmpty()) { request.header("Authorization", "Bearer " + token); }
+ return http.send(request.build(), HttpResponse.BodyHandlers.ofString()).body();
     }
 
     /** Returns the number that follows {@code label} in {@code text}. */
@@ -82,7 +87,10 @@ final class LocalCluster {
         return first + (leaderPort() - basePort + (ofFollower ? 1 : 0)) % SIZE;
     }
 
-    long term() throws IOException, InterruptedException {
+    /** Returns the native port of the server with this index, counted from 0. */
+int nativePort(int index) { return basePort + index; }
+
+long term() throws IOException, InterruptedException {
         return number(request(leaderPort(), "GET", "/v1/status", ""), "\"term\":");
     }
 
@@ -121,12 +129,11 @@ final class LocalCluster {
     }
 
     /** Reads a server's metrics, as Prometheus does. */
-    void scrape(int server, String token) throws IOException, InterruptedException {
+    String scrape(int server, String scraperToken) throws IOException, InterruptedException {
         HttpRequest request = HttpRequest.newBuilder(
                         URI.create("http://127.0.0.1:" + (basePort + server - 1) + "/metrics"))
-                .header("Authorization", "Bearer " + token)
-                .timeout(Duration.ofSeconds(60))
+                .header("Authorization", "Bearer " + scraperToken).timeout(Duration.ofSeconds(60))
                 .build();
-        http.send(request, HttpResponse.BodyHandlers.discarding());
+        return http.send(request, HttpResponse.BodyHandlers.ofString()).body();
     }
 }
