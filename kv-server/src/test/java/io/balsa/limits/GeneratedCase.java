@@ -1,10 +1,10 @@
 package io.balsa.limits;
 
 import io.balsa.etcd.AllMethods;
+import io.balsa.etcd.rpc.Method;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
-import io.balsa.etcd.rpc.Method;
 
 /**
  * Many clients that call one method of the etcd port, each with the next of its {@link RequestShape}s.
@@ -38,7 +38,12 @@ record GeneratedCase(Method<?, ?> method, boolean isGrpc, boolean authenticated,
             for (boolean isGrpc : method.kind() == Method.Kind.PROBE ? List.of(false) : List.of(true, false)) {
                 for (boolean authenticated : List.of(false, true)) {
                     for (Arrival arrival : Arrival.values()) {
-                        cases.add(new GeneratedCase(method, isGrpc, authenticated, arrival, (isGrpc == authenticated) == (arrival == Arrival.AT_ONCE)));
+                        cases.add(new GeneratedCase(
+                                method,
+                                isGrpc,
+                                authenticated,
+                                arrival,
+                                (isGrpc == authenticated) == (arrival == Arrival.AT_ONCE)));
                     }
                 }
             }
@@ -48,6 +53,12 @@ record GeneratedCase(Method<?, ?> method, boolean isGrpc, boolean authenticated,
 
     @Override
     public String toString() {
-        return String.join(" ", method.name().substring(method.name().indexOf('/') + 1), isGrpc ? "gRPC" : "JSON", authenticated ? "authenticated" : "anonymous", arrival.name().toLowerCase(Locale.ROOT).replace('_', '-'), atFollower ? "follower" : "leader");
+        return String.join(
+                " ",
+                method.name().substring(method.name().indexOf('/') + 1),
+                isGrpc ? "gRPC" : "JSON",
+                authenticated ? "authenticated" : "anonymous",
+                arrival.name().toLowerCase(Locale.ROOT).replace('_', '-'),
+                atFollower ? "follower" : "leader");
     }
 }

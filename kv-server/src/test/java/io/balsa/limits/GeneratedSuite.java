@@ -1,36 +1,35 @@
 package io.balsa.limits;
 
-import java.util.ArrayList;
-import java.util.Base64;
 import com.google.protobuf.ByteString;
-import java.util.concurrent.Callable;
-import java.util.concurrent.CompletableFuture;
-import java.time.Duration;
-import java.util.function.Function;
-import java.io.IOException;
-import java.util.List;
-import java.util.concurrent.locks.LockSupport;
-import java.util.Map;
-import io.balsa.etcd.rpc.Method;
-import io.balsa.etcd.rpc.Methods;
-import java.util.Objects;
-import java.nio.file.Path;
-import java.util.regex.Pattern;
-import java.nio.charset.StandardCharsets;
-import java.util.stream.Stream;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
-import java.util.UUID;
-import io.balsa.etcd.proto.WatchCreateRequest;
-import io.balsa.etcd.proto.WatchRequest;
-
-import io.netty.buffer.ByteBuf;
 import io.balsa.client.BalsaClient;
 import io.balsa.client.CallOption;
+import io.balsa.etcd.proto.WatchCreateRequest;
+import io.balsa.etcd.proto.WatchRequest;
+import io.balsa.etcd.rpc.Method;
+import io.balsa.etcd.rpc.Methods;
+import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.nio.NioIoHandler;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.UUID;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Function;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
  * Runs the {@link GeneratedCase}s and prints a Markdown table. With the clients still connected, each server's live heap must be
@@ -108,25 +107,43 @@ public final class GeneratedSuite {
     private void fillQuota() throws Exception {
         String value = "f".repeat(1 << 20);
         int port = cluster.leaderPort();
-        await("a full quota", () -> cluster.request(port, "PUT", "/v1/kv/fill/" + UUID.randomUUID(), value).contains("\"status\":507"));
+        await(
+                "a full quota",
+                () -> cluster.request(port, "PUT", "/v1/kv/fill/" + UUID.randomUUID(), value)
+                        .contains("\"status\":507"));
     }
 
     /** Writes the key that the requests name, and another in their ranges. A full store rejects them. */
     private void writeKeys(int count, int valueBytes) throws IOException, InterruptedException {
         for (int i = 0; i < count; i++) {
-            cluster.request(cluster.leaderPort(), "PUT", "/v1/kv/" + RequestShape.KEY + (i == 1 ? "2" : ""), "v".repeat(valueBytes));
+            cluster.request(
+                    cluster.leaderPort(),
+                    "PUT",
+                    "/v1/kv/" + RequestShape.KEY + (i == 1 ? "2" : ""),
+                    "v".repeat(valueBytes));
         }
     }
 
     private void run(GeneratedCase generated) throws Exception {
-        List<ByteBuf> bodies = RequestShape.all(generated.method()).stream().map(shape -> direct(generated.isGrpc() ? shape.grpc() : shape.json())).toList();
+        List<ByteBuf> bodies = RequestShape.all(generated.method()).stream()
+                .map(shape -> direct(generated.isGrpc() ? shape.grpc() : shape.json()))
+                .toList();
         GeneratedCase.Arrival arrival = generated.arrival();
         boolean stalled = arrival == GeneratedCase.Arrival.STALLED;
         writeKeys(2, 1 << 20);
         measure(generated.toString(), generated.atFollower(), (port, calls) -> {
             for (int i = 0; i < Math.max(arrival.clients, bodies.size()); i++) {
                 boolean complete = !stalled || i / bodies.size() % 3 != 2;
-                RawCall call = new RawCall(loops, port, new RawCall.Request(generated.method(), generated.isGrpc(), generated.authenticated() ? token : "", bodies.get(i % bodies.size()), complete, !stalled));
+                RawCall call = new RawCall(
+                        loops,
+                        port,
+                        new RawCall.Request(
+                                generated.method(),
+                                generated.isGrpc(),
+                                generated.authenticated() ? token : "",
+                                bodies.get(i % bodies.size()),
+                                complete,
+                                !stalled));
                 calls.add(call);
                 if (arrival == GeneratedCase.Arrival.ONE_AT_A_TIME) {
                     settle(List.of(call), generated.method());
@@ -157,13 +174,19 @@ public final class GeneratedSuite {
         awaitAll(calls, call -> call.outcome, Duration.ofMillis(20 + 2L * calls.size()));
     }
 
-    private static boolean awaitAll(List<RawCall> calls, Function<RawCall, CompletableFuture<?>> step, Duration timeout) {
-        return CompletableFuture.allOf(calls.stream().map(step).toArray(CompletableFuture[]::new)).thenApply(done -> true).completeOnTimeout(false, timeout.toMillis(), TimeUnit.MILLISECONDS).join();
+    private static boolean awaitAll(
+            List<RawCall> calls, Function<RawCall, CompletableFuture<?>> step, Duration timeout) {
+        return CompletableFuture.allOf(calls.stream().map(step).toArray(CompletableFuture[]::new))
+                .thenApply(done -> true)
+                .completeOnTimeout(false, timeout.toMillis(), TimeUnit.MILLISECONDS)
+                .join();
     }
 
     /** A full collection pauses a server, and may cause an election. No watch may end or miss the next change. */
     private void watchDuringCollections(String name) throws Exception {
-        WatchRequest watch = WatchRequest.newBuilder().setCreateRequest(WatchCreateRequest.newBuilder().setKey(ByteString.copyFromUtf8(RequestShape.KEY))).build();
+        WatchRequest watch = WatchRequest.newBuilder()
+                .setCreateRequest(WatchCreateRequest.newBuilder().setKey(ByteString.copyFromUtf8(RequestShape.KEY)))
+                .build();
         ByteString one = RequestShape.of("", watch).grpc();
         ByteBuf body = direct(RequestShape.repeat(one, 2 * one.size()));
         measure(name, false, (port, calls) -> {
@@ -179,7 +202,9 @@ public final class GeneratedSuite {
                 leader.liveBytes();
                 client.put(RequestShape.KEY, "v".repeat(1_000), CallOption.exactlyOnce());
             }
-            await("all events", () -> calls.stream().allMatch(call -> call.received.get() > 6_000 && !call.end.isDone()));
+            await(
+                    "all events",
+                    () -> calls.stream().allMatch(call -> call.received.get() > 6_000 && !call.end.isDone()));
         });
     }
 
@@ -207,7 +232,9 @@ public final class GeneratedSuite {
                 wrong.add("no account explains " + ((live - allowed) >> 20) + " MiB of live heap");
             }
             awaitService(target);
-            outcomes = calls.stream().map(call -> call.outcome.getNow(RawCall.OPEN)).toList();
+            outcomes = calls.stream()
+                    .map(call -> call.outcome.getNow(RawCall.OPEN))
+                    .toList();
             calls.forEach(RawCall::close);
             if (!bystander.holdsLock()) {
                 wrong.add("the bystander lost its lock: " + bystander.lossReason());
@@ -218,9 +245,22 @@ public final class GeneratedSuite {
                 wrong.add("accounts are left open: " + server.openAccounts());
             }
         }
-        outcomes.stream().filter(outcome -> outcome.contains("internal error") || outcome.contains("unexpected outcome")).findFirst().ifPresent(wrong::add);
-        long served = outcomes.stream().filter(outcome -> outcome.equals(RawCall.OK) || outcome.equals(RawCall.OPEN)).count();
-        System.out.printf("| %s | %d | %d | %d | %d | %d | %.0f |%n", name, served, calls.size() - served, cluster.term() - term, live >> 20, allowed >> 20, (System.nanoTime() - startNanos) / 1e9);
+        outcomes.stream()
+                .filter(outcome -> outcome.contains("internal error") || outcome.contains("unexpected outcome"))
+                .findFirst()
+                .ifPresent(wrong::add);
+        long served = outcomes.stream()
+                .filter(outcome -> outcome.equals(RawCall.OK) || outcome.equals(RawCall.OPEN))
+                .count();
+        System.out.printf(
+                "| %s | %d | %d | %d | %d | %d | %.0f |%n",
+                name,
+                served,
+                calls.size() - served,
+                cluster.term() - term,
+                live >> 20,
+                allowed >> 20,
+                (System.nanoTime() - startNanos) / 1e9);
         if (wrong.isEmpty()) {
             passed++;
         } else {
@@ -232,8 +272,13 @@ public final class GeneratedSuite {
     /** Unsent responses are outside the heap, apart from the objects of their calls. */
     private long chargedBytes(int server) throws IOException, InterruptedException {
         Map<String, Long> gauges = servers.get(server).gauges();
-        return Stream.of("balsa_http_in_flight_bytes", "balsa_http_results_bytes").mapToLong(name -> gauges.getOrDefault(name, 0L)).sum()
-                + ITEM_BYTES * Stream.of("balsa_http_connections", "balsa_etcd_calls").mapToLong(name -> gauges.getOrDefault(name, 0L)).sum()
+        return Stream.of("balsa_http_in_flight_bytes", "balsa_http_results_bytes")
+                        .mapToLong(name -> gauges.getOrDefault(name, 0L))
+                        .sum()
+                + ITEM_BYTES
+                        * Stream.of("balsa_http_connections", "balsa_etcd_calls")
+                                .mapToLong(name -> gauges.getOrDefault(name, 0L))
+                                .sum()
                 + ITEM_BYTES / 4 * gauges.getOrDefault("balsa_watches", 0L);
     }
 
@@ -241,8 +286,19 @@ public final class GeneratedSuite {
     private void awaitService(int server) throws Exception {
         String key = Base64.getEncoder().encodeToString("served".getBytes(StandardCharsets.UTF_8));
         String padding = " ".repeat(100_000);
-        await("the native port", () -> cluster.request(cluster.nativePort(server), "POST", "/v1/batch", "{\"operations\":[{\"op\":\"get\",\"key\":\"served\"}]}" + padding).contains("\"value\""));
-        await("the etcd port", () -> cluster.request(ETCD_PORT + server, "POST", "/v3/kv/range", "{\"key\":\"" + key + "\"" + padding + "}").contains("\"value\""));
+        await(
+                "the native port",
+                () -> cluster.request(
+                                cluster.nativePort(server),
+                                "POST",
+                                "/v1/batch",
+                                "{\"operations\":[{\"op\":\"get\",\"key\":\"served\"}]}" + padding)
+                        .contains("\"value\""));
+        await(
+                "the etcd port",
+                () -> cluster.request(
+                                ETCD_PORT + server, "POST", "/v3/kv/range", "{\"key\":\"" + key + "\"" + padding + "}")
+                        .contains("\"value\""));
     }
 
     private static void await(String what, Callable<Boolean> condition) throws Exception {

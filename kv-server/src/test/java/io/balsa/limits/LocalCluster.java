@@ -26,17 +26,19 @@ final class LocalCluster {
 
     private final Path directory;
     private final int basePort;
-private final String token;
+    private final String token;
     private final HttpClient http = HttpClient.newBuilder()
             .version(HttpClient.Version.HTTP_1_1)
             .followRedirects(HttpClient.Redirect.NORMAL)
             .build();
 
-    LocalCluster(Path directory, int basePort) { this(directory, basePort, ""); }
+    LocalCluster(Path directory, int basePort) {
+        this(directory, basePort, "");
+    }
 
-/** The requests and clients of this instance carry {@code token}, unless it is empty. */
-LocalCluster(Path directory, int basePort, String token) {
-this.token = token;
+    /** The requests and clients of this instance carry {@code token}, unless it is empty. */
+    LocalCluster(Path directory, int basePort, String token) {
+        this.token = token;
         this.directory = directory;
         this.basePort = basePort;
     }
@@ -58,8 +60,10 @@ this.token = token;
         HttpRequest.Builder request = HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port + target))
                 .method(method, HttpRequest.BodyPublishers.ofString(body))
                 .timeout(Duration.ofSeconds(60));
- if (!token.isEmpty()) { request.header("Authorization", "Bearer " + token); }
- return http.send(request.build(), HttpResponse.BodyHandlers.ofString()).body();
+        if (!token.isEmpty()) {
+            request.header("Authorization", "Bearer " + token);
+        }
+        return http.send(request.build(), HttpResponse.BodyHandlers.ofString()).body();
     }
 
     /** Returns the number that follows {@code label} in {@code text}. */
@@ -88,9 +92,11 @@ this.token = token;
     }
 
     /** Returns the native port of the server with this index, counted from 0. */
-int nativePort(int index) { return basePort + index; }
+    int nativePort(int index) {
+        return basePort + index;
+    }
 
-long term() throws IOException, InterruptedException {
+    long term() throws IOException, InterruptedException {
         return number(request(leaderPort(), "GET", "/v1/status", ""), "\"term\":");
     }
 
@@ -132,7 +138,8 @@ long term() throws IOException, InterruptedException {
     String scrape(int server, String scraperToken) throws IOException, InterruptedException {
         HttpRequest request = HttpRequest.newBuilder(
                         URI.create("http://127.0.0.1:" + (basePort + server - 1) + "/metrics"))
-                .header("Authorization", "Bearer " + scraperToken).timeout(Duration.ofSeconds(60))
+                .header("Authorization", "Bearer " + scraperToken)
+                .timeout(Duration.ofSeconds(60))
                 .build();
         return http.send(request, HttpResponse.BodyHandlers.ofString()).body();
     }

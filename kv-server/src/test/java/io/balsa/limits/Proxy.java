@@ -1,13 +1,13 @@
 package io.balsa.limits;
 
-import java.nio.file.Files;
 import java.io.IOException;
 import java.net.InetAddress;
-import java.util.concurrent.locks.LockSupport;
-import java.nio.file.Path;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 
 /** HAProxy in front of one server's etcd port. It multiplexes the calls of its clients onto shared HTTP/2 connections. */
 final class Proxy implements AutoCloseable {
@@ -19,7 +19,8 @@ final class Proxy implements AutoCloseable {
         try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             port = free.getLocalPort();
         }
-        Path settings = Files.writeString(directory.resolve("haproxy-" + port + ".cfg"), """
+        Path settings =
+                Files.writeString(directory.resolve("haproxy-" + port + ".cfg"), """
                 global
                   maxconn 4000
                   nbthread 1
@@ -34,7 +35,9 @@ final class Proxy implements AutoCloseable {
                   option abortonclose
                   server balsa 127.0.0.1:%d proto h2
                 """.formatted(port, serverPort));
-        process = new ProcessBuilder("haproxy", "-db", "-f", settings.toString()).inheritIO().start();
+        process = new ProcessBuilder("haproxy", "-db", "-f", settings.toString())
+                .inheritIO()
+                .start();
         while (!isListening()) {
             if (!process.isAlive()) {
                 throw new IOException("haproxy has exited");

@@ -1,14 +1,6 @@
 package io.balsa.limits;
 
-import java.util.concurrent.atomic.AtomicLong;
-import java.util.concurrent.CompletableFuture;
-import java.net.InetAddress;
-import java.util.regex.Matcher;
 import io.balsa.etcd.rpc.Method;
-import java.util.regex.Pattern;
-import io.netty.util.ReferenceCountUtil;
-import java.nio.charset.StandardCharsets;
-
 import io.netty.bootstrap.Bootstrap;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
@@ -35,6 +27,13 @@ import io.netty.handler.codec.http2.Http2Headers;
 import io.netty.handler.codec.http2.Http2HeadersFrame;
 import io.netty.handler.codec.http2.Http2ResetFrame;
 import io.netty.handler.codec.http2.Http2Settings;
+import io.netty.util.ReferenceCountUtil;
+import java.net.InetAddress;
+import java.nio.charset.StandardCharsets;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /** One call to the etcd port on its own connection. Unlike a client library, it sends any bytes, and can refuse to read. */
 final class RawCall {
@@ -85,8 +84,15 @@ final class RawCall {
                     @Override
                     protected void initChannel(Channel created) {
                         if (request.isGrpc) {
-                            Http2Settings settings = Http2Settings.defaultSettings().initialWindowSize(request.reads ? 1 << 20 : 0);
-                            created.pipeline().addLast(Http2FrameCodecBuilder.forClient().initialSettings(settings).gracefulShutdownTimeoutMillis(0).build(), new Grpc());
+                            Http2Settings settings =
+                                    Http2Settings.defaultSettings().initialWindowSize(request.reads ? 1 << 20 : 0);
+                            created.pipeline()
+                                    .addLast(
+                                            Http2FrameCodecBuilder.forClient()
+                                                    .initialSettings(settings)
+                                                    .gracefulShutdownTimeoutMillis(0)
+                                                    .build(),
+                                            new Grpc());
                         } else {
                             created.pipeline().addLast(new HttpResponseDecoder(), new Gateway());
                         }
@@ -120,21 +126,32 @@ final class RawCall {
         @Override
         public void channelActive(ChannelHandlerContext context) {
             Http2FrameStream stream = newStream();
-            Http2Headers headers = new DefaultHttp2Headers().method("POST").scheme("http").authority("localhost").path("/" + request.method.name())
-                    .set("content-type", "application/grpc").set("te", "trailers").set("token", request.token);
+            Http2Headers headers = new DefaultHttp2Headers()
+                    .method("POST")
+                    .scheme("http")
+                    .authority("localhost")
+                    .path("/" + request.method.name())
+                    .set("content-type", "application/grpc")
+                    .set("te", "trailers")
+                    .set("token", request.token);
             boolean last = request.complete && request.method.kind() != Method.Kind.BIDIRECTIONAL;
             var unused = context.write(new DefaultHttp2HeadersFrame(headers).stream(stream));
-            unused = context.writeAndFlush(new DefaultHttp2DataFrame(request.sent(), last).stream(stream)).addListener(done -> written.complete(true));
+            unused = context.writeAndFlush(new DefaultHttp2DataFrame(request.sent(), last).stream(stream))
+                    .addListener(done -> written.complete(true));
         }
 
         @Override
         public void channelRead(ChannelHandlerContext context, Object frame) {
             if (frame instanceof Http2DataFrame data && data.initialFlowControlledBytes() > 0) {
                 responded(data.content().readableBytes());
-                var unused = context.writeAndFlush(new DefaultHttp2WindowUpdateFrame(data.initialFlowControlledBytes()).stream(data.stream()));
+                var unused = context.writeAndFlush(
+                        new DefaultHttp2WindowUpdateFrame(data.initialFlowControlledBytes()).stream(data.stream()));
             } else if (frame instanceof Http2HeadersFrame trailers && trailers.isEndStream()) {
                 Http2Headers status = trailers.headers();
-                ended("0".contentEquals(status.get("grpc-status", "")) ? OK : status.get("grpc-message", "no status").toString());
+                ended(
+                        "0".contentEquals(status.get("grpc-status", ""))
+                                ? OK
+                                : status.get("grpc-message", "no status").toString());
             } else if (frame instanceof Http2ResetFrame) {
                 ended(DISCONNECTED);
             }
@@ -156,8 +173,11 @@ final class RawCall {
         @Override
         public void channelActive(ChannelHandlerContext context) {
             Method<?, ?> method = request.method;
-            String line = method.kind() == Method.Kind.PROBE ? "GET " + method.name() : "POST /v3/" + method.paths().get(0);
-            String head = line + " HTTP/1.1\r\nHost: localhost\r\nAuthorization: " + request.token + "\r\nContent-Length: " + request.body.readableBytes() + "\r\n\r\n";
+            String line = method.kind() == Method.Kind.PROBE
+                    ? "GET " + method.name()
+                    : "POST /v3/" + method.paths().get(0);
+            String head = line + " HTTP/1.1\r\nHost: localhost\r\nAuthorization: " + request.token
+                    + "\r\nContent-Length: " + request.body.readableBytes() + "\r\n\r\n";
             var unused = context.write(Unpooled.copiedBuffer(head, StandardCharsets.UTF_8));
             unused = context.writeAndFlush(request.sent()).addListener(done -> written.complete(true));
         }

@@ -1,25 +1,24 @@
 package io.balsa.limits;
 
-import java.util.ArrayList;
-import java.nio.ByteBuffer;
 import com.google.protobuf.ByteString;
-import java.util.Collections;
-import java.util.HashSet;
-import com.google.protobuf.InvalidProtocolBufferException;
-import com.google.protobuf.util.JsonFormat;
-import java.util.LinkedHashMap;
-import java.util.List;
-import java.util.Map;
-import com.google.protobuf.Message;
-import io.balsa.etcd.rpc.Method;
-import java.util.Set;
-import java.nio.charset.StandardCharsets;
-import java.util.TreeMap;
-import java.io.UncheckedIOException;
-
 import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.DynamicMessage;
+import com.google.protobuf.InvalidProtocolBufferException;
+import com.google.protobuf.Message;
+import com.google.protobuf.util.JsonFormat;
+import io.balsa.etcd.rpc.Method;
+import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
 
 /**
  * One expensive request body of a method. {@link #all} derives them from the protobuf descriptors, so that no field is left out.
@@ -49,18 +48,34 @@ record RequestShape(String name, ByteString grpc, ByteString json) {
         Message ordinary = ordinary(type);
         List<RequestShape> shapes = new ArrayList<>();
         shapes.add(of("ordinary", ordinary));
-        variants(type, stream ? STREAM_FIELD_BYTES : FIELD_BYTES, Set.of(type)).forEach((name, message) -> shapes.add(of(name, message)));
+        variants(type, stream ? STREAM_FIELD_BYTES : FIELD_BYTES, Set.of(type))
+                .forEach((name, message) -> shapes.add(of(name, message)));
 
-        shapes.add(raw("unknown fields", ordinary.toByteString().concat(hex("f80101", messageBytes)), "{" + text("\"a\":0,", messageBytes) + "\"b\":0}"));
-        shapes.add(raw("one unknown field", hex("fa01", 2).concat(hex("ff7f", 2)).concat(hex("00", Math.min(messageBytes, 0x3fff))), "{\"a\":\"" + text("b", messageBytes) + "\"}"));
-        shapes.add(raw("deep nesting", hex("fb01", messageBytes), "{\"a\":" + "[".repeat(199) + text("0,", messageBytes) + "0" + "]".repeat(199) + "}"));
+        shapes.add(raw(
+                "unknown fields",
+                ordinary.toByteString().concat(hex("f80101", messageBytes)),
+                "{" + text("\"a\":0,", messageBytes) + "\"b\":0}"));
+        shapes.add(raw(
+                "one unknown field",
+                hex("fa01", 2).concat(hex("ff7f", 2)).concat(hex("00", Math.min(messageBytes, 0x3fff))),
+                "{\"a\":\"" + text("b", messageBytes) + "\"}"));
+        shapes.add(raw(
+                "deep nesting",
+                hex("fb01", messageBytes),
+                "{\"a\":" + "[".repeat(199) + text("0,", messageBytes) + "0" + "]".repeat(199) + "}"));
         shapes.add(raw("too large", hex("f80101", 3_200_000), "{\"a\":\"" + text("b", 3_200_000) + "\"}"));
         for (FieldDescriptor field : type.getFields()) {
             if (field.getJavaType() == FieldDescriptor.JavaType.LONG) {
-                shapes.add(raw("a long number in " + field.getName(), hex("08", 1).concat(hex("ff", messageBytes)), "{\"" + field.getName() + "\":\"" + text("7", messageBytes) + "\"}"));
+                shapes.add(raw(
+                        "a long number in " + field.getName(),
+                        hex("08", 1).concat(hex("ff", messageBytes)),
+                        "{\"" + field.getName() + "\":\"" + text("7", messageBytes) + "\"}"));
             } else if (field.getJavaType() == FieldDescriptor.JavaType.MESSAGE) {
                 ByteString tag = ByteString.copyFrom(new byte[] {(byte) (field.getNumber() << 3 | 2), 0});
-                shapes.add(raw("empty messages in " + field.getName(), repeat(tag, messageBytes), "{\"" + field.getName() + "\":[" + text("{},", messageBytes) + "{}]}"));
+                shapes.add(raw(
+                        "empty messages in " + field.getName(),
+                        repeat(tag, messageBytes),
+                        "{\"" + field.getName() + "\":[" + text("{},", messageBytes) + "{}]}"));
             }
         }
         if (stream) {
@@ -75,7 +90,12 @@ record RequestShape(String name, ByteString grpc, ByteString json) {
         Message.Builder message = DynamicMessage.newBuilder(type);
         for (FieldDescriptor field : type.getFields()) {
             switch (field.getName()) {
-                case "key", "name" -> message.setField(field, field.getJavaType() == FieldDescriptor.JavaType.STRING ? KEY : ByteString.copyFromUtf8(KEY));
+                case "key", "name" ->
+                    message.setField(
+                            field,
+                            field.getJavaType() == FieldDescriptor.JavaType.STRING
+                                    ? KEY
+                                    : ByteString.copyFromUtf8(KEY));
                 case "limit" -> message.setField(field, 1L);
                 case "create_request", "leader" -> message.setField(field, ordinary(field.getMessageType()));
                 default -> {}
@@ -95,7 +115,11 @@ record RequestShape(String name, ByteString grpc, ByteString json) {
                     message.setField(field, value);
                 } else {
                     int each = value instanceof Message element ? element.getSerializedSize() + 4 : 16;
-                    message.setField(field, Collections.nCopies(Math.max(1, Math.min(value instanceof Message ? 128 : bytes, bytes / each)), value));
+                    message.setField(
+                            field,
+                            Collections.nCopies(
+                                    Math.max(1, Math.min(value instanceof Message ? 128 : bytes, bytes / each)),
+                                    value));
                 }
                 variants.put(field.getName() + name, message.build());
             });
@@ -109,7 +133,12 @@ record RequestShape(String name, ByteString grpc, ByteString json) {
             case STRING -> Map.of("", text("z", bytes));
             case LONG -> new TreeMap<>(Map.of(" (largest)", Long.MAX_VALUE, " (smallest)", Long.MIN_VALUE));
             case BOOLEAN -> Map.of("", true);
-            case ENUM -> Map.of("", field.getEnumType().getValues().get(field.getEnumType().getValues().size() - 1));
+            case ENUM ->
+                Map.of(
+                        "",
+                        field.getEnumType()
+                                .getValues()
+                                .get(field.getEnumType().getValues().size() - 1));
             case MESSAGE -> nested(field.getMessageType(), bytes, enclosing);
             case INT, FLOAT, DOUBLE -> throw new IllegalArgumentException("add a largest value for " + field);
         };
@@ -139,7 +168,10 @@ record RequestShape(String name, ByteString grpc, ByteString json) {
 
     static RequestShape of(String name, Message message) {
         try {
-            return raw(name, message.toByteString(), JsonFormat.printer().omittingInsignificantWhitespace().print(message));
+            return raw(
+                    name,
+                    message.toByteString(),
+                    JsonFormat.printer().omittingInsignificantWhitespace().print(message));
         } catch (InvalidProtocolBufferException impossible) {
             throw new UncheckedIOException(impossible);
         }
@@ -160,6 +192,7 @@ record RequestShape(String name, ByteString grpc, ByteString json) {
 
     /** Returns as many copies of {@code piece} as fit into {@code bytes}. */
     static ByteString repeat(ByteString piece, int bytes) {
-        return ByteString.copyFrom(piece.toString(StandardCharsets.ISO_8859_1).repeat(bytes / piece.size()), StandardCharsets.ISO_8859_1);
+        return ByteString.copyFrom(
+                piece.toString(StandardCharsets.ISO_8859_1).repeat(bytes / piece.size()), StandardCharsets.ISO_8859_1);
     }
 }

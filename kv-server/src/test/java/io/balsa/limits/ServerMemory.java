@@ -1,16 +1,15 @@
 package io.balsa.limits;
 
-import java.util.HashMap;
+import com.sun.tools.attach.AttachNotSupportedException;
+import com.sun.tools.attach.VirtualMachine;
 import java.io.IOException;
+import java.lang.management.ManagementFactory;
+import java.lang.management.MemoryMXBean;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
-
-import com.sun.tools.attach.AttachNotSupportedException;
-import com.sun.tools.attach.VirtualMachine;
-import java.lang.management.ManagementFactory;
-import java.lang.management.MemoryMXBean;
 import javax.management.remote.JMXConnector;
 import javax.management.remote.JMXConnectorFactory;
 import javax.management.remote.JMXServiceURL;
@@ -18,7 +17,13 @@ import javax.management.remote.JMXServiceURL;
 /** Measures a running server's live heap, and reads its accounts from its metrics. */
 final class ServerMemory {
     /** The gauges that must return to zero when the clients are gone. */
-    private static final List<String> ACCOUNTS = List.of("balsa_etcd_calls", "balsa_watches", "balsa_http_in_flight_requests", "balsa_http_in_flight_bytes", "balsa_http_results_bytes", "balsa_http_unsent_bytes");
+    private static final List<String> ACCOUNTS = List.of(
+            "balsa_etcd_calls",
+            "balsa_watches",
+            "balsa_http_in_flight_requests",
+            "balsa_http_in_flight_bytes",
+            "balsa_http_results_bytes",
+            "balsa_http_unsent_bytes");
 
     private final LocalCluster cluster;
     private final int server;
@@ -29,7 +34,8 @@ final class ServerMemory {
         this.cluster = cluster;
         this.server = server;
         this.token = token;
-        VirtualMachine process = VirtualMachine.attach(cluster.process(server).getFileName().toString());
+        VirtualMachine process =
+                VirtualMachine.attach(cluster.process(server).getFileName().toString());
         JMXConnector connector = JMXConnectorFactory.connect(new JMXServiceURL(process.startLocalManagementAgent()));
         process.detach();
         heap = ManagementFactory.getPlatformMXBean(connector.getMBeanServerConnection(), MemoryMXBean.class);
@@ -44,7 +50,11 @@ final class ServerMemory {
     /** Returns the gauges without labels, by name. */
     Map<String, Long> gauges() throws IOException, InterruptedException {
         Map<String, Long> gauges = new HashMap<>();
-        cluster.scrape(server, token).lines().map(line -> line.split(" ", -1)).filter(words -> words.length == 2 && words[0].matches("balsa_\\w+")).forEach(words -> gauges.put(words[0], (long) Double.parseDouble(words[1])));
+        cluster.scrape(server, token)
+                .lines()
+                .map(line -> line.split(" ", -1))
+                .filter(words -> words.length == 2 && words[0].matches("balsa_\\w+"))
+                .forEach(words -> gauges.put(words[0], (long) Double.parseDouble(words[1])));
         return gauges;
     }
 
