@@ -26,23 +26,23 @@
   "Which bug of io.balsa.bugs.BugZoo or io.balsa.faults.Plant each workload must find, against which faults. Where
   one is only seen together with another, because the server is safe in two ways, their names are joined by a plus."
   [["a retry is applied again" "idempotency" []]
-   ["a deposed leader serves reads without asking + a leader without a majority stays" "register" [:partition]]
-   ["reads ask nobody" "register" [:pause]]
+   ["a deposed leader serves reads without a quorum + a leader without a majority does not step down" "register" [:partition]]
+   ["reads skip the quorum check" "register" [:pause]]
    ["half of the servers are a majority" "register" [:partition]]
-   ["the leader counts what it has sent" "register" [:partition]]
+   ["the leader counts sent entries as replicated" "register" [:partition]]
    ;; If a checkpoint has the missed writes, the bug halts the other servers instead. Short runs allow several attempts.
    ["a vote ignores the voter's log" "set" [:lag] {:time-limit 10}]
-   ["an unknown write is called not applied" "set" [:partition]]
-   ["a write is answered for another entry at its index + a leader without a majority stays" "register" [:partition]]
+   ["an unknown outcome is reported as not applied" "set" [:partition]]
+   ["a write gets the result of another entry at its index + a leader without a majority does not step down" "register" [:partition]]
    ["a read does not wait until its index is applied" "register" [:pause :slow]]
    ["a restart forgets the revision" "register" [:restart]]
    ["a pause counts as one tick" "lease-read" [:pause]]
    ["commits are not flushed" "register" [:power]]
-   ["a transaction looks at its last condition alone" "txn" []]
-   ["a client may go on amid a revision" "watch" []]
+   ["a transaction checks only its last condition" "txn" []]
+   ["a watch can resume in the middle of a revision" "watch" []]
    ["a delete leaves no tombstone" "history" [] {:anomalies [:wrong-reads]}]
-   ["whoever has held a lock may go on writing" "lock" []]
-   ["a leader counts the time since it last led" "lease" [:pause]]])
+   ["a former lock holder's fencing token is accepted" "lock" []]
+   ["lease time includes the time between a server's terms as leader" "lease" [:pause]]])
 
 (def controls
   "Each as [bug workload nemesis options]."

@@ -4,11 +4,11 @@
 (def controls
   "Two for each recipe, one of them through the proxy. Each must cause one of its :anomalies. Leaked entries are detected in
   the final phases, so those runs have a short :time-limit."
-  [["whoever is interrupted while he waits keeps his place" "client-lock" []
+  [["an interrupted waiter stays in the lock queue" "client-lock" []
     {:anomalies [:never-back], :time-limit 1}]
    ["a failed renewal extends the lease" "client-lock" []
     {:anomalies [:too-many-holders :ended-early], :via "proxy"}]
-   ["leadership is given up while its work goes on" "client-election" []
+   ["leadership is released while its task still runs" "client-election" []
     {:anomalies [:ended-early]}]
    ["a deposed leader's work is not interrupted" "client-election" []
     {:anomalies [:unreported-loss], :via "proxy"}]

@@ -73,7 +73,7 @@ class StartUpClassesTest {
     Path directory;
 
     @Test
-    void whatJoinedStringsByInvokedynamicJoinsTheSameWithout() throws Exception {
+    void rewrittenStringConcatenationGivesTheSameResultWithoutInvokedynamic() throws Exception {
         Path source = directory.resolve("Joins.java");
         Files.writeString(source, JOINS);
         Path classes = compiled(source);

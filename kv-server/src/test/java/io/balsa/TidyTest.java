@@ -46,7 +46,7 @@ class TidyTest {
             .importPackages("io.balsa");
 
     @Test
-    void raftKnowsNothingButItselfAndTheJdksPureParts() {
+    void raftDependsOnlyOnCoreJdkPackages() {
         classes()
                 .that()
                 .resideInAPackage("io.balsa.raft..")
@@ -67,7 +67,7 @@ class TidyTest {
     }
 
     @Test
-    void kvKnowsNothingButItselfAndTheJdksPureParts() {
+    void kvDependsOnlyOnCoreJdkPackages() {
         classes()
                 .that()
                 .resideInAPackage("io.balsa.kv..")
@@ -88,7 +88,7 @@ class TidyTest {
     }
 
     @Test
-    void nodeKnowsTheCoresAndNoEdge() {
+    void nodeDependsOnlyOnRaftAndKv() {
         classes()
                 .that()
                 .resideInAPackage("io.balsa.node..")
@@ -99,7 +99,7 @@ class TidyTest {
     }
 
     @Test
-    void leadershipKnowsRaftAndItsTimeouts() {
+    void leadershipDependsOnlyOnRaftAndTimeouts() {
         classes()
                 .that()
                 .resideInAPackage("io.balsa.leadership..")
@@ -111,7 +111,7 @@ class TidyTest {
     }
 
     @Test
-    void theJudgeOfHistoriesKnowsOnlyWhatTheStoreAnswers() {
+    void linearizabilityDependsOnlyOnKv() {
         classes()
                 .that()
                 .resideInAPackage("io.balsa.linearizability..")
@@ -133,7 +133,7 @@ class TidyTest {
     }
 
     @Test
-    void watchesKnowTheirStoreAndNotHowTheyAreServed() {
+    void watchDependsOnlyOnNodeAndKv() {
         classes()
                 .that()
                 .resideInAPackage("io.balsa.watch..")
@@ -144,7 +144,7 @@ class TidyTest {
     }
 
     @Test
-    void theEdgesDoNotKnowEachOther() {
+    void storageTransportHttpAndCliDoNotDependOnEachOther() {
         for (String edge : List.of("storage", "transport", "http", "cli")) {
             List<String> others = Stream.of("storage", "transport", "http", "cli")
                     .filter(other -> !other.equals(edge))
@@ -161,7 +161,7 @@ class TidyTest {
     }
 
     @Test
-    void tlsKnowsNettyAndFilesAndNobodyWhoUsesIt() {
+    void tlsDependsOnlyOnNettyPemAndLogging() {
         classes()
                 .that()
                 .resideInAPackage("io.balsa.tls..")
@@ -180,7 +180,7 @@ class TidyTest {
     }
 
     @Test
-    void httpDoesNotKnowWhatIsServed() {
+    void httpAndApiDoNotDependOnHigherLayers() {
         noClasses()
                 .that()
                 .resideInAPackage("io.balsa.http..")
@@ -213,7 +213,7 @@ class TidyTest {
     }
 
     @Test
-    void oneClassOfHttpHoldsTheInternalsOfVertx() {
+    void onlyOneHttpClassUsesVertxInternals() {
         noClasses()
                 .that()
                 .resideInAPackage("io.balsa.http..")
@@ -226,7 +226,7 @@ class TidyTest {
     }
 
     @Test
-    void onlyTheWiringDependsOnTheEtcdPort() {
+    void onlyEtcdListenerDependsOnTheEtcdPackage() {
         noClasses()
                 .that()
                 .resideOutsideOfPackage("io.balsa.etcd..")
@@ -255,7 +255,7 @@ class TidyTest {
     }
 
     @Test
-    void librariesStayAtTheirEdge() {
+    void thirdPartyLibrariesAreConfinedToTheirPackages() {
         onlyIn("io.balsa.storage..", "org.lmdbjava..");
         onlyIn("io.balsa.metrics..", "io.micrometer..", "io.prometheus..");
         noClasses()
@@ -293,7 +293,7 @@ class TidyTest {
     }
 
     @Test
-    void theCoresReadNoClockAndDrawNoChanceOfTheirOwn() throws IOException {
+    void raftAndKvUseNoClockRandomnessOrHashOrdering() throws IOException {
         Pattern banned = Pattern.compile(
                 "System\\.(nanoTime|currentTimeMillis)|Instant\\.now|Math\\.random|new Random\\("
                         + "|ThreadLocalRandom|UUID\\.randomUUID|Thread\\.|Set\\.of\\(|Map\\.of\\(|HashMap|HashSet|Collectors\\.toSet");
@@ -301,7 +301,7 @@ class TidyTest {
     }
 
     @Test
-    void namesSayWhatAThingIs() {
+    void classNamesAvoidImplManagerUtilHelperAndAbstract() {
         assertThat(CLASSES.stream()
                         .map(type -> type.getSimpleName())
                         .filter(name ->
@@ -310,7 +310,7 @@ class TidyTest {
     }
 
     @Test
-    void nobodyPrintsOrSleeps() throws IOException {
+    void serverCodeNeverPrintsOrSleeps() throws IOException {
         Pattern banned = Pattern.compile("printStackTrace|Thread\\.sleep|System\\.out\\.print");
         assertThat(linesThatMatch(
                         banned, "raft", "kv", "node", "leadership", "storage", "transport", "http", "metrics", "tls"))

@@ -19,7 +19,7 @@ final class AckTimesTest {
     }
 
     @Test
-    void aGapBeginsWithTheLastAcknowledgementBeforeTheFaultHoweverLongAgo() {
+    void gapStartsAtLastAcknowledgementBeforeTheFault() {
         acknowledged(0, -300);
         acknowledged(0, 700);
         acknowledged(1, 710);
@@ -27,7 +27,7 @@ final class AckTimesTest {
     }
 
     @Test
-    void whatEndedBeforeTheFaultDoesNotCount() {
+    void gapsThatEndedBeforeTheFaultAreIgnored() {
         acknowledged(0, -800);
         acknowledged(0, -10);
         acknowledged(1, 50);
@@ -35,7 +35,7 @@ final class AckTimesTest {
     }
 
     @Test
-    void acknowledgementsMayBeNoticedInAnyOrder() {
+    void gapIsCorrectForAcknowledgementsRecordedOutOfOrder() {
         acknowledged(1, 40);
         acknowledged(0, -5);
         acknowledged(0, 20);
@@ -43,7 +43,7 @@ final class AckTimesTest {
     }
 
     @Test
-    void aClientThatStillWaitsIsTheSlowest() {
+    void slowestClientGapIncludesClientsStillWaiting() {
         acknowledged(0, -10);
         acknowledged(1, -10);
         acknowledged(0, 100);

@@ -76,7 +76,7 @@ final class LedgerTest {
     }
 
     @Test
-    void everyPutHasAKeyOfItsOwnSoThatEachLostOneShows() throws IOException, InterruptedException {
+    void everyPutUsesAUniqueKeySoEachLostWriteIsCounted() throws IOException, InterruptedException {
         store.values.beginWith("a-");
         put(50);
         store.waiting.forEach(Completion::done);
@@ -87,7 +87,7 @@ final class LedgerTest {
     }
 
     @Test
-    void whatWasNotAcknowledgedCannotBeLost() throws IOException, InterruptedException {
+    void unacknowledgedWritesAreNotCountedAsLost() throws IOException, InterruptedException {
         put(3);
         store.waiting.get(0).failed("no answer");
         store.waiting.get(1).done();
@@ -97,7 +97,7 @@ final class LedgerTest {
     }
 
     @Test
-    void aValueOfTheRoundBeforeIsALostWrite() throws IOException, InterruptedException {
+    void valueFromThePreviousRoundCountsAsALostWrite() throws IOException, InterruptedException {
         store.values.beginWith("a-");
         put(4);
         store.waiting.forEach(Completion::done);
@@ -115,7 +115,7 @@ final class LedgerTest {
     }
 
     @Test
-    void aReadThatFailsIsRepeated() throws IOException, InterruptedException {
+    void failedVerificationReadIsRetried() throws IOException, InterruptedException {
         store.values.beginWith("a-");
         put(4);
         store.waiting.forEach(Completion::done);

@@ -124,7 +124,7 @@ final class RoundsTest {
 
     /** With lease-get, which etcd's gateway has not: what does not run cannot settle anything. */
     @Test
-    void theFirstLoadThatRunsSettlesAndNoOtherDoes() throws IOException, InterruptedException {
+    void onlyTheFirstSupportedWorkloadGetsASettlingPeriod() throws IOException, InterruptedException {
         List<Workload> workloads = List.of(Workload.named("lease-get"), Workload.named("put"), Workload.named("get"));
         Results results = new Results();
         rounds(settings(workloads, 1, SETTLE, "idle"), results).run(() -> {});
@@ -139,7 +139,7 @@ final class RoundsTest {
     }
 
     @Test
-    void togetherTheSystemsTakeTurns() throws IOException, InterruptedException {
+    void runTogetherAlternatesSystemsBetweenRounds() throws IOException, InterruptedException {
         Results results = new Results();
         Settings settings = settings(List.of(Workload.named("put"), Workload.named("get")), 2, SETTLE, "a", "b");
         long begin = System.nanoTime();

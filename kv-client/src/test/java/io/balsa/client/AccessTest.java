@@ -44,7 +44,7 @@ final class AccessTest {
     }
 
     @Test
-    void accessIsSwitchedOnOnceAndOff() {
+    void authenticationIsEnabledIdempotentlyAndDisabled() {
         answer("{\"enabled\":true,\"user\":\"operator\",\"token\":\"" + TOKEN + "\"}");
         assertThat(access.enable()).contains(new NewToken("operator", null, TOKEN));
         assertThat(asked()).isEqualTo("PUT /v1/access {\"enabled\":true}");
@@ -78,7 +78,7 @@ final class AccessTest {
     }
 
     @Test
-    void usersAndTokensComeAndGo() {
+    void usersAndTokensAreCreatedListedAndDeleted() {
         User user = new User("app", List.of("app"), List.of("3f2a90c1b2d4e5f6"));
         answer(USER);
         assertThat(access.putUser("app", List.of("app", "b"))).isEqualTo(user);
@@ -96,7 +96,7 @@ final class AccessTest {
     }
 
     @Test
-    void wrongNamesAreNotSentAndTokensNotShown() {
+    void invalidNamesAreRejectedLocallyWithoutLeakingTokens() {
         int before = server.seen().size();
         for (String wrong : List.of("", "a b", "a/b", "\u00fc", "x".repeat(65))) {
             assertThatThrownBy(() -> access.deleteUser(wrong)).isInstanceOf(IllegalArgumentException.class);
@@ -111,7 +111,7 @@ final class AccessTest {
     }
 
     @Test
-    void rightThatThisClientDoesNotKnowIsNotLeftOut() {
+    void unknownPermissionFailsInsteadOfBeingDropped() {
         answer("{\"items\":[" + ROLE.replace("\"read\"", "\"dream\"") + "]}");
         assertThatThrownBy(access::roles).hasMessageContaining("does not support the permission 'dream'");
     }

@@ -42,7 +42,7 @@ final class ArgumentsTest {
     private static final Set<String> MAY_BE_NULL = Set.of("revision", "target", "start", "end", "pageCursor", "cursor");
 
     @Test
-    void nullIsRefusedByTheNameOfItsParameter() throws Exception {
+    void nullArgumentIsRejectedWithItsParameterName() throws Exception {
         List<String> unnamed = new ArrayList<>();
         int tried = 0;
         try (BalsaClient client = BalsaClient.connect(FakeServer.refusedUrl())) {
@@ -112,7 +112,7 @@ final class ArgumentsTest {
     /** Encoding by the book would store a question mark, which nobody wrote. */
     @ParameterizedTest
     @ValueSource(strings = {"ab\ud83d", "\ud83dab", "\ude00", "\ud83d\ud83d\ude00"})
-    void halfOfASurrogatePairIsNeitherAKeyNorAValue(String broken) throws Exception {
+    void unpairedSurrogateIsRejectedInKeysAndValues(String broken) throws Exception {
         try (BalsaClient client = BalsaClient.connect(FakeServer.refusedUrl())) {
             assertThatThrownBy(() -> client.put("k", broken))
                     .isInstanceOf(IllegalArgumentException.class)
@@ -126,7 +126,7 @@ final class ArgumentsTest {
     }
 
     @Test
-    void whoeverComparesWithNothingIsToldOfCreate() throws Exception {
+    void compareAndSetWithRevisionZeroSuggestsCreate() throws Exception {
         try (BalsaClient client = BalsaClient.connect(FakeServer.refusedUrl())) {
             assertThatThrownBy(() -> client.compareAndSet("k", "v", 0))
                     .isInstanceOf(IllegalArgumentException.class)

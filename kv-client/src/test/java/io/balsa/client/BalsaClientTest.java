@@ -30,7 +30,7 @@ final class BalsaClientTest {
     }
 
     @Test
-    void putSendsTheValueAsTheBodyAndAnswersTheRevision() {
+    void putSendsTheValueAsTheBodyAndReturnsTheRevision() {
         PutResult result = client.put("a/b", "hello\n{\"x\":1}");
         assertThat(result).isEqualTo(new PutResult(false, 2, 1, 57));
         FakeServer.Seen seen = server.seen().get(0);
@@ -42,7 +42,7 @@ final class BalsaClientTest {
     }
 
     @Test
-    void conditionsTravelAsStandardHeaders() {
+    void preconditionsAreSentAsStandardHttpHeaders() {
         server.script(request -> request.header("If-None-Match").equals("*")
                 ? Answer.json(201, "{\"key\":\"k\",\"version\":1,\"createRevision\":58,\"modRevision\":58}")
                 : Answer.written(57));
@@ -54,7 +54,7 @@ final class BalsaClientTest {
     }
 
     @Test
-    void failedConditionSaysWhichRevisionTheKeyHas() {
+    void failedPreconditionReportsTheCurrentRevision() {
         server.script(request -> Answer.problem(412, "precondition_failed", "not_applied", false));
         var failure = catchThrowableOfType(PreconditionFailedException.class, () -> client.compareAndSet("k", "v", 3));
         assertThat(failure.modRevision()).isEqualTo(57);
@@ -63,7 +63,7 @@ final class BalsaClientTest {
     }
 
     @Test
-    void getAnswersTheValueAndItsHistory() {
+    void getReturnsTheValueAndItsRevision() {
         server.script(request -> Answer.found("greeting", "h\\u00e9llo", 57));
         KeyValue found = client.get("greeting").orElseThrow();
         assertThat(found.valueText()).isEqualTo("héllo");
@@ -72,7 +72,7 @@ final class BalsaClientTest {
     }
 
     @Test
-    void valueThatIsNotTextComesBackByteForByte() {
+    void binaryValueRoundTripsByteForByte() {
         server.script(request -> Answer.json(
                 200,
                 "{\"key\":\"k\",\"value\":\"/wAB\",\"encoding\":\"base64\","
@@ -93,7 +93,7 @@ final class BalsaClientTest {
     }
 
     @Test
-    void deleteSaysWhetherTheKeyWasThere() {
+    void deleteReturnsWhetherTheKeyExisted() {
         server.script(request -> Answer.json(200, "{\"deleted\":1}"));
         assertThat(client.delete("k")).isTrue();
         client.deleteIf("k", 57);
@@ -125,7 +125,7 @@ final class BalsaClientTest {
     }
 
     @Test
-    void listStopsFetchingWhenNobodyReadsOn() {
+    void listStopsFetchingPagesWhenTheStreamIsNotConsumed() {
         server.script(request ->
                 Answer.json(200, "{\"items\":[" + item("a") + "," + item("b") + "],\"more\":true,\"cursor\":\"c\"}"));
         assertThat(client.list(ListQuery.all()).limit(2)).hasSize(2);
@@ -133,14 +133,14 @@ final class BalsaClientTest {
     }
 
     @Test
-    void countAsksForTheCountAlone() {
+    void countRequestsOnlyTheCount() {
         server.script(request -> Answer.json(200, "{\"count\":7,\"capped\":true,\"revision\":9}"));
         assertThat(client.count(ListQuery.range(Key.of("a"), Key.of("b")))).isEqualTo(new KeyCount(7, true));
         assertThat(server.seen().get(0).target()).isEqualTo("/v1/kv?start=a&end=b&count");
     }
 
     @Test
-    void membersAreChangedAtARevisionAndTheAnswerShowsThem() {
+    void membershipChangesSendTheExpectedRevisionAndReturnTheMembers() {
         List<String> asked = new ArrayList<>();
         server.script(request -> {
             asked.add(request.method() + " " + request.target() + " "
@@ -168,7 +168,7 @@ final class BalsaClientTest {
     }
 
     @Test
-    void clusterAndStatusAreTypedAndNewMembersOfTheAnswersArePassedOver() {
+    void clusterAndStatusResponsesAreParsedIgnoringUnknownFields() {
         server.script(request -> request.target().equals("/v1/cluster")
                 ? Answer.json(
                         200,
@@ -201,7 +201,7 @@ final class BalsaClientTest {
     }
 
     @Test
-    void consistencyIsSaidWhenItIsNotTheServersDefault() {
+    void consistencyIsSentOnlyWhenItDiffersFromTheDefault() {
         server.script(request -> Answer.found("k", "v", 1));
         client.get("k", CallOption.consistency(Consistency.STALE));
         client.get("k");
@@ -221,7 +221,7 @@ final class BalsaClientTest {
     }
 
     @Test
-    void writeWhoseAnswerCannotBeReadHasAnUnknownOutcome() {
+    void writeWithAMalformedResponseHasAnUnknownOutcome() {
         server.script(request -> Answer.json(200, "{\"key\":\"k\"}"));
         assertThatThrownBy(() -> client.put("k", "v"))
                 .isInstanceOf(UnknownOutcomeException.class)
@@ -229,7 +229,7 @@ final class BalsaClientTest {
     }
 
     @Test
-    void endpointsMustLookLikeEndpoints() {
+    void malformedEndpointsAreRejected() {
         for (String wrong :
                 List.of("127.0.0.1:8081", "ftp://a:1", "http://", "https://", "http://a:0", "http://a/b", "")) {
             assertThatThrownBy(() -> BalsaClient.connect(wrong)).isInstanceOf(IllegalArgumentException.class);

@@ -16,7 +16,7 @@ final class BarrierTest {
 
     /** The list of who is there has somebody who leaves before the barrier can be opened. */
     @Test
-    void itStaysClosedWhenAPartyLeavesAtTheLastMoment() throws Exception {
+    void barrierStaysClosedWhenAPartyLeavesJustBeforeItOpens() throws Exception {
         try (FakeServer server = new FakeServer(BarrierTest::answer);
                 BalsaClient client = BalsaClient.connect(server.url())) {
             var closed = catchThrowableOfType(

@@ -49,7 +49,7 @@ final class BatchOutcomesTest extends BatchFixture {
     }
 
     @Test
-    void lostConnectionLeavesWritesUnknownAndRepeatsWhatIsSafe() throws Exception {
+    void lostConnectionLeavesPlainWritesUnknownAndRetriesIdempotentOnes() throws Exception {
         AtomicInteger batches = new AtomicInteger();
         FakeServer server =
                 holdingTheFirst(request -> batches.getAndIncrement() == 0 ? Answer.drop() : allWritten(request));
@@ -65,7 +65,7 @@ final class BatchOutcomesTest extends BatchFixture {
     }
 
     @Test
-    void whatIsForbiddenFailsByItself() throws Exception {
+    void forbiddenOperationFailsWithoutAffectingTheRestOfTheBatch() throws Exception {
         FakeServer server = holdingTheFirst(request -> Answer.json(
                 200,
                 "{\"results\":[" + result(403, "forbidden", "not_applied", false) + "," + WRITTEN + ","
@@ -83,7 +83,7 @@ final class BatchOutcomesTest extends BatchFixture {
     }
 
     @Test
-    void clientThatIsNotKnownIsToldOnceForAll() throws Exception {
+    void unauthenticatedBatchFailsEveryCallWithoutRetry() throws Exception {
         FakeServer server = holdingTheFirst(request -> Answer.problem(401, "unauthenticated", "not_applied", false));
         BalsaClient client = client(server.url());
         keepBusy(client.putAsync("k", "v"));
@@ -96,7 +96,7 @@ final class BatchOutcomesTest extends BatchFixture {
     }
 
     @Test
-    void refusalOfTheWholeIsARefusalOfEach() throws Exception {
+    void retryableRejectionOfABatchRetriesEveryCall() throws Exception {
         AtomicInteger batches = new AtomicInteger();
         FakeServer server = holdingTheFirst(request -> batches.getAndIncrement() == 0
                 ? Answer.problem(503, "no_leader", "not_applied", true)
@@ -111,7 +111,7 @@ final class BatchOutcomesTest extends BatchFixture {
     }
 
     @Test
-    void answerThatCannotBeReadLeavesWritesUnknown() throws Exception {
+    void malformedBatchResponseLeavesWritesUnknown() throws Exception {
         for (String body : List.of(
                 "{\"results\":[" + WRITTEN + "]}",
                 "{\"results\":[" + WRITTEN + "," + WRITTEN + "," + WRITTEN + "]}",
@@ -157,7 +157,7 @@ final class BatchOutcomesTest extends BatchFixture {
     }
 
     @Test
-    void resultThatPointsElsewhereIsFollowed() throws Exception {
+    void redirectInOneOperationResultIsFollowed() throws Exception {
         FakeServer leader = server(BatchFixture::allWritten);
         FakeServer old = holdingTheFirst(request -> Answer.json(
                 200,
@@ -175,7 +175,7 @@ final class BatchOutcomesTest extends BatchFixture {
     }
 
     @Test
-    void serverThatDoesNotKnowBatchesGetsEachCallByItself() throws Exception {
+    void callsAreSentIndividuallyToAServerWithoutBatchSupport() throws Exception {
         FakeServer server = holdingTheFirst(request -> request.method().equals("POST")
                 ? Answer.problem(404, "not_found", "not_applied", false)
                 : Answer.written(57));
@@ -203,7 +203,7 @@ final class BatchOutcomesTest extends BatchFixture {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void readsForWhichTheAnswerHadNoRoomAreAskedAgainAtOnce(boolean slowCallback) throws Exception {
+    void readsRejectedWithBatchFullAreRetriedImmediately(boolean slowCallback) throws Exception {
         String found = "{\"status\":200,\"key\":\"k\",\"value\":\"v\",\"encoding\":\"utf8\",\"version\":1,"
                 + "\"createRevision\":1,\"modRevision\":57}";
         String full = result(503, "batch_full", "not_applied", true);

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(30)
 final class BatchTest extends BatchFixture {
     @Test
-    void callsThatStartWhileOneIsUnderWayGoTogetherInTheirOrder() throws Exception {
+    void callsStartedWhileOneIsInFlightAreBatchedInOrder() throws Exception {
         FakeServer server = holdingTheFirst(BatchFixture::allWritten);
         BalsaClient client = client(server.url());
         CompletableFuture<PutResult> first = client.putAsync("k0", "v");
@@ -49,7 +49,7 @@ final class BatchTest extends BatchFixture {
     }
 
     @Test
-    void oneCallAtATimeGoesByItself() throws Exception {
+    void sequentialCallsAreNotBatched() throws Exception {
         FakeServer server =
                 server(request -> request.method().equals("GET") ? Answer.found("k", "v", 57) : Answer.written(57));
         BalsaClient client = client(server.url());
@@ -62,7 +62,7 @@ final class BatchTest extends BatchFixture {
     }
 
     @Test
-    void readsFindTheirValuesAndAbsenceIsAnAnswer() throws Exception {
+    void batchedReadsReturnValuesAndEmptyForMissingKeys() throws Exception {
         FakeServer server = holdingTheFirst(request -> Answer.json(
                 200,
                 "{\"results\":[" + result(404, "key_not_found", "not_applied", false)
@@ -123,12 +123,12 @@ final class BatchTest extends BatchFixture {
     }
 
     @Test
-    void onlyAFullBatchGoesWhileAnotherRequestIsUnderWay() throws Exception {
+    void onlyAFullBatchIsSentWhileAnotherRequestIsInFlight() throws Exception {
         assertBatchIsFullAt(BatchLane.OPERATIONS_MAX, new byte[1]);
     }
 
     @Test
-    void aBatchIsAlsoFullByItsSize() throws Exception {
+    void batchIsFullWhenItReachesTheByteLimit() throws Exception {
         assertBatchIsFullAt(2, new byte[BatchLane.BYTES_MAX / 3]); // Two fit into a batch as base64.
     }
 
@@ -156,7 +156,7 @@ final class BatchTest extends BatchFixture {
     }
 
     @Test
-    void deadlineOfOneCallEndsThatCallOnly() throws Exception {
+    void deadlineOfOneCallFailsOnlyThatCall() throws Exception {
         CountDownLatch batchMayEnd = new CountDownLatch(1);
         CountDownLatch batchIsThere = new CountDownLatch(1);
         FakeServer server = holdingTheFirst(request -> {
@@ -208,7 +208,7 @@ final class BatchTest extends BatchFixture {
     }
 
     @Test
-    void batchThatEverybodyGaveUpDoesNotHoldUpTheNext() throws Exception {
+    void batchWhoseCallsAllTimedOutDoesNotBlockTheNext() throws Exception {
         CountDownLatch hung = new CountDownLatch(1);
         AtomicBoolean hangs = new AtomicBoolean(true);
         FakeServer server = holdingTheFirst(request -> {
@@ -230,7 +230,7 @@ final class BatchTest extends BatchFixture {
     }
 
     @Test
-    void callersCodeThatBlocksHoldsUpNobodyElse() throws Exception {
+    void blockingCallbackDoesNotDelayOtherCalls() throws Exception {
         FakeServer server = holdingTheFirst(BatchFixture::allWritten);
         BalsaClient client = client(server.url());
         keepBusy(client.putAsync("k", "v"));
@@ -249,7 +249,7 @@ final class BatchTest extends BatchFixture {
     }
 
     @Test
-    void keyThatTheServersRefuseSpoilsNoBatch() throws Exception {
+    void nonUtf8KeyIsSentOutsideTheBatch() throws Exception {
         FakeServer server = holdingTheFirst(BatchFixture::allWritten);
         BalsaClient client = client(server.url());
         keepBusy(client.putAsync("k", "v"));
@@ -273,7 +273,7 @@ final class BatchTest extends BatchFixture {
     }
 
     @Test
-    void closedClientEndsWhatWaits() throws Exception {
+    void closingTheClientFailsSentAndQueuedCalls() throws Exception {
         FakeServer server = holdingTheFirst(BatchFixture::allWritten);
         BalsaClient client = client(server.url());
         var sent = client.putAsync("k", "v");

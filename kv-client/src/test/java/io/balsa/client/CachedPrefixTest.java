@@ -35,7 +35,7 @@ final class CachedPrefixTest {
     }
 
     @Test
-    void itBeginsWholeAndFollows() throws Exception {
+    void cacheLoadsAllKeysAndThenFollowsChanges() throws Exception {
         CachedPrefix cached = cached((target, out) -> {
             assertThat(target).isEqualTo("/v1/watch?prefix=app%2F&initial");
             out.putMore(40, "app/a").putMore(7, "app/b");
@@ -60,7 +60,7 @@ final class CachedPrefixTest {
 
     /** Both keys always change together. */
     @Test
-    void noReaderSeesAHalfOfARevision() throws Exception {
+    void readersNeverSeeAPartiallyAppliedRevision() throws Exception {
         int newest = 3_000;
         CachedPrefix cached = cached((target, out) -> {
             out.put(1, "a").put(1, "b").progress(1);
@@ -83,7 +83,7 @@ final class CachedPrefixTest {
 
     /** Until the new state is whole the old one is shown, and never one that is older. */
     @Test
-    void afterALossItIsReplacedWhole() throws Exception {
+    void cacheIsReplacedAtomicallyAfterCompaction() throws Exception {
         CachedPrefix cached = cached((target, out) -> {
             switch (count.incrementAndGet()) {
                 case 1 -> out.putMore(40, "a").putMore(41, "b").progress(57);
@@ -110,7 +110,7 @@ final class CachedPrefixTest {
     }
 
     @Test
-    void withoutAServerItEndsAtTheDeadlineAndSaysWhy() throws Exception {
+    void openingFailsAtTheDeadlineWithTheCauseWhenNoServerIsReachable() throws Exception {
         BalsaClient client = opened(BalsaClient.connect(FakeServer.refusedUrl()));
         var failure = catchThrowableOfType(
                 NotAppliedException.class, () -> client.cached("a", CallOption.deadline(Duration.ofMillis(300))));
@@ -119,7 +119,7 @@ final class CachedPrefixTest {
     }
 
     @Test
-    void closedClientEndsWhoeverWaits() throws Exception {
+    void closingTheClientReleasesWaitingCallers() throws Exception {
         FakeStream server = opened(new FakeStream((target, out) -> {
             if (count.incrementAndGet() == 1) {
                 out.progress(57);
@@ -144,7 +144,7 @@ final class CachedPrefixTest {
     }
 
     @Test
-    void aChangeCountsAsFreshness() throws Exception {
+    void receivedChangeResetsStaleness() throws Exception {
         CachedPrefix cached = cached((target, out) -> {
             out.progress(57);
             mayGoOn.await();

@@ -39,7 +39,7 @@ final class CallbackExecutorTest {
     }
 
     @Test
-    void aThreadOfTheClientUnlessItIsToldAnother() throws Exception {
+    void callbacksRunOnAClientThreadByDefault() throws Exception {
         try (BalsaClient client = BalsaClient.connect(server.url())) {
             assertThat(threadOf(client)).startsWith("balsa-client-");
         }
@@ -49,7 +49,7 @@ final class CallbackExecutorTest {
     }
 
     @Test
-    void theExecutorThatIsGivenAndItIsNotShutDown() throws Exception {
+    void customExecutorRunsCallbacksAndIsNotShutDown() throws Exception {
         ExecutorService given = Executors.newSingleThreadExecutor(task -> new Thread(task, "given"));
         try {
             try (BalsaClient client = builder().callbackExecutor(given).build()) {
@@ -63,7 +63,7 @@ final class CallbackExecutorTest {
 
     /** It would wait for itself until its deadline. */
     @Test
-    void aCallThatWaitsOnTheEventLoopIsRefusedAtOnceAndNothingIsSent() throws Exception {
+    void blockingCallOnTheEventLoopIsRejectedWithoutSending() throws Exception {
         try (BalsaClient client = builder().callbackExecutor(Runnable::run).build()) {
             Throwable refused = onAnswer(client, () -> catchThrowable(() -> client.put("second", "v")));
             assertThat(refused)

@@ -41,7 +41,7 @@ final class DeadlineTest {
     private static final Duration LATE_MAX = Duration.ofSeconds(2);
 
     @Test
-    void writeToAServerThatNeverAnswersEndsAsUnknownAtTheDeadline() throws Exception {
+    void writeToAnUnresponsiveServerIsUnknownAtTheDeadline() throws Exception {
         try (ServerSocket hole = FakeServer.blackHole();
                 BalsaClient client = BalsaClient.connect(FakeServer.url(hole))) {
             long begin = System.nanoTime();
@@ -58,7 +58,7 @@ final class DeadlineTest {
 
     /** The timer and the waiting thread may both end it; the second one came while the first gave the attempt up. */
     @Test
-    void callThatIsEndedTwiceAtOnceNamesItsServerAllTheSame() {
+    void callEndedTwiceConcurrentlyStillNamesItsServer() {
         AtomicReference<Invocation<?>> call = new AtomicReference<>();
         HttpTransport.Exchange hanging = new HttpTransport.Exchange() {
             private final CompletableFuture<HttpTransport.Reply> reply = new CompletableFuture<>();
@@ -132,7 +132,7 @@ final class DeadlineTest {
     }
 
     @Test
-    void callEndsAtTheDeadlineWhenEveryEndpointIsDownAndNamesThemAll() throws Exception {
+    void callFailsAtTheDeadlineAndNamesEveryUnreachableEndpoint() throws Exception {
         String one = FakeServer.refusedUrl();
         String two = FakeServer.refusedUrl();
         try (BalsaClient client = BalsaClient.builder()
@@ -151,7 +151,7 @@ final class DeadlineTest {
     }
 
     @Test
-    void readLeavesAServerThatNeverAnswersForAnotherOne() throws Exception {
+    void readFailsOverFromAnUnresponsiveServer() throws Exception {
         try (ServerSocket hole = FakeServer.blackHole();
                 FakeServer alive = new FakeServer(request -> Answer.found("k", "v", 57))) {
             for (int i = 0; i < 4; i++) {
@@ -164,7 +164,7 @@ final class DeadlineTest {
     }
 
     @Test
-    void answerThatStopsInTheMiddleEndsAtTheDeadline() throws Exception {
+    void stalledResponseBodyFailsAtTheDeadline() throws Exception {
         try (ServerSocket half = FakeServer.blackHole();
                 BalsaClient client = BalsaClient.connect(FakeServer.url(half))) {
             CompletableFuture<?> result = client.putAsync("k", "v", CallOption.deadline(SHORT));
@@ -198,7 +198,7 @@ final class DeadlineTest {
     }
 
     @Test
-    void manyAsynchronousCallsShareFewConnectionsAndAllEnd() throws Exception {
+    void manyAsyncCallsShareFewConnectionsAndAllComplete() throws Exception {
         AtomicInteger atOnce = new AtomicInteger();
         AtomicInteger atOnceMost = new AtomicInteger();
         try (FakeServer server = new FakeServer(request -> {
@@ -243,7 +243,7 @@ final class DeadlineTest {
     }
 
     @Test
-    void interruptedCallerGetsItsThreadBack() throws Exception {
+    void interruptUnblocksTheCallerAndKeepsTheInterruptFlag() throws Exception {
         try (ServerSocket hole = FakeServer.blackHole();
                 BalsaClient client = BalsaClient.connect(FakeServer.url(hole))) {
             Thread caller = Thread.currentThread();
@@ -276,7 +276,7 @@ final class DeadlineTest {
     }
 
     @Test
-    void closeEndsTheCallsUnderWayAndFreesThreadsAndConnections() throws Exception {
+    void closeFailsInFlightCallsAndFreesThreadsAndConnections() throws Exception {
         try (ServerSocket hole = FakeServer.blackHole()) {
             BalsaClient client = BalsaClient.connect(FakeServer.url(hole));
             var write = client.putAsync("k", "v");

@@ -39,7 +39,7 @@ final class FormsOfCallsTest {
     }
 
     @Test
-    void textAndBytesGoTogetherInEachWay() {
+    void textAndByteOverloadsSendTheSameRequests() {
         client.put("k", BYTES);
         client.put(KEY, "v");
         client.putAsync("k", BYTES).join();
@@ -66,7 +66,7 @@ final class FormsOfCallsTest {
     }
 
     @Test
-    void rangesAndPrefixesAreTextOrBytes() {
+    void rangesAndPrefixesAcceptTextAndBytes() {
         server.script(request -> Answer.json(200, "{\"deleted\":2,\"count\":2}"));
         client.count(ListQuery.between("a", null));
         client.count(ListQuery.range(Key.of("a"), null));
@@ -81,7 +81,7 @@ final class FormsOfCallsTest {
     }
 
     @Test
-    void membersAreChangedWithoutWaiting() {
+    void asyncMembershipChangesSendTheExpectedRequests() {
         server.script(request -> Answer.json(200, CLUSTER));
         NewMember member = NewMember.of("n4", "h:1").asLearner().atRevision(7);
         client.addMember(member);
@@ -102,7 +102,7 @@ final class FormsOfCallsTest {
     }
 
     @Test
-    void whoeverAsksForTheLeaderWithoutWaitingIsToldThatThereIsNone() {
+    void holderOfAFreeLockIsEmptyInBlockingAndAsyncForms() {
         server.script(request -> Answer.problem(404, "not_held", "not_applied", false));
         assertThat(client.lock("job").holder()).isEmpty();
         assertThat(client.lock("job").holderAsync().join()).isEmpty();
@@ -114,7 +114,7 @@ final class FormsOfCallsTest {
 
     /** Those that wait for something else than an answer, or ask nothing. */
     @Test
-    void eachCallThatWaitsHasAFormThatDoesNot() {
+    void everyBlockingCallHasAnAsyncVariant() {
         Set<String> others =
                 Set.of("at", "list", "backup", "typed", "counter", "lock", "semaphore", "barrier", "elect");
         List<Method> methods = Arrays.stream(BalsaClient.class.getDeclaredMethods())

@@ -32,7 +32,7 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(60)
 final class GuestTest {
     @Test
-    void threadsHaveTheClientsNameAndKeepNoProgramAlive() throws Exception {
+    void clientThreadsAreNamedDaemonThreads() throws Exception {
         Set<Thread> before = Thread.getAllStackTraces().keySet();
         Set<Thread> ofTheClient = ConcurrentHashMap.newKeySet();
         try (FakeServer server = new FakeServer(request -> {
@@ -58,7 +58,7 @@ final class GuestTest {
 
     /** Whoever calls is told, by an exception; nobody else wants to know. */
     @Test
-    void connectionsThatEndAreNotLogged() throws Exception {
+    void closedConnectionsAreNotLogged() throws Exception {
         List<String> logged = new CopyOnWriteArrayList<>();
         Handler listener = new Handler() {
             @Override
@@ -111,7 +111,7 @@ final class GuestTest {
 
     /** It is the timer's thread that tells of a deadline. */
     @Test
-    void closingInACallbackInterruptsNobody() throws Exception {
+    void closingInACallbackDoesNotInterruptItsThread() throws Exception {
         try (ServerSocket hole = FakeServer.blackHole()) {
             BalsaClient client = BalsaClient.connect(FakeServer.url(hole));
             CompletableFuture<Boolean> interrupted = client.putAsync(
@@ -125,7 +125,7 @@ final class GuestTest {
     }
 
     @Test
-    void exceptionsSurviveTheWayToAnotherProcess() throws Exception {
+    void exceptionsSurviveSerialization() throws Exception {
         try (FakeServer server =
                         new FakeServer(request -> Answer.problem(412, "precondition_failed", "not_applied", false));
                 ServerSocket hole = FakeServer.blackHole();
@@ -171,7 +171,7 @@ final class GuestTest {
     }
 
     @Test
-    void clientMayBeClosedByWhatItsEventLoopCalls() throws Exception {
+    void clientCanBeClosedFromAnEventLoopCallback() throws Exception {
         try (FakeServer server = new FakeServer(request -> Answer.written(57))) {
             BalsaClient client = BalsaClient.builder()
                     .endpoints(server.url())

@@ -76,7 +76,7 @@ final class LeaderElectionTest {
     }
 
     @Test
-    void whoeverLosesLeadershipIsInterruptedAndStandsAgain() throws Exception {
+    void leaderThatLosesItsLockIsInterruptedAndCampaignsAgain() throws Exception {
         elect("a");
         assertThat(next()).isEqualTo("a leads");
         locks.end(locks.queue().get(0));
@@ -85,7 +85,7 @@ final class LeaderElectionTest {
     }
 
     @Test
-    void candidateThatFailsLetsOthersLead() throws Exception {
+    void leaderWhoseTaskThrowsYieldsToAnotherCandidate() throws Exception {
         AtomicInteger terms = new AtomicInteger();
         LeaderElection failing = lock.elect(held -> {
             events.add("failing leads");
@@ -100,7 +100,7 @@ final class LeaderElectionTest {
     }
 
     @Test
-    void workMayCloseItsElection() throws Exception {
+    void leaderTaskCanCloseItsOwnElection() throws Exception {
         List<LeaderElection> own = new ArrayList<>();
         CountDownLatch made = new CountDownLatch(1);
         own.add(lock.elect(held -> {

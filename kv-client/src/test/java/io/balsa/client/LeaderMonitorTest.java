@@ -53,7 +53,7 @@ final class LeaderMonitorTest {
     }
 
     @Test
-    void plainWriteEndsAsUnknownOnceAnotherLeads() {
+    void plainWriteIsUnknownOnceANewLeaderIsElected() {
         stop();
         CompletableFuture<PutResult> sent = client.putAsync("k", "v", PATIENT);
         secondLeads();
@@ -88,7 +88,7 @@ final class LeaderMonitorTest {
     }
 
     @Test
-    void plainWriteEndsAsUnknownAtAServerThatMissedTheElection() {
+    void plainWriteIsUnknownAtAServerThatMissedTheElection() {
         first.script(request -> {
             if (!request.target().equals("/v1/status")) {
                 resumed.await();
@@ -100,7 +100,7 @@ final class LeaderMonitorTest {
     }
 
     @Test
-    void whatMayBeRepeatedGoesToTheNewLeader() throws Exception {
+    void retryableCallsMoveToTheNewLeader() throws Exception {
         stop();
         var idempotent = client.putAsync("k", "v", PATIENT, CallOption.exactlyOnce());
         var read = client.getAsync("k", PATIENT);
@@ -111,7 +111,7 @@ final class LeaderMonitorTest {
     }
 
     @Test
-    void whatWasNotSentYetGoesToTheNewLeader() throws Exception {
+    void unsentWritesMoveToTheNewLeader() throws Exception {
         stop();
         var sent = client.putAsync("k", "v", PATIENT);
         var queued = client.putAsync("k2", "v", PATIENT);
@@ -123,7 +123,7 @@ final class LeaderMonitorTest {
     }
 
     @Test
-    void slowLeaderIsWaitedForWhileNobodyElseLeads() throws Exception {
+    void writeKeepsWaitingForASlowLeaderUntilAnotherIsElected() throws Exception {
         stop();
         var slow = client.putAsync("k", "v", PATIENT);
         questions.acquire(5);
@@ -134,7 +134,7 @@ final class LeaderMonitorTest {
 
     /** Seen with three real servers that had just started: a follower took 100 ms to say where the leader is. */
     @Test
-    void plainWriteWaitsForAServerThatIsNotKnownToLead() throws Exception {
+    void plainWriteKeepsWaitingForASlowFollower() throws Exception {
         CompletableFuture<Boolean> slowIsAsked = new CompletableFuture<>();
         FakeServer slow = server(request -> {
             if (request.target().equals("/v1/status")) {
@@ -161,7 +161,7 @@ final class LeaderMonitorTest {
     }
 
     @Test
-    void serverThatAnswersOthersIsNotAskedAbout() throws Exception {
+    void serverThatRespondsToOtherCallsTriggersNoLeaderProbe() throws Exception {
         CountDownLatch slowIsThere = new CountDownLatch(1);
         first.script(request -> {
             if (request.target().contains("slow")) {
@@ -191,7 +191,7 @@ final class LeaderMonitorTest {
     }
 
     @Test
-    void oneServersOwnStatusIsAskedOfNoOther() {
+    void statusCallIsNeverRetriedOnAnotherServer() {
         stop();
         secondLeads();
         var status = client.statusAsync(first.url(), CallOption.deadline(Duration.ofMillis(600)));
@@ -200,7 +200,7 @@ final class LeaderMonitorTest {
 
     /** It is what the transfer was to bring about. */
     @Test
-    void aTransferWaitsForItsAnswerThoughAnotherServerLeads() throws Exception {
+    void leadershipTransferWaitsForItsResponseDespiteTheLeaderChange() throws Exception {
         CountDownLatch asked = new CountDownLatch(1);
         first.script(request -> {
             asked.countDown();

@@ -35,7 +35,7 @@ final class LeaderSearchTest {
     }
 
     @Test
-    void firstWriteReachesTheLeaderWhileAnotherServerStandsStill() throws Exception {
+    void firstWriteReachesTheLeaderWhileAnotherServerIsUnresponsive() throws Exception {
         ServerSocket still = stands();
         FakeServer leader = server(request -> isQuestion(request) ? status("leader", null) : Answer.written(57));
         for (int i = 0; i < CLIENTS; i++) {
@@ -45,7 +45,7 @@ final class LeaderSearchTest {
     }
 
     @Test
-    void leaderNeedNotBeAmongThoseThatTheClientWasToldOf() throws Exception {
+    void leaderIsFoundOutsideTheConfiguredEndpoints() throws Exception {
         ServerSocket still = stands();
         FakeServer leader = server(request -> isQuestion(request) ? status("leader", null) : Answer.written(57));
         FakeServer follower = server(request -> status("follower", leader.url()));
@@ -57,7 +57,7 @@ final class LeaderSearchTest {
     }
 
     @Test
-    void leaderThatStandsStillIsNotSentWhatItsSuccessorCanHave() throws Exception {
+    void writeWaitsForTheSuccessorOfAnUnresponsiveLeader() throws Exception {
         ServerSocket still = stands();
         Semaphore questions = new Semaphore(0);
         FakeServer successor = server(request -> {
@@ -74,7 +74,7 @@ final class LeaderSearchTest {
 
     /** It keeps the write until there is a leader. */
     @Test
-    void serverThatAnswersIsSentTheWriteWhenNobodyLeads() throws Exception {
+    void writeGoesToAResponsiveServerWhenThereIsNoLeader() throws Exception {
         FakeServer follower = server(request -> isQuestion(request) ? status("candidate", null) : Answer.written(57));
         for (int i = 0; i < CLIENTS; i++) {
             BalsaClient client = client(FakeServer.refusedUrl(), follower.url());
@@ -83,7 +83,7 @@ final class LeaderSearchTest {
     }
 
     @Test
-    void writeThatFoundNobodyWasNotAppliedAndNamesAllThatWereAsked() throws Exception {
+    void writeIsNotAppliedAndNamesAllEndpointsWhenNoneResponds() throws Exception {
         ServerSocket one = stands();
         ServerSocket two = stands();
         BalsaClient client = client(FakeServer.url(one), FakeServer.url(two));

@@ -39,7 +39,7 @@ final class LeaseTest {
     }
 
     @Test
-    void leaseIsRenewedAfterEachQuarterAndEndedOnce() throws Exception {
+    void leaseIsRenewedEveryQuarterOfItsTtlAndRevokedOnce() throws Exception {
         FakeServer server = server(LeaseTest::good);
         Lease lease = client(server).lease(TTL);
         assertThat(lease.id()).isEqualTo(1233);
@@ -69,7 +69,7 @@ final class LeaseTest {
 
     /** Among them are answers that end any other call. */
     @Test
-    void renewalGoesOnAfterFailuresOfEveryKind() throws Exception {
+    void renewalContinuesAfterEveryKindOfFailure() throws Exception {
         List<Answer> failures = List.of(
                 Answer.problem(503, "no_leader", "not_applied", true),
                 Answer.problem(504, "commit_timeout", "unknown", true),
@@ -117,7 +117,7 @@ final class LeaseTest {
     }
 
     @Test
-    void renewalGoesOnAfterRefusedConnections() throws Exception {
+    void renewalContinuesAfterRefusedConnections() throws Exception {
         FakeServer first = server(LeaseTest::good);
         Lease lease = client(first).lease(TTL);
         first.close();
@@ -132,7 +132,7 @@ final class LeaseTest {
     }
 
     @Test
-    void lostIsFinalAndTellsWhy() throws Exception {
+    void leaseLossIsFinalAndReportsItsCause() throws Exception {
         FakeServer server = server(request -> request.target().contains("keepalive")
                 ? Answer.problem(503, "no_leader", "not_applied", true)
                 : good(request));
@@ -170,7 +170,7 @@ final class LeaseTest {
 
     /** The answer to a renewal that was sent in time comes when somebody was told already that the lease is lost. */
     @Test
-    void renewalThatComesTooLateRevivesNothing() throws Exception {
+    void lateRenewalResponseDoesNotReviveALostLease() throws Exception {
         CountDownLatch mayAnswer = new CountDownLatch(1);
         FakeServer server = server(request -> {
             if (request.target().contains("keepalive")) {
@@ -187,7 +187,7 @@ final class LeaseTest {
     }
 
     @Test
-    void leaseThatTheServersDoNotKnowIsLostAtOnce() throws Exception {
+    void leaseIsLostImmediatelyOnLeaseNotFound() throws Exception {
         FakeServer server = server(request -> request.target().contains("keepalive") ? NOT_FOUND : good(request));
         Lease lease = client(server).lease(TTL);
         assertThat(lease.lost().get(30, TimeUnit.SECONDS)).contains("404 lease_not_found");
@@ -198,7 +198,7 @@ final class LeaseTest {
     }
 
     @Test
-    void closedClientWaitsForTheEndsOfClosedLeasesAndLosesTheOthers() throws Exception {
+    void closingTheClientAwaitsRevocationsAndMarksOpenLeasesLost() throws Exception {
         FakeServer server = server(request -> {
             if (request.method().equals("DELETE")) {
                 Await.aWhile();
@@ -218,7 +218,7 @@ final class LeaseTest {
 
     /** Other calls may use up all that a client may have under way. */
     @Test
-    void busyClientRenewsAllTheSame() throws Exception {
+    void renewalsBypassTheInFlightLimit() throws Exception {
         CountDownLatch mayAnswer = new CountDownLatch(1);
         FakeServer server = server(request -> {
             if (request.target().startsWith("/v1/kv")) {
@@ -240,7 +240,7 @@ final class LeaseTest {
 
     /** It is a mistake to block there, but not one that should cost a lock. */
     @Test
-    void blockedCallbacksHoldUpNoRenewal() throws Exception {
+    void blockedCallbacksDoNotDelayRenewals() throws Exception {
         CountDownLatch attached = new CountDownLatch(1);
         FakeServer server = server(request -> {
             if (request.target().startsWith("/v1/kv")) {
@@ -275,7 +275,7 @@ final class LeaseTest {
 
     /** As one that is paused: it takes connections and says nothing. */
     @Test
-    void renewalLeavesALeaderThatFallsSilent() throws Exception {
+    void renewalFailsOverFromAnUnresponsiveLeader() throws Exception {
         CountDownLatch testIsOver = new CountDownLatch(1);
         FakeServer first = server(LeaseTest::good);
         FakeServer second = server(request -> Answer.redirect(first.url() + request.target()));
@@ -294,7 +294,7 @@ final class LeaseTest {
 
     /** Nobody could close it. */
     @Test
-    void leaseThatIsCancelledWhileItIsMadeIsNotKept() throws Exception {
+    void leaseAsyncCompletesSurvivesCancellationAndReportsFailure() throws Exception {
         FakeServer server = server(LeaseTest::good);
         BalsaClient client = client(server);
         assertThat(client.leaseAsync(TTL).get(30, TimeUnit.SECONDS).isAlive()).isTrue();
@@ -310,7 +310,7 @@ final class LeaseTest {
 
     /** Also while others are under way: batches know no leases. */
     @Test
-    void keysThatEndAreWrittenByRequestsOfTheirOwn() throws Exception {
+    void putsWithALeaseOrTtlAreNotBatched() throws Exception {
         FakeServer server = server(request -> request.target().startsWith("/v1/leases")
                 ? Answer.json(201, "{\"lease\":1233,\"ttlMillis\":86400000}")
                 : good(request));
@@ -338,7 +338,7 @@ final class LeaseTest {
     }
 
     @Test
-    void leaseOfAnotherIsReadKeptAndEndedByItsNumber() throws Exception {
+    void existingLeaseIsReadRenewedAndRevokedById() throws Exception {
         FakeServer server = server(LeaseTest::good);
         BalsaClient client = client(server);
         assertThat(client.leaseInfo(1233)).isEqualTo(new LeaseInfo(1233, TTL, Duration.ofMillis(2_500), 2));
@@ -356,7 +356,7 @@ final class LeaseTest {
     }
 
     @Test
-    void whatCannotBeMeantIsRefusedAtOnce() throws Exception {
+    void invalidTtlAndLeaseArgumentsAreRejectedLocally() throws Exception {
         BalsaClient client = BalsaClient.connect(FakeServer.refusedUrl());
         opened.add(client);
         for (Duration wrong : List.of(Duration.ZERO, Duration.ofMillis(999), Duration.ofDays(366))) {

@@ -62,7 +62,7 @@ final class LockTest {
     }
 
     @Test
-    void whoWaitsIsNextAndKeepsHisPlaceMeanwhile() throws Exception {
+    void waitersKeepTheirQueueEntriesAndAcquireInOrder() throws Exception {
         long other = locks.enter();
         CompletableFuture<Held> first = lock.acquireAsync(LONG);
         Await.until(() -> locks.queue().size() == 2);
@@ -81,7 +81,7 @@ final class LockTest {
     }
 
     @Test
-    void whoGivesUpLeavesTheQueue() throws Exception {
+    void cancelledInterruptedOrTimedOutWaiterLeavesTheQueue() throws Exception {
         locks.enter();
         CompletableFuture<Held> cancelled = lock.acquireAsync(LONG);
         // Its poll shows that the client knows its queue entry. An earlier cancellation takes another path.
@@ -115,7 +115,7 @@ final class LockTest {
 
     /** Its first request was applied, and the answer was lost. */
     @Test
-    void nobodyWaitsBehindHimself() {
+    void retriedAcquireDoesNotQueueTwice() {
         server.script(request -> {
             Answer answer = locks.answer(request);
             server.script(locks);
@@ -126,7 +126,7 @@ final class LockTest {
     }
 
     @Test
-    void whosePlaceIsLostTakesAnotherOne() throws Exception {
+    void waiterWhoseQueueEntryIsLostRejoinsTheQueue() throws Exception {
         long other = locks.enter();
         CompletableFuture<Held> waits = lock.acquireAsync(LONG);
         Await.until(() -> locks.queue().size() == 2);
@@ -137,7 +137,7 @@ final class LockTest {
     }
 
     @Test
-    void writesUnderALockHaveItsFence() {
+    void writesUnderALockCarryItsFencingToken() {
         Held held = client.lock("a b/ü").acquire(LONG);
         server.script(request -> request.header("If-Fence").isEmpty()
                 ? locks.answer(request)
@@ -227,7 +227,7 @@ final class LockTest {
     }
 
     @Test
-    void whatNoServerWillTakeIsToldAtOnce() {
+    void permanentRejectionsAndInvalidArgumentsFailImmediately() {
         server.script(request -> Answer.problem(413, "too_large", "not_applied", false));
         assertThatThrownBy(() -> lock.acquire(LONG)).hasMessageContaining("too_large");
         assertThatThrownBy(() -> client.lock("")).isInstanceOf(IllegalArgumentException.class);

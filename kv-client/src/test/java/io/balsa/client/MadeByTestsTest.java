@@ -28,7 +28,7 @@ final class MadeByTestsTest {
     }
 
     @Test
-    void exceptionsSayWhatTheTestHasGivenThem() throws Exception {
+    void constructedExceptionsExposeTheirArguments() throws Exception {
         for (Class<?> type : kinds(BalsaException.class)
                 .filter(type -> !Modifier.isAbstract(type.getModifiers()))
                 .toList()) {
@@ -52,7 +52,7 @@ final class MadeByTestsTest {
     }
 
     @Test
-    void resultsOfATransactionAreReadAsThoseOfTheServers() {
+    void txnResultFactoryBehavesLikeAServerResult() {
         PutResult put = new PutResult(true, 1, 57, 57);
         KeyValue found = KeyValue.of("k", "v", 56);
         TxnResult result = TxnResult.of(true, 57, put, false, Optional.of(found), 3L);
@@ -65,7 +65,7 @@ final class MadeByTestsTest {
     }
 
     @Test
-    void aCopyInMemoryShowsWhatItWasGiven() throws Exception {
+    void cachedPrefixFactoryServesTheGivenEntries() throws Exception {
         CachedPrefix cached = CachedPrefix.of(List.of(KeyValue.of("b", "2", 57), KeyValue.of("a", "1", 56)));
         assertThat(cached.get("a").orElseThrow().valueText()).isEqualTo("1");
         assertThat(cached.snapshot().keySet()).containsExactly(Key.of("a"), Key.of("b"));

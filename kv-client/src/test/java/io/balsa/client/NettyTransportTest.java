@@ -60,7 +60,7 @@ final class NettyTransportTest {
     }
 
     @Test
-    void requestArrivesAsItWasGivenAndItsAnswerWhole() throws Exception {
+    void requestAndResponseAreTransmittedUnchanged() throws Exception {
         try (FakeServer server =
                         new FakeServer(request -> Answer.json(201, "{}").with("Location", "there"));
                 HttpTransport transport = transport(1)) {
@@ -83,7 +83,7 @@ final class NettyTransportTest {
     }
 
     @Test
-    void emptyValueIsABodyOfNoBytes() throws Exception {
+    void emptyValueIsSentWithContentLengthZero() throws Exception {
         try (FakeServer server = new FakeServer(request -> Answer.json(200, "{}"));
                 HttpTransport transport = transport(1)) {
             Exchange exchange = transport.open(Endpoint.parse(server.url()), put("/empty", ""));
@@ -95,7 +95,7 @@ final class NettyTransportTest {
 
     /** Again and again, at whatever moment between the start and the answer it comes. */
     @Test
-    void exchangeThatIsGivenUpTellsWhetherItMayHaveBeenSeenAndGivesItsPlaceBack() throws Exception {
+    void abortedExchangeReportsWhetherItWasSentAndFreesItsSlot() throws Exception {
         try (FakeServer server = new FakeServer(request -> Answer.json(200, "{}"))) {
             Endpoint endpoint = Endpoint.parse(server.url());
             int neverSent = 0;
@@ -133,7 +133,7 @@ final class NettyTransportTest {
 
     /** It may be on its way to the server at that very moment: then it goes on. */
     @Test
-    void exchangeThatIsGivenUpUnlessItWasSentIsEitherNeverSeenOrAnswered() throws Exception {
+    void abortUnsentEitherPreventsSendingOrLetsTheExchangeComplete() throws Exception {
         try (FakeServer server = new FakeServer(request -> Answer.json(200, "{}"))) {
             Endpoint endpoint = Endpoint.parse(server.url());
             int givenUp = 0;
@@ -173,7 +173,7 @@ final class NettyTransportTest {
     }
 
     @Test
-    void exchangeThatWaitsForAPlaceIsGivenUpWithoutEverAskingForAConnection() throws Exception {
+    void queuedExchangeIsAbortedWithoutBeingSent() throws Exception {
         CountDownLatch answer = new CountDownLatch(1);
         try (FakeServer server = new FakeServer(request -> {
                     answer.await();
@@ -195,7 +195,7 @@ final class NettyTransportTest {
     }
 
     @Test
-    void bodyThatCannotBeMadeEndsTheExchangeUnsent() throws Exception {
+    void failingBodySupplierFailsTheExchangeUnsent() throws Exception {
         try (FakeServer server = new FakeServer(request -> Answer.json(200, "{}"));
                 HttpTransport transport = transport(1)) {
             Endpoint endpoint = Endpoint.parse(server.url());
@@ -213,7 +213,7 @@ final class NettyTransportTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"[::1]", "[::1%25lo]"})
-    void addressMayBeOfIpv6(String host) throws Exception {
+    void connectsToAnIpv6Address(String host) throws Exception {
         try (ServerSocket listener = listen(InetAddress.getAllByName("::1")[0]);
                 HttpTransport transport = transport(1)) {
             Thread server = new Thread(() -> answerOne(listener), "ipv6-server");
@@ -227,7 +227,7 @@ final class NettyTransportTest {
     }
 
     @Test
-    void everyAddressOfANameIsTried() throws Exception {
+    void everyResolvedAddressOfAHostIsTried() throws Exception {
         InetAddress[] addresses = {InetAddress.getAllByName("127.0.0.3")[0], InetAddress.getAllByName("127.0.0.1")[0]};
         try (FakeServer server = new FakeServer(request -> Answer.json(200, "{}"));
                 HttpTransport transport = transport(host -> addresses)) {
@@ -239,7 +239,7 @@ final class NettyTransportTest {
 
     /** As with the JVM's own memory of names, which keeps an address for 30 s whether it serves or not. */
     @Test
-    void nameThatMovedIsLookedUpAgainOnceItsOldAddressFails() throws Exception {
+    void hostIsResolvedAgainWhenItsOldAddressFails() throws Exception {
         AtomicReference<InetAddress[]> now = new AtomicReference<>(InetAddress.getAllByName("127.0.0.1"));
         Map<String, InetAddress[]> remembered = new ConcurrentHashMap<>();
         HostResolver.Resolver remembering = name -> {
@@ -265,7 +265,7 @@ final class NettyTransportTest {
     }
 
     @Test
-    void nameIsNeverLookedUpAnewInLettersThatAreRemembered() {
+    void repeatedLookupsVaryLetterCaseToBypassTheDnsCache() {
         for (String host : List.of("moves", "DB-1.Example", "x")) {
             for (long choice = 0; choice < 100; choice++) {
                 String anew = HostResolver.inOtherLetters(host, choice);
@@ -279,7 +279,7 @@ final class NettyTransportTest {
     }
 
     @Test
-    void nameThatIsLookedUpForeverHoldsUpNoOther() throws Exception {
+    void hangingDnsLookupDoesNotBlockOtherHosts() throws Exception {
         CountDownLatch resolved = new CountDownLatch(1);
         HostResolver.Resolver resolver = name -> {
             if (name.equalsIgnoreCase("stuck")) {
@@ -320,7 +320,7 @@ final class NettyTransportTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"[::ffff:127.0.0.1]", "[::ffff:7f00:1]"})
-    void addressOfIpv4MayBeWrittenAsOneOfIpv6(String host) throws Exception {
+    void connectsToAnIpv4MappedIpv6Address(String host) throws Exception {
         try (FakeServer server = new FakeServer(request -> Answer.json(200, "{}"));
                 HttpTransport transport = transport(1)) {
             assertThat(answer(transport, "http://" + host + ":" + server.port()))
@@ -330,7 +330,7 @@ final class NettyTransportTest {
 
     /** It would be taken for the answer to the next request. */
     @Test
-    void answerThatNobodyAskedForEndsTheConnection() throws Exception {
+    void unsolicitedResponseClosesTheConnection() throws Exception {
         byte[] twice =
                 "HTTP/1.1 204 X\r\n\r\nHTTP/1.1 500 X\r\nContent-Length: 0\r\n\r\n".getBytes(StandardCharsets.US_ASCII);
         try (ServerSocket listener = FakeServer.blackHole();
@@ -369,7 +369,7 @@ final class NettyTransportTest {
     }
 
     @Test
-    void answerThatIsTooLongIsNotKept() throws Exception {
+    void oversizedResponseFailsTheExchange() throws Exception {
         try (FakeServer server = new FakeServer(request -> Answer.json(200, "x".repeat((64 << 20) + 1)));
                 HttpTransport transport = transport(1)) {
             Exchange exchange = transport.open(Endpoint.parse(server.url()), put("/long", "x"));
@@ -382,7 +382,7 @@ final class NettyTransportTest {
     }
 
     @Test
-    void closedTransportEndsWhatIsUnderWayAndSendsNothingMore() throws Exception {
+    void closedTransportFailsInFlightAndNewExchanges() throws Exception {
         CountDownLatch answer = new CountDownLatch(1);
         try (FakeServer server = new FakeServer(request -> {
             answer.await();

@@ -88,7 +88,7 @@ final class ObserverTest extends BatchFixture {
 
     /** Nobody waits here: the end is told before the caller hears of it. */
     @Test
-    void eachAttemptIsToldAndThenTheEndAndThenTheCallerGoesOn() throws Exception {
+    void observerSeesEachAttemptAndTheOutcomeBeforeTheCallReturns() throws Exception {
         FakeServer leader = server(request -> Answer.written(57));
         FakeServer follower = server(request -> request.method().equals("PUT")
                 ? Answer.redirect(leader.url())
@@ -117,7 +117,7 @@ final class ObserverTest extends BatchFixture {
     }
 
     @Test
-    void aCallThatItsCallerGivesUpEnds() throws Exception {
+    void cancelledCallIsReportedToTheObserver() throws Exception {
         FakeServer server = holdingTheFirst(BatchFixture::allWritten);
         BalsaClient client = observed(new Diary(), server.url());
         CompletableFuture<PutResult> call = client.putAsync("k", "v");
@@ -128,7 +128,7 @@ final class ObserverTest extends BatchFixture {
     }
 
     @Test
-    void headersGoWithEachRequestAndOnceWithABatch() throws Exception {
+    void observerHeadersAreSentPerRequestAndOncePerBatch() throws Exception {
         FakeServer server = holdingTheFirst(BatchFixture::allWritten);
         BalsaClient client = observed(new Diary(), server.url());
         headers = Map.of("traceparent", "one");
@@ -150,7 +150,7 @@ final class ObserverTest extends BatchFixture {
     }
 
     @Test
-    void anObserverThatFailsChangesNothing() throws Exception {
+    void throwingObserverDoesNotAffectTheCall() throws Exception {
         FakeServer server = server(request -> Answer.written(57));
         ClientObserver broken = new ClientObserver() {
             @Override
@@ -174,7 +174,7 @@ final class ObserverTest extends BatchFixture {
     }
 
     @Test
-    void lossesAreToldWithWhatWasLost() throws Exception {
+    void lockAndLeadershipLossesAreReportedWithKindAndName() throws Exception {
         FakeLocks locks = new FakeLocks();
         BalsaClient client = observed(new Diary(), server(locks).url());
         DistributedLock job = client.lock("job").ttl(Duration.ofSeconds(3));

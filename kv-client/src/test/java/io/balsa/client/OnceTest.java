@@ -27,7 +27,7 @@ final class OnceTest {
     }
 
     @Test
-    void unknownOutcomeIsRepeatedUnderTheSameKey() throws Exception {
+    void unknownOutcomeIsRetriedWithTheSameIdempotencyKey() throws Exception {
         AtomicInteger count = new AtomicInteger();
         FakeServer server = server(request -> switch (count.getAndIncrement()) {
             case 0 -> Answer.drop();
@@ -47,7 +47,7 @@ final class OnceTest {
 
     /** By that the servers tell a new key from one that they have forgotten. */
     @Test
-    void everyAttemptSaysWhichRevisionTheStoreHadBeforeTheFirst() throws Exception {
+    void everyAttemptSendsTheRevisionKnownBeforeTheFirstAttempt() throws Exception {
         AtomicInteger count = new AtomicInteger();
         FakeServer server = server(request -> switch (count.getAndIncrement()) {
             case 1 -> Answer.found("k", "v", 41).with("Kv-Revision", "41");
@@ -66,7 +66,7 @@ final class OnceTest {
     }
 
     @Test
-    void whatMayHaveBeenAppliedAndIsForgottenIsUnknownAtOnce() throws Exception {
+    void retryWithAForgottenIdempotencyKeyIsUnknownImmediately() throws Exception {
         AtomicInteger count = new AtomicInteger();
         FakeServer server = server(request -> count.getAndIncrement() == 0 ? Answer.drop() : FORGOTTEN);
         UnknownOutcomeException failure = catchThrowableOfType(
@@ -77,7 +77,7 @@ final class OnceTest {
 
     /** The client was idle while others wrote much, or has only just begun. */
     @Test
-    void firstAttemptIsNewHoweverOldTheRevisionThatTheClientKnows() throws Exception {
+    void firstAttemptSucceedsEvenIfTheClientsKnownRevisionIsOld() throws Exception {
         FakeServer server = server(request -> {
             if (request.target().startsWith("/v1/status")) {
                 return STATUS;

@@ -43,7 +43,7 @@ final class RetryTest {
     }
 
     @Test
-    void readByLeaseGoesToTheLeaderThatAWriteHasShownAndOthersDoNot() throws Exception {
+    void onlyLeaseReadsGoToTheKnownLeader() throws Exception {
         FakeServer leader = server(
                 request -> request.method().equals("PUT") ? Answer.written(57) : Answer.found("k", "leader's", 57));
         FakeServer follower = server(request -> request.method().equals("PUT")
@@ -59,7 +59,7 @@ final class RetryTest {
     }
 
     @Test
-    void aWriteWithoutRoomIsNotRepeatedAndSaysWhy() throws Exception {
+    void spaceQuotaErrorIsNotRetriedAndReportsTheLimit() throws Exception {
         FakeServer full = server(request -> Answer.json(507, NO_ROOM));
         SpaceQuotaException failure = catchThrowableOfType(
                 SpaceQuotaException.class, () -> client(full.url()).put("k", "v"));
@@ -71,7 +71,7 @@ final class RetryTest {
     }
 
     @Test
-    void aWriteThatMayHaveBeenAppliedBeforeThereWasNoRoomIsUnknown() throws Exception {
+    void spaceQuotaErrorAfterALostResponseIsUnknown() throws Exception {
         AtomicInteger count = new AtomicInteger();
         FakeServer full = server(request -> count.getAndIncrement() == 0 ? Answer.drop() : Answer.json(507, NO_ROOM));
         UnknownOutcomeException failure = catchThrowableOfType(
@@ -81,7 +81,7 @@ final class RetryTest {
     }
 
     @Test
-    void readsGoToAServerThatTheClientHasLearntWhenTheOneItWasToldOfDies() throws Exception {
+    void readsFailOverToADiscoveredServerWhenTheConfiguredOneDies() throws Exception {
         FakeServer leader =
                 server(request -> request.method().equals("GET") ? Answer.found("k", "v", 57) : Answer.written(57));
         FakeServer only = server(request -> Answer.redirect(leader.url() + request.target()));
@@ -94,7 +94,7 @@ final class RetryTest {
 
     /** Which server is asked first is chance. */
     @Test
-    void endpointThatIsAnotherProgramIsPassedOver() throws Exception {
+    void nonBalsaEndpointIsSkipped() throws Exception {
         // A redirect to TLS is followed, so it leads to a server of this test.
         FakeServer plain = server(request -> Answer.html(404));
         FakeServer balsa =
@@ -118,7 +118,7 @@ final class RetryTest {
     }
 
     @Test
-    void programsThatAreAllOthersAreNamedAtOnce() throws Exception {
+    void callFailsImmediatelyWhenNoEndpointIsABalsaServer() throws Exception {
         FakeServer one = server(request -> Answer.html(404));
         FakeServer two = server(request -> Answer.html(401));
         BalsaClient client = client(one.url(), two.url());
@@ -147,7 +147,7 @@ final class RetryTest {
     }
 
     @Test
-    void leaderThatIsNoLeaderAnyMoreIsForgotten() throws Exception {
+    void formerLeaderIsForgottenAfterNoLeaderError() throws Exception {
         FakeServer old = server(request -> Answer.written(57));
         FakeServer follower = server(request -> Answer.redirect(old.url() + request.target()));
         BalsaClient client = client(follower.url());
@@ -159,7 +159,7 @@ final class RetryTest {
     }
 
     @Test
-    void serversThatNameEachOtherAreNotAskedInATightCircle() throws Exception {
+    void redirectLoopIsRetriedWithBackoff() throws Exception {
         FakeServer one = server(request -> Answer.written(1));
         FakeServer two = server(request -> Answer.redirect(one.url() + request.target()));
         one.script(request -> Answer.redirect(two.url() + request.target()));
@@ -182,7 +182,7 @@ final class RetryTest {
     }
 
     @Test
-    void writeThatWasNotAppliedIsRepeated() throws Exception {
+    void notAppliedWriteIsRetried() throws Exception {
         AtomicInteger count = new AtomicInteger();
         FakeServer server = server(request -> switch (count.getAndIncrement()) {
             case 0 -> Answer.problem(503, "no_leader", "not_applied", true);
@@ -194,14 +194,14 @@ final class RetryTest {
     }
 
     @Test
-    void aBusyServersRetryAfterIsHonouredButNotForLong() throws Exception {
+    void retryAfterOfABusyServerIsHonouredUpToACap() throws Exception {
         assertThat(timeOfAPutAfter(Answer.problem(429, "busy", "not_applied", true)))
                 .isBetween(Duration.ofMillis(240), Duration.ofMillis(2_000));
     }
 
     /** An election takes a tenth of a second, and Retry-After cannot say less than a whole one. */
     @Test
-    void aServerWithoutALeaderIsAskedAgainSoon() throws Exception {
+    void noLeaderErrorIsRetriedSoonerThanRetryAfter() throws Exception {
         // A busy machine can only add time, so the fastest put shows what the client itself waits.
         List<Duration> times = new ArrayList<>();
         for (int i = 0; i < 3; i++) {
@@ -225,7 +225,7 @@ final class RetryTest {
     }
 
     @Test
-    void refusalThatWillNotChangeIsNotRepeated() throws Exception {
+    void permanentRejectionIsNotRetried() throws Exception {
         FakeServer server = server(request -> Answer.problem(413, "too_large", "not_applied", false));
         BalsaClient client = client(server.url());
         var failure = catchThrowableOfType(NotAppliedException.class, () -> client.put("k", "v"));
@@ -234,7 +234,7 @@ final class RetryTest {
     }
 
     @Test
-    void unknownOutcomeIsNeverRepeatedWithoutAKey() throws Exception {
+    void unknownOutcomeIsNeverRetriedWithoutAnIdempotencyKey() throws Exception {
         for (Answer answer : List.of(
                 Answer.problem(504, "commit_timeout", "unknown", true),
                 Answer.problem(503, "leader_changed", "unknown", true),
@@ -251,7 +251,7 @@ final class RetryTest {
     }
 
     @Test
-    void unknownStaysUnknownWhenTheLaterAttemptsAreRefused() throws Exception {
+    void outcomeStaysUnknownWhenLaterAttemptsAreRejected() throws Exception {
         AtomicInteger count = new AtomicInteger();
         FakeServer server = server(request -> count.getAndIncrement() == 0
                 ? Answer.problem(504, "commit_timeout", "unknown", true)
@@ -264,7 +264,7 @@ final class RetryTest {
     }
 
     @Test
-    void readIsRepeatedWhateverHappened() throws Exception {
+    void readIsRetriedAfterEveryTransientFailure() throws Exception {
         AtomicInteger count = new AtomicInteger();
         FakeServer server = server(request -> switch (count.getAndIncrement()) {
             case 0 -> Answer.drop();

@@ -110,7 +110,7 @@ final class RoutingTest {
 
     /** Older servers ignore the request to forward, so the load balancer has to pick again. */
     @Test
-    void aUselessRedirectLeadsToANewConnection() throws Exception {
+    void redirectToAnUnreachableAddressReconnectsThroughTheBalancer() throws Exception {
         AtomicInteger connections = new AtomicInteger();
         String unreachable = FakeServer.refusedUrl();
         FakeServer balancer =

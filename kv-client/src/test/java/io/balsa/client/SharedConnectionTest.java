@@ -17,7 +17,7 @@ final class SharedConnectionTest {
     private static final CallOption PATIENT = CallOption.deadline(Duration.ofSeconds(40));
 
     @Test
-    void callThatEndsWhileItsAnswerWaitsToBeToldLeavesTheNextOneItsConnection() throws Exception {
+    void callTimingOutAfterItsResponseArrivedDoesNotCloseAReusedConnection() throws Exception {
         BlockingQueue<Runnable> toBeTold = new LinkedBlockingQueue<>();
         CountDownLatch writeHasCome = new CountDownLatch(1);
         CountDownLatch writeMayEnd = new CountDownLatch(1);

@@ -87,7 +87,7 @@ final class TlsTest {
                 "expired | has expired",
                 "elsewhere | is not valid for 127.0.0.1",
             })
-    void badCertificateIsNamedAtOnce(String name, String reason) throws Exception {
+    void badCertificateFailsImmediatelyWithTheReason(String name, String reason) throws Exception {
         try (FakeServer server = new FakeServer(TlsTest::found, tls(name));
                 BalsaClient client = client(server.url()).build()) {
             assertThatThrownBy(() -> client.put("k", "v"))
@@ -102,7 +102,7 @@ final class TlsTest {
     }
 
     @Test
-    void anotherServerIsAskedWhereOneHasABadCertificate() throws Exception {
+    void callFailsOverFromAServerWithABadCertificate() throws Exception {
         try (FakeServer bad = new FakeServer(TlsTest::found, tls("expired"));
                 FakeServer good = new FakeServer(TlsTest::found, tls("server"))) {
             for (int i = 0; i < 4; i++) { // Whichever is asked first.
@@ -115,7 +115,7 @@ final class TlsTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"TLSv1.3", "TLSv1.2"})
-    void serverThatWantsACertificateGetsTheClients(String protocol) throws Exception {
+    void clientCertificateIsSentWhenTheServerRequiresIt(String protocol) throws Exception {
         String body = found(new FakeServer.Seen("GET", "", Map.of(), "")).body();
         String answer = "HTTP/1.1 200 OK\r\nConnection: close\r\nContent-Length: " + body.length() + "\r\n\r\n" + body;
         try (OneAnswer server = new OneAnswer(answer, tls("server", true, protocol))) {
@@ -142,7 +142,7 @@ final class TlsTest {
     }
 
     @Test
-    void plainServerBehindHttpsIsNamed() throws Exception {
+    void httpsToAPlainHttpServerIsExplained() throws Exception {
         try (OneAnswer server = new OneAnswer("HTTP/1.1 400 Bad Request\r\nContent-Length: 0\r\n\r\n", null);
                 BalsaClient client =
                         client("https://127.0.0.1:" + server.port()).build()) {
@@ -153,7 +153,7 @@ final class TlsTest {
     }
 
     @Test
-    void redirectsGoFromPlainToTlsAndBackForWhoWasGivenBoth() throws Exception {
+    void redirectsBetweenHttpAndHttpsAreFollowedWhenHttpIsConfigured() throws Exception {
         try (FakeServer plain = new FakeServer(request -> Answer.written(57));
                 FakeServer secure = new FakeServer(request -> Answer.written(58), tls("server"))) {
             plain.script(request -> Answer.redirect(secure.url() + request.target()));
@@ -170,7 +170,7 @@ final class TlsTest {
     }
 
     @Test
-    void clientOfHttpsAloneSendsNothingToAPlainAddress() throws Exception {
+    void httpsOnlyClientSendsNothingToAPlainHttpAddress() throws Exception {
         try (FakeServer plain = new FakeServer(request -> Answer.written(57));
                 FakeServer secure =
                         new FakeServer(request -> Answer.redirect(plain.url() + request.target()), tls("server"));
@@ -188,7 +188,7 @@ final class TlsTest {
 
     /** It goes to the plain addresses that the client was given, as it would without TLS beside them. */
     @Test
-    void tokenFollowsNoRedirectIntoPlainText() throws Exception {
+    void tokenIsNotSentOnARedirectToAnUnconfiguredHttpAddress() throws Exception {
         try (FakeServer given = new FakeServer(request -> Answer.written(57));
                 FakeServer another = new FakeServer(request -> Answer.written(57));
                 FakeServer secure =
@@ -210,7 +210,7 @@ final class TlsTest {
     }
 
     @Test
-    void timeToConnectCoversTheHandshake() throws Exception {
+    void connectTimeoutCoversTheTlsHandshake() throws Exception {
         try (ServerSocket silent = FakeServer.blackHole();
                 BalsaClient client = client("https://127.0.0.1:" + silent.getLocalPort())
                         .connectTimeout(Duration.ofMillis(200))
@@ -221,7 +221,7 @@ final class TlsTest {
     }
 
     @Test
-    void changedFilesAreReadAgain() throws Exception {
+    void changedTrustFileIsReloaded() throws Exception {
         Path trusted = directory.resolve("trusted.pem");
         Files.copy(certificates.pem("stranger"), trusted);
         try (FakeServer server = new FakeServer(TlsTest::found, tls("server"));
@@ -239,7 +239,7 @@ final class TlsTest {
     }
 
     @Test
-    void filesThatCannotBeUsedAreNamedBeforeAnythingIsSent() throws Exception {
+    void unusableTlsFilesAreRejectedWhenTheClientIsBuilt() throws Exception {
         Path client = certificates.pem("client");
         Path key = certificates.key("client");
         Path old = directory.resolve("old-key.pem");

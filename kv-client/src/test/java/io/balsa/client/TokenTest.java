@@ -72,7 +72,7 @@ final class TokenTest {
     }
 
     @Test
-    void everyRequestShowsTheTokenAlsoBehindARedirect() throws Exception {
+    void everyRequestCarriesTheTokenEvenAfterARedirect() throws Exception {
         FakeServer leader = server(request -> {
             if (request.target().startsWith("/v1/leases")) {
                 return Answer.json(201, "{\"lease\":7,\"ttlMillis\":1000,\"deleted\":0}");
@@ -101,7 +101,7 @@ final class TokenTest {
 
     @ParameterizedTest
     @CsvSource({"UTF-8,''", "UTF-8,\uFEFF", "UTF-16LE,\uFEFF", "UTF-16BE,\uFEFF", "UTF-16LE,''", "UTF-16BE,''"})
-    void fileMayBeSavedByAnyEditor(String charset, String mark) throws Exception {
+    void tokenFileIsReadInAnyEncodingAndLineEnding(String charset, String mark) throws Exception {
         Path file = directory.resolve("app.token");
         Files.write(file, (mark + OLD + "\r\n\n").getBytes(Charset.forName(charset)));
         FakeServer server = server(request -> Answer.found("k", "v", 57));
@@ -110,7 +110,7 @@ final class TokenTest {
     }
 
     @Test
-    void tokenThatCannotBeUsedIsNamedAndNotShown() throws Exception {
+    void unusableTokenIsRejectedWithoutLeakingIt() throws Exception {
         ClientBuilder builder = BalsaClient.builder().endpoints("http://never.asked.example");
         Path none = directory.resolve("none");
         assertThatThrownBy(() -> builder.tokenFile(none).build())
@@ -132,7 +132,7 @@ final class TokenTest {
     }
 
     @Test
-    void refusalsEndACallAtOnceAndShowNoToken() throws Exception {
+    void authErrorsFailTheCallImmediatelyWithoutLeakingTheToken() throws Exception {
         FakeServer one = server(request -> UNKNOWN_USER);
         FakeServer other = server(request -> UNKNOWN_USER);
         BalsaClient client = open(to(one, other).token(OLD));
@@ -190,7 +190,7 @@ final class TokenTest {
     }
 
     @Test
-    void revokedTokenIsWorthOneMoreAttemptIfTheFileHasAnother() throws Exception {
+    void rejectedTokenIsRetriedOnceIfTheTokenFileChanged() throws Exception {
         Path file = file(OLD);
         FakeServer server = server(request -> shown(request).endsWith(NEW) ? Answer.written(57) : UNKNOWN_USER);
         BalsaClient client = open(to(server).tokenFile(file));
@@ -206,7 +206,7 @@ final class TokenTest {
     }
 
     @Test
-    void refusedWatchEndsAndSaysWhy() throws Exception {
+    void rejectedWatchStopsAndReportsTheReason() throws Exception {
         for (Answer refusal : List.of(UNKNOWN_USER, FORBIDDEN)) {
             FakeServer server = server(request -> refusal);
             BalsaClient client = open(to(server).token(OLD));
@@ -227,7 +227,7 @@ final class TokenTest {
     }
 
     @Test
-    void watchGoesOnWithTheNewTokenOfTheFile() throws Exception {
+    void watchResumesWithTheNewTokenFromTheFile() throws Exception {
         Path file = file(OLD);
         FakeServer server = server(request -> {
             if (shown(request).endsWith(NEW)) {
@@ -243,7 +243,7 @@ final class TokenTest {
 
     /** The watch itself is allowed, the question who holds the lock is not. */
     @Test
-    void watchOfAHolderEndsWhenItsQuestionIsForbidden() throws Exception {
+    void lockHolderWatchStopsWhenReadingTheHolderIsForbidden() throws Exception {
         FakeServer server = server(request -> request.target().startsWith("/v1/watch")
                 ? Answer.json(200, "{\"type\":\"progress\",\"revision\":57}\n")
                 : FORBIDDEN);
@@ -256,7 +256,7 @@ final class TokenTest {
     }
 
     @Test
-    void leaseThatMayNotBeRenewedIsLostAtOnce() throws Exception {
+    void leaseIsLostImmediatelyWhenRenewalIsForbidden() throws Exception {
         FakeServer server = server(request -> request.target().contains("keepalive")
                 ? FORBIDDEN
                 : Answer.json(201, "{\"lease\":7,\"ttlMillis\":4000,\"deleted\":0}"));
@@ -267,7 +267,7 @@ final class TokenTest {
     }
 
     @Test
-    void plainHttpToAPortOfTlsIsNamedAndAnotherServerAsked() throws Exception {
+    void plainHttpToATlsPortFailsOverOrIsExplained() throws Exception {
         Answer answer = Answer.json(
                 400,
                 "{\"status\":400,\"code\":\"bad_request\",\"outcome\":\"not_applied\",\"retryable\":false,"
@@ -288,7 +288,7 @@ final class TokenTest {
     }
 
     @Test
-    void whatAClientHasInMemoryPrintsNoToken() {
+    void toStringNeverContainsTheToken() {
         TokenSource credentials = TokenSource.of(OLD);
         assertThat(credentials).hasToString("a token");
         var request = new HttpTransport.Request(

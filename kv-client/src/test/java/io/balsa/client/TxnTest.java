@@ -42,7 +42,7 @@ final class TxnTest {
     }
 
     @Test
-    void transactionIsSentAsTheContractSays() throws Exception {
+    void transactionIsSerializedInTheDocumentedFormat() throws Exception {
         FakeServer server =
                 server(request -> Answer.json(200, "{\"succeeded\":false,\"revision\":58,\"results\":[null]}"));
         client(server)
@@ -102,7 +102,7 @@ final class TxnTest {
     }
 
     @Test
-    void unmetConditionIsAResultAndHasThoseOfOtherwise() throws Exception {
+    void failedConditionReturnsTheResultsOfTheElseBranch() throws Exception {
         FakeServer server = server(request -> Answer.json(200, """
                 {"succeeded":false,"revision":60,"results":[{"value":7}]}"""));
         TxnResult result =
@@ -113,7 +113,7 @@ final class TxnTest {
 
     /** By itself: nobody has to ask for it. */
     @Test
-    void repetitionGoesUnderTheSameKeyAndSaysSinceWhen() throws Exception {
+    void retryReusesTheIdempotencyKeyAndSinceRevision() throws Exception {
         AtomicInteger count = new AtomicInteger();
         FakeServer server = server(request -> switch (count.getAndIncrement()) {
             case 0 -> Answer.found("k", "v", 41).with("Kv-Revision", "41");
@@ -141,7 +141,7 @@ final class TxnTest {
     }
 
     @Test
-    void whatCannotBeKnownIsUnknownAndWhatWasRefusedIsNot() throws Exception {
+    void lostResponseIsUnknownAndRejectionIsNotApplied() throws Exception {
         FakeServer silent = server(request -> Answer.drop());
         CallOption soon = CallOption.deadline(Duration.ofMillis(300));
         assertThatThrownBy(() -> client(silent).commit(ONE, soon)).isInstanceOf(UnknownOutcomeException.class);
@@ -155,7 +155,7 @@ final class TxnTest {
     }
 
     @Test
-    void answerThatDoesNotFitIsNoSuccess() throws Exception {
+    void malformedTxnResponseIsAnUnknownOutcome() throws Exception {
         for (String odd : List.of(
                 "{\"revision\":58,\"results\":[]}",
                 "{\"succeeded\":true,\"revision\":58,\"results\":[]}",
@@ -171,7 +171,7 @@ final class TxnTest {
     }
 
     @Test
-    void appendCreatesAKeyOfItsOwn() throws Exception {
+    void appendReturnsTheGeneratedKey() throws Exception {
         String key = "queue/00000000000000000058";
         FakeServer server = server(request ->
                 Answer.json(201, "{\"key\":\"" + key + "\",\"version\":1,\"createRevision\":58,\"modRevision\":58}"));
@@ -207,7 +207,7 @@ final class TxnTest {
     }
 
     @Test
-    void argumentsThatCannotBeMeantAreRefusedAtOnce() {
+    void invalidArgumentsAreRejectedLocally() {
         assertThatThrownBy(() -> modRevision("a", -1)).hasMessageContaining("got -1");
         assertThatThrownBy(() -> Txn.present(Key.of(new byte[] {-1})).forPrefix())
                 .hasMessageContaining("UTF-8");
@@ -215,7 +215,7 @@ final class TxnTest {
     }
 
     @Test
-    void transactionDoesNotChangeWhenItIsContinued() {
+    void txnBuilderIsImmutable() {
         Txn first = when().then(put("a", "x"));
         first.then(delete("b"));
         assertThat(first).hasToString("when [] then [put a] otherwise []");

@@ -61,7 +61,7 @@ final class TypedKeysTest {
     }
 
     @Test
-    void whatHasNotChangedIsNotDecodedAgain() throws Exception {
+    void unchangedValueIsNotDecodedAgain() throws Exception {
         FakeServer server = server(request -> request.header("If-None-Match").equals("\"57\"")
                 ? new Answer(304, Map.of(), "")
                 : Answer.found("k", "7", 57));
@@ -72,7 +72,7 @@ final class TypedKeysTest {
     }
 
     @Test
-    void aValueThatCannotBeDecodedNamesItsKeyAndRevisionAndSpoilsNoList() throws Exception {
+    void undecodableValueNamesItsKeyAndRevisionWithoutFailingTheList() throws Exception {
         String items = "[{\"key\":\"a\",\"value\":\"x\",\"version\":1,\"createRevision\":5,\"modRevision\":5},"
                 + "{\"key\":\"b\",\"value\":\"2\",\"version\":1,\"createRevision\":6,\"modRevision\":6}]";
         FakeServer server = server(request -> request.method().equals("GET")
@@ -103,7 +103,7 @@ final class TypedKeysTest {
     }
 
     @Test
-    void aWatchGoesOnBehindAValueThatCannotBeDecoded() throws Exception {
+    void watchContinuesAfterAnUndecodableValue() throws Exception {
         FakeStream stream = new FakeStream((target, out) -> out.progress(57)
                 .put(58, "a")
                 .raw(FakeStream.putLine(59, "bad", ",\"more\":true").replace("\"value\":\"59\"", "\"value\":\"x\""))

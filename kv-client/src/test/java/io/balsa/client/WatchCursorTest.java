@@ -13,7 +13,7 @@ final class WatchCursorTest {
     private final Heard heard = new Heard();
 
     @Test
-    void repeatedRevisionsAreToldOnce() throws Exception {
+    void duplicateRevisionsAreDeliveredOnce() throws Exception {
         WatchCursor place = begun(Watched.prefix(""), -1);
         progress(place, 57);
         put(place, 58, "a");
@@ -30,7 +30,7 @@ final class WatchCursorTest {
     }
 
     @Test
-    void revisionWithoutAnEndIsNeverTold() throws Exception {
+    void incompleteRevisionIsNeverDelivered() throws Exception {
         WatchCursor place = begun(Watched.prefix("").from(58), 58);
         putMore(place, 58, "a");
         assertThatThrownBy(() -> put(place, 59, "b")).isInstanceOf(IOException.class);
@@ -47,14 +47,14 @@ final class WatchCursorTest {
 
     /** Before its first progress, a watch that begins now knows its place by the first change. */
     @Test
-    void changeThatWasCutOffBeforeAnyProgressIsAskedForAgain() throws Exception {
+    void revisionInterruptedBeforeAnyProgressIsRequestedAgain() throws Exception {
         WatchCursor place = begun(Watched.prefix(""), -1);
         putMore(place, 58, "a");
         assertThat(place.begin()).isEqualTo(58);
     }
 
     @Test
-    void lossIsToldBeforeWhatFollowsAndTheWatchGoesOnBehindIt() throws Exception {
+    void resetIsDeliveredBeforeTheEventsThatFollowACompaction() throws Exception {
         WatchCursor place = begun(Watched.prefix("").from(12), 12);
         take(place, "{\"type\":\"compacted\",\"oldest\":50}");
         assertThat(heard.all()).isEmpty();
@@ -69,7 +69,7 @@ final class WatchCursorTest {
 
     /** Another server may still know what the first one has lost. */
     @Test
-    void lossThatWasNotFollowedByAnythingIsNone() throws Exception {
+    void compactionFollowedByAReconnectCausesNoReset() throws Exception {
         WatchCursor place = begun(Watched.prefix("").from(12), 12);
         take(place, "{\"type\":\"compacted\",\"oldest\":50}");
         assertThat(place.begin()).isEqualTo(12);
@@ -79,7 +79,7 @@ final class WatchCursorTest {
 
     /** After a loss the store may be another one, whose revisions are smaller. */
     @Test
-    void afterALossRevisionsMayBeSmaller() throws Exception {
+    void lowerRevisionsAreAcceptedAfterAReset() throws Exception {
         WatchCursor place = begun(Watched.prefix("").from(1_000), 1_000);
         take(place, "{\"type\":\"compacted\",\"oldest\":1}");
         put(place, 7, "a");
@@ -89,7 +89,7 @@ final class WatchCursorTest {
     }
 
     @Test
-    void presentKeysComeFirstAndAreWholeAtTheProgress() throws Exception {
+    void initialKeysComeFirstAndAreCompleteAtTheFirstProgress() throws Exception {
         WatchCursor place = begun(Watched.prefix("").initial(), -1);
         putMore(place, 40, "a");
         putMore(place, 7, "b");
@@ -104,7 +104,7 @@ final class WatchCursorTest {
     }
 
     @Test
-    void presentKeysThatWereCutOffAreToldAnew() throws Exception {
+    void interruptedInitialListingRestartsWithAReset() throws Exception {
         WatchCursor place = begun(Watched.prefix("").initial(), -1);
         putMore(place, 40, "a");
         assertThat(place.begin()).isEqualTo(-1);
@@ -123,7 +123,7 @@ final class WatchCursorTest {
 
     /** The last key may have been deleted since: nothing follows, and yet the listener has to hear of it. */
     @Test
-    void presentKeysThatAreGoneAreForgotten() throws Exception {
+    void interruptedInitialListingIsResetEvenIfNoKeysRemain() throws Exception {
         WatchCursor place = begun(Watched.prefix("").initial(), -1);
         putMore(place, 40, "a");
         place.tellPresent();
@@ -133,7 +133,7 @@ final class WatchCursorTest {
     }
 
     @Test
-    void afterALossThePresentKeysFollow() throws Exception {
+    void initialKeysAreDeliveredAgainAfterAReset() throws Exception {
         WatchCursor place = begun(Watched.prefix("").initial().from(12), 12);
         put(place, 12, "a");
         take(place, "{\"type\":\"compacted\",\"oldest\":50}");

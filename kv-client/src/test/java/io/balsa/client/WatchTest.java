@@ -33,7 +33,7 @@ final class WatchTest {
     }
 
     @Test
-    void cutAmidARevisionItGoesOnWithTheWholeOfIt() throws Exception {
+    void disconnectWithinARevisionResumesWithTheCompleteRevision() throws Exception {
         FakeStream server = server((target, out) -> {
             if (count.getAndIncrement() == 0) {
                 out.progress(57).put(58, "a").putMore(59, "b").putMore(59, "c");
@@ -47,7 +47,7 @@ final class WatchTest {
     }
 
     @Test
-    void eachConnectionGoesToAnotherServer() throws Exception {
+    void reconnectsRotateThroughAllServers() throws Exception {
         List<String> asked = Collections.synchronizedList(new ArrayList<>());
         List<FakeStream> servers = new ArrayList<>();
         for (String name : List.of("one", "two", "three")) {
@@ -67,7 +67,7 @@ final class WatchTest {
 
     /** 429, 503 and a redirect, a proxy's page, a closed port, and one that sees no leader. */
     @Test
-    void whateverDoesNotServeIsLeftForWhatDoes() throws Exception {
+    void watchFailsOverFromEveryKindOfUnusableServer() throws Exception {
         FakeStream good = server((target, out) -> out.progress(57).put(58, "a").hang());
         FakeStream leaderless =
                 server((target, out) -> out.raw("{\"type\":\"no-leader\"}\n").hang());
@@ -90,7 +90,7 @@ final class WatchTest {
     }
 
     @Test
-    void silentServerIsLeft() throws Exception {
+    void watchReconnectsWhenTheServerStopsSending() throws Exception {
         FakeStream silent = server((target, out) -> {
             if (count.getAndIncrement() == 0) {
                 out.progress(57);
@@ -110,7 +110,7 @@ final class WatchTest {
     }
 
     @Test
-    void withoutAnyServerTheListenerHearsOnceAndLaterGoesOn() throws Exception {
+    void outageIsReportedOnceAndTheWatchResumesAfterwards() throws Exception {
         FakeServer server = opened(new FakeServer(request -> Answer.problem(503, "no_leader", "not_applied", true)));
         client(server.url()).watch(Watched.prefix("a"), heard);
         heard.expect("disconnected");
@@ -121,7 +121,7 @@ final class WatchTest {
     }
 
     @Test
-    void linesAreUnderstoodHoweverTheyWereCutOnTheWay() throws Exception {
+    void eventsAreParsedAcrossArbitraryChunkBoundaries() throws Exception {
         String text = FakeStream.putLine(58, "é1", "") + FakeStream.putLine(59, "b", ",\"new\":{\"a\":[1]}") + "\n\r\n"
                 + "{\"type\":\"of-a-later-release\",\"revision\":60,\"key\":\"x\"}\n" + FakeStream.putLine(61, "c", "");
         FakeStream server = server((target, out) -> {
@@ -138,7 +138,7 @@ final class WatchTest {
 
     /** What is not taken stays with the server, which stops sending: nothing grows here. */
     @Test
-    void slowListenerStopsTheServerAndMissesNothing() throws Exception {
+    void slowListenerAppliesBackpressureAndMissesNoEvent() throws Exception {
         CountDownLatch mayGoOn = new CountDownLatch(1);
         AtomicLong sent = new AtomicLong();
         int revisions = 20_000;
@@ -170,7 +170,7 @@ final class WatchTest {
 
     /** The listener has a thread of its own: its waiting calls work, and other calls do not wait for it. */
     @Test
-    void blockedListenersHoldUpNobody() throws Exception {
+    void blockedListenersDoNotDelayOtherCalls() throws Exception {
         FakeServer kv = opened(new FakeServer(request -> request.target().startsWith("/v1/watch")
                 ? Answer.json(200, "{\"type\":\"progress\",\"revision\":57}\n" + FakeStream.putLine(58, "a", ""))
                 : Answer.found("k", "v", 57)));
@@ -193,7 +193,7 @@ final class WatchTest {
     }
 
     @Test
-    void listenerThatThrowsIsCalledAgainWithTheSame() throws Exception {
+    void throwingListenerIsCalledAgainWithTheSameChanges() throws Exception {
         FakeStream server = server(
                 (target, out) -> out.progress(57).put(58, "a").put(59, "b").hang());
         client(server.url()).watch(Watched.prefix(""), changes -> {
@@ -210,7 +210,7 @@ final class WatchTest {
     }
 
     @Test
-    void closedWatchHearsNothingMore() throws Exception {
+    void closedWatchDeliversNoMoreEvents() throws Exception {
         CountDownLatch closed = new CountDownLatch(1);
         FakeStream server = server((target, out) -> {
             out.progress(57).put(58, "a").put(59, "b");
@@ -233,7 +233,7 @@ final class WatchTest {
     }
 
     @Test
-    void closedClientEndsItsWatchesAndTakesNoMore() throws Exception {
+    void closedClientStopsItsWatchesAndRejectsNewOnes() throws Exception {
         FakeStream server = server((target, out) -> out.progress(57).hang());
         BalsaClient client = client(server.url());
         client.watch(Watched.prefix(""), heard);

@@ -21,7 +21,7 @@ class TokenBucketTest {
     }
 
     @Test
-    void aSecondsWorthIsSavedAndNoMore() {
+    void bucketAccumulatesAtMostOneSecondOfTokens() {
         assertThat(spendAll()).isEqualTo(11); // The last one is paid for later.
         now += SECOND / 2;
         assertThat(spendAll()).isEqualTo(5);
@@ -30,7 +30,7 @@ class TokenBucketTest {
     }
 
     @Test
-    void whatIsBegunMayBeFinishedAndIsPaidForAfterwards() {
+    void overdraftIsAllowedAndRepaidOverTime() {
         ten.spend(60, now);
         now += 4 * SECOND;
         assertThat(ten.isSpent(now)).isTrue();
@@ -39,7 +39,7 @@ class TokenBucketTest {
     }
 
     @Test
-    void withoutALimitNothingIsEverSpent() {
+    void unlimitedBucketIsNeverExhausted() {
         TokenBucket endless = new TokenBucket(0, now);
         endless.spend(Long.MAX_VALUE, now);
         assertThat(endless.isSpent(now)).isFalse();

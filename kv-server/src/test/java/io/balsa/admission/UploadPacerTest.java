@@ -16,7 +16,7 @@ final class UploadPacerTest {
     private final UploadPacer pacer = new UploadPacer(passes::add, () -> nanos);
 
     @Test
-    void uploadsBeyondTheRoundResumeInOrderAndFewAtATime() {
+    void uploadsOverTheTimeBudgetPauseAndResumeInOrder() {
         assertThat(pacer.pauses(() -> resumed.add(-1))).isFalse();
         nanos += UploadPacer.ROUND_NANOS;
         assertThat(pacer.pauses(() -> nanos += UploadPacer.ROUND_NANOS)).isTrue();

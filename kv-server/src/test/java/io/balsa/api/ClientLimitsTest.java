@@ -26,7 +26,7 @@ class ClientLimitsTest {
     }
 
     @Test
-    void aClientWithTooManyConnectionsLosesTheNewOneAlone() throws IOException {
+    void onlyTheConnectionAboveThePerClientLimitIsClosed() throws IOException {
         try (TestServer server = server(2, 0, 0)) {
             List<Wire> open = new ArrayList<>();
             for (int i = 0; i < 2; i++) {
@@ -48,7 +48,7 @@ class ClientLimitsTest {
     }
 
     @Test
-    void aClientThatAsksTooOftenIsToldToWait() throws IOException {
+    void clientAboveItsRateLimitGets429WithRetryAfter() throws IOException {
         try (TestServer server = server(10, 5, 0);
                 Wire greedy = new Wire(server.port);
                 Wire other = new Wire(OTHER, server.port)) {
@@ -72,7 +72,7 @@ class ClientLimitsTest {
     }
 
     @Test
-    void bytesAreCountedOnTheWayInAndOut() throws IOException {
+    void bandwidthLimitCountsRequestAndResponseBytes() throws IOException {
         try (TestServer server = server(10, 0, 10_000);
                 Wire greedy = new Wire(server.port);
                 Wire other = new Wire(OTHER, server.port)) {

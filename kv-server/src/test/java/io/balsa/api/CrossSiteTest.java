@@ -37,7 +37,7 @@ class CrossSiteTest {
                 FORM + "Sec-Fetch-Site: cross-site\r\n",
                 FORM + "Sec-Fetch-Site: same-site\r\n"
             })
-    void aPageOfAnotherSiteChangesNothing(String headers) throws IOException {
+    void crossSitePostIsRejectedWith403(String headers) throws IOException {
         int before = keys();
         assertThat(post(STRANGER + headers)).startsWith("HTTP/1.1 403 ").contains("\"code\":\"cross_site\"");
         assertThat(post("Origin: null\r\n" + headers)).startsWith("HTTP/1.1 403 ");
@@ -53,14 +53,14 @@ class CrossSiteTest {
                 FORM + "Origin: https://H:1\r\n",
                 FORM + STRANGER + "Sec-Fetch-Site: same-origin\r\n"
             })
-    void othersWriteAsBefore(String headers) throws IOException {
+    void sameOriginAndNonBrowserWritesAreAccepted(String headers) throws IOException {
         int before = keys();
         assertThat(post(headers)).startsWith("HTTP/1.1 201 ");
         assertThat(keys()).isEqualTo(before + 1);
     }
 
     @Test
-    void whatABrowserAsksForFirstIsNeverAgreedTo() throws IOException {
+    void corsPreflightIsNeverGranted() throws IOException {
         assertThat(post(STRANGER + "Content-Type: application/json\r\n")).startsWith("HTTP/1.1 201 ");
         try (Wire wire = new Wire(server.port)) {
             assertThat(wire.send("OPTIONS /v1/kv/q/ HTTP/1.1\r\nHost: h:1\r\n" + STRANGER

@@ -32,7 +32,7 @@ class DocumentedAnswersTest {
 
     /** Each scenario is given by both ways to name a key, as each is a documented operation of its own. */
     @Test
-    void everyDocumentedAnswerIsReallyGiven() throws Exception {
+    void everyDocumentedResponseIsActuallyProduced() throws Exception {
         for (String form : List.of("/v1/kv/", "/v1/kv?key=")) {
             keyAnswers(form + "every", form.contains("?") ? "&" : "?");
             appendAnswers(form);

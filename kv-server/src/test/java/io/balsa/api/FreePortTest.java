@@ -29,7 +29,7 @@ class FreePortTest {
     }
 
     @Test
-    void everyApiHasAPortOfItsOwnThoughTheyShareAVertx() throws Exception {
+    void serversSharingAVertxGetDistinctPorts() throws Exception {
         Vertx vertx = Vertx.vertx();
         Set<Integer> ports = new HashSet<>();
         try (TestServer one = new TestServer(vertx, null, HttpConfig.localhost(0), 2);

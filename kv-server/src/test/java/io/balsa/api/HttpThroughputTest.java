@@ -24,7 +24,7 @@ class HttpThroughputTest {
     private static final int PIPELINED = 32;
 
     @Test
-    void everyPutOfManyConnectionsIsAnswered() throws Exception {
+    void everyPutFromManyConnectionsGetsAResponse() throws Exception {
         ExecutorService clients = Executors.newFixedThreadPool(CONNECTIONS);
         try (TestServer server = new TestServer()) {
             for (int pass = 1; pass <= 2; pass++) {

@@ -61,7 +61,7 @@ class HttpTrapsTest {
     }
 
     @Test
-    void thePathIsTakenAsItCame() throws IOException {
+    void requestPathIsNotNormalized() throws IOException {
         for (String key : new String[] {"//", "a//b", "a/./b", "a/../b", "..", ".", "a;b=c", "/"}) {
             String answer = ask("PUT /v1/kv/" + key + " HTTP/1.1\r\n" + HOST + "Content-Length: 1\r\n\r\nx");
             assertThat(answer).as(key).contains("{\"key\":\"" + key + "\"");
@@ -88,7 +88,7 @@ class HttpTrapsTest {
     }
 
     @Test
-    void thereIsOneHost() throws IOException {
+    void missingDuplicateOrMalformedHostHeaderIsRejected() throws IOException {
         for (String host : new String[] {"a b", "a/v1", "a@b", "a?b", "a#b"}) {
             isRefused("GET /v1/limits HTTP/1.1\r\nHost: " + host + "\r\n\r\n", 400, "bad_request");
         }
@@ -103,7 +103,7 @@ class HttpTrapsTest {
     }
 
     @Test
-    void headersThatContinueOnTheNextLineAreRefused() throws IOException {
+    void foldedHeadersAreRejected() throws IOException {
         isRefused("GET /v1/limits HTTP/1.1\r\n" + HOST + "X: a\r\n b\r\n\r\n", 400, "bad_request");
         isRefused("GET /v1/limits HTTP/1.1\r\n" + HOST + "X: a\r\n\tb: c\r\n\r\n", 400, "bad_request");
         isRefused("GET /v1/limits HTTP/1.1\r\n X: a\r\n" + HOST + "\r\n", 400, "bad_request");
@@ -147,7 +147,7 @@ class HttpTrapsTest {
                 "OPTIONS * HTTP/1.1",
                 "CONNECT h:80 HTTP/1.1"
             })
-    void targetsThatAreNoPathAreRefused(String line) throws IOException {
+    void requestTargetThatIsNotAPathIsRejected(String line) throws IOException {
         isRefused(line + "\r\n" + HOST + "\r\n", 400, "bad_request");
     }
 
@@ -192,12 +192,12 @@ class HttpTrapsTest {
                 "Expect: 200-ok\r\nContent-Length: 1\r\n",
                 "Content-Length : 1\r\n"
             })
-    void bodiesOfDoubtfulLengthAreRefused(String headers) throws IOException {
+    void ambiguousBodyLengthIsRejected(String headers) throws IOException {
         isRefused("PUT /v1/kv/len HTTP/1.1\r\n" + HOST + headers + "\r\nx", 400, "bad_request");
     }
 
     @Test
-    void anAnnouncedBodyThatIsTooLargeIsRefusedAtOnceAndTheClientCanReadIt() throws IOException {
+    void oversizedContentLengthGets413BeforeTheBodyIsSent() throws IOException {
         try (Wire wire = wire()) {
             wire.send("PUT /v1/kv/big HTTP/1.1\r\n" + HOST + "Content-Length: 3000000\r\n\r\n");
             String answer = wire.answer(); // Before any of the body is sent.
@@ -211,7 +211,7 @@ class HttpTrapsTest {
     }
 
     @Test
-    void aChunkedBodyIsCountedAsItComes() throws IOException {
+    void chunkedBodyIsCheckedAgainstTheSizeLimitWhileItArrives() throws IOException {
         String head = "PUT /v1/kv/chunks HTTP/1.1\r\n" + HOST + "Transfer-Encoding: chunked\r\n\r\n";
         assertThat(ask(head + "3\r\nabc\r\n2;ext=1\r\nde\r\n0\r\n\r\n")).contains("\"key\":\"chunks\"");
         assertThat(server.get("/v1/kv/chunks?raw").text()).isEqualTo("abcde");
@@ -224,7 +224,7 @@ class HttpTrapsTest {
     }
 
     @Test
-    void aClientThatExpectsToContinueIsToldToOrRefusedFirst() throws IOException {
+    void expectContinueGets100OrAnEarlyRejection() throws IOException {
         try (Wire wire = wire()) {
             wire.send("PUT /v1/kv/expect HTTP/1.1\r\n" + HOST + "Expect: 100-continue\r\nContent-Length: 2\r\n\r\n");
             assertThat(wire.answer()).startsWith("HTTP/1.1 100 ");
@@ -237,7 +237,7 @@ class HttpTrapsTest {
     }
 
     @Test
-    void aBodyThatFailsHalfWayIsNeverProposed() throws IOException {
+    void incompleteBodyIsNeverProposed() throws IOException {
         long before = server.node.writes();
         try (Wire wire = wire()) {
             wire.send("PUT /v1/kv/half HTTP/1.1\r\n" + HOST + "Content-Length: 10\r\n\r\n12345");
@@ -256,7 +256,7 @@ class HttpTrapsTest {
     }
 
     @Test
-    void bodiesWhereNoneBelongsAreRefused() throws IOException {
+    void bodyOnGetOrDeleteIsRejected() throws IOException {
         isRefused("GET /v1/kv/a HTTP/1.1\r\n" + HOST + "Content-Length: 1\r\n\r\nx", 400, "bad_request");
         isRefused("DELETE /v1/kv/a HTTP/1.1\r\n" + HOST + "Content-Length: 1\r\n\r\nx", 400, "bad_request");
     }
@@ -272,7 +272,7 @@ class HttpTrapsTest {
     }
 
     @Test
-    void pipelinedRequestsAreAnsweredInOrder() throws IOException {
+    void pipelinedRequestsGetResponsesInOrder() throws IOException {
         try (Wire wire = wire()) {
             StringBuilder requests = new StringBuilder();
             for (int i = 0; i < 20; i++) {
@@ -306,7 +306,7 @@ class HttpTrapsTest {
     }
 
     @Test
-    void aRequestThatWaitsForItsAnswerIsNotIdle() throws Exception {
+    void idleTimeoutDoesNotCloseAConnectionAwaitingItsResponse() throws Exception {
         server.node.hold();
         try (Wire wire = wire()) {
             wire.send("PUT /v1/kv/wait HTTP/1.1\r\n" + HOST + "Content-Length: 1\r\n\r\nx");
@@ -358,7 +358,7 @@ class HttpTrapsTest {
     }
 
     @Test
-    void aServerThatStopsAnswersWhatIsInFlightAndTakesNothingNew() throws Exception {
+    void shutdownCompletesInFlightRequestsAndRejectsNewConnections() throws Exception {
         try (TestServer stopping = new TestServer(HttpConfig.localhost(0), 1);
                 Wire wire = new Wire(stopping.port)) {
             stopping.node.hold();

@@ -103,7 +103,7 @@ class MovingConnectionTest {
     }
 
     @Test
-    void aConnectionMovesWithItsFirstWriteAndStays() throws IOException {
+    void connectionMovesToTheRaftEventLoopOnItsFirstWrite() throws IOException {
         try (Wire wire = wire();
                 Wire reader = wire()) {
             assertThat(isAtRaft(wire)).isFalse();
@@ -116,7 +116,7 @@ class MovingConnectionTest {
     }
 
     @Test
-    void aBatchMovesItToo() throws IOException {
+    void batchMovesTheConnectionToTheRaftEventLoop() throws IOException {
         try (Wire wire = wire()) {
             assertThat(wire.send(batch()).answer()).contains("\"status\":201");
             assertThat(server.node.caller()).isSameAs(raft);
@@ -124,7 +124,7 @@ class MovingConnectionTest {
     }
 
     @Test
-    void whatComesInPiecesAroundTheFirstWriteIsAnsweredInOrder() throws IOException {
+    void fragmentedRequestsAroundTheFirstWriteGetResponsesInOrder() throws IOException {
         String requests = get("/v1/kv/pieces")
                 + put("pieces", "one")
                 + put("pieces", "two")
@@ -159,7 +159,7 @@ class MovingConnectionTest {
     }
 
     @Test
-    void soManyHavePlacesAndAPlaceIsFreeAgain() throws IOException {
+    void connectionsOnTheRaftEventLoopAreLimitedAndSlotsAreReused() throws IOException {
         List<Wire> wires = new ArrayList<>();
         try {
             for (int i = 0; i < Limits.CONNECTIONS_AT_RAFT_MAX + 1; i++) {
@@ -183,7 +183,7 @@ class MovingConnectionTest {
     }
 
     @Test
-    void whoDoesNotWriteIsServedWhileRaftWaits() throws Exception {
+    void readOnlyConnectionIsServedWhileTheRaftThreadIsBlocked() throws Exception {
         CountDownLatch disk = new CountDownLatch(1);
         try (Wire writer = wire();
                 Wire health = wire()) {
@@ -198,7 +198,7 @@ class MovingConnectionTest {
     }
 
     @Test
-    void aServerThatStopsEndsTheConnectionsThatHaveMoved() throws Exception {
+    void shutdownClosesConnectionsOnTheRaftEventLoop() throws Exception {
         try (Wire idle = wire();
                 Wire busy = wire()) {
             assertThat(idle.send(put("idle", "x")).answer()).startsWith("HTTP/1.1 201 ");
@@ -219,7 +219,7 @@ class MovingConnectionTest {
 
     /** Whose answer would come on the event loop that it has left. */
     @Test
-    void aConnectionDoesNotMoveWhileSomethingOfItIsUnderWay() throws IOException {
+    void connectionDoesNotMoveWhileARequestIsInFlight() throws IOException {
         try (Wire wire = wire()) {
             server.node.hold();
             long reads = server.node.reads();
@@ -238,7 +238,7 @@ class MovingConnectionTest {
 
     /** What is written is flushed a moment later; both requests come in one piece. */
     @Test
-    void aConnectionDoesNotMoveBeforeItsAnswersAreFlushed() throws IOException {
+    void connectionDoesNotMoveBeforeItsResponsesAreFlushed() throws IOException {
         try (Wire wire = wire()) {
             wire.send(get("/v1/limits") + put("flushed", "x"));
             assertThat(wire.answer()).startsWith("HTTP/1.1 200 ");
@@ -249,7 +249,7 @@ class MovingConnectionTest {
 
     /** More than the kernel takes at once: the rest goes when the client has read. */
     @Test
-    void aClientThatReadsLateGetsAllOfItsAnswers() throws IOException {
+    void slowReaderReceivesAllOfItsResponses() throws IOException {
         String value = "v".repeat(1_000_000);
         try (Wire wire = wire()) {
             assertThat(wire.send(put("late", value)).answer()).startsWith("HTTP/1.1 201 ");
@@ -268,7 +268,7 @@ class MovingConnectionTest {
     }
 
     @Test
-    void connectionsThatHaveEndedAreForgotten() throws Exception {
+    void closedConnectionsDoNotLeakMemory() throws Exception {
         long before = connectionsInMemory();
         for (int i = 0; i < 100; i++) {
             try (Wire wire = wire()) {
@@ -296,7 +296,7 @@ class MovingConnectionTest {
 
     /** It was lost: the end of the connection came between the answer and its flush. */
     @Test
-    void anAnswerThatIsReadyWhenTheServerStopsIsSent() throws Exception {
+    void responseThatIsReadyAtShutdownIsStillSent() throws Exception {
         CountDownLatch disk = new CountDownLatch(1);
         try (Wire wire = wire()) {
             server.node.hold();
@@ -313,7 +313,7 @@ class MovingConnectionTest {
     }
 
     @Test
-    void aConnectionThatEndsInTheMiddleOfItsFirstWriteLeavesNothing() throws IOException {
+    void connectionClosedDuringItsFirstWriteLeaksNoSlot() throws IOException {
         for (int i = 0; i < 40; i++) {
             try (Wire wire = wire()) {
                 wire.send(put("half/" + i, "x").substring(0, 20 + i));
@@ -323,6 +323,6 @@ class MovingConnectionTest {
             }
         }
         awaitNoConnection();
-        soManyHavePlacesAndAPlaceIsFreeAgain();
+        connectionsOnTheRaftEventLoopAreLimitedAndSlotsAreReused();
     }
 }

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Timeout;
 final class NodeFetchTest {
     @Test
     @Timeout(60)
-    void eachChangeArrivesAsItHappens() throws IOException {
+    void fetchInNodeJsReceivesEachWatchEventImmediately() throws IOException {
         assumeTrue(isInstalled("node"), "Node.js is not installed");
         TestServer server = new TestServer(HttpConfig.localhost(0), 1);
         Process node = new ProcessBuilder(

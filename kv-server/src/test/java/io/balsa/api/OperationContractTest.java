@@ -26,7 +26,7 @@ class OperationContractTest {
     private static final TestServer server = new TestServer();
 
     @Test
-    void pathsThatAreNotThereAre404() {
+    void unknownPathsReturn404() {
         for (String target :
                 List.of("/", "/v1", "/v1/kvx", "/V1/kv/a", "/v1/txns", "/livez/", "/v1/%6Bv/a", "//v1/kv/a")) {
             Answer answer = server.get(target);
@@ -36,7 +36,7 @@ class OperationContractTest {
     }
 
     @Test
-    void methodsThatDoNotFitAre405WithAllow() {
+    void unsupportedMethodsReturn405WithAllowHeader() {
         for (String template : server.document.templates()) {
             Set<String> documented = new HashSet<>(server.document.methods(template));
             String target = template.replace("{key}", "a")
@@ -63,7 +63,7 @@ class OperationContractTest {
     }
 
     @Test
-    void theClusterShowsItsMembersAndWhatTheLeaderKnowsOfThem() {
+    void clusterResponseListsMembersAndTheirLag() {
         JsonNode cluster = server.get("/v1/cluster").json();
         assertThat(cluster.path("failureTolerance").asInt()).isEqualTo(1);
         assertThat(cluster.path("members")).hasSize(3);
@@ -95,7 +95,7 @@ class OperationContractTest {
     }
 
     @Test
-    void probesTellALiveServerFromAReadyOne() {
+    void probesDistinguishLivenessFromReadiness() {
         assertThat(server.get("/livez").status()).isEqualTo(200);
         Answer ready = server.get("/readyz?verbose");
         assertThat(ready.status()).isEqualTo(200);
@@ -122,7 +122,7 @@ class OperationContractTest {
     }
 
     @Test
-    void leadershipIsTransferredToTheTargetOrToWhoeverIsFit() {
+    void leadershipIsTransferredToTheTargetOrAnyEligibleVoter() {
         server.transfer = () -> new LeaderTransfer.Answer.Done(InProcessNode.OTHER, 8);
         Answer done = server.send("POST", "/v1/cluster/leader", utf8("{\"target\":\"n2\"}"));
         assertThat(done.status()).isEqualTo(200);
@@ -160,7 +160,7 @@ class OperationContractTest {
     private static final byte[] FOURTH = utf8("{\"id\":\"n4\",\"raftAddress\":\"127.0.0.1:9084\"}");
 
     @Test
-    void aServerIsTakenInAsALearnerAfterTheLeaderHasSeenIt() {
+    void newServerIsProbedAndThenAddedAsALearner() {
         MembershipChange[] asked = new MembershipChange[1];
         long[] revision = new long[1];
         server.node.answerChanges((change, expected) -> {

@@ -62,7 +62,7 @@ class PipeliningTest {
     }
 
     @Test
-    void writesGoOnSideBySideAndAreAnsweredInOrder() throws IOException {
+    void pipelinedWritesRunConcurrentlyAndRespondInOrder() throws IOException {
         try (Wire wire = wire()) {
             StringBuilder requests = new StringBuilder();
             for (int i = 0; i < Limits.PIPELINED_REQUESTS_MAX; i++) {
@@ -78,7 +78,7 @@ class PipeliningTest {
     }
 
     @Test
-    void aWriteThatDependsOnTheOneBeforeItFindsIt() throws IOException {
+    void pipelinedWriteSeesTheEffectOfThePreviousOne() throws IOException {
         try (Wire wire = wire()) {
             wire.send(put("chain", "a", "If-None-Match: *\r\n")
                     + put("chain", "b", "If-None-Match: *\r\n")
@@ -95,7 +95,7 @@ class PipeliningTest {
 
     /** One that names several revisions may take a second attempt. */
     @Test
-    void nothingComesBetweenTheAttemptsOfAWrite() throws IOException {
+    void nextWriteWaitsForAllAttemptsOfAMultiTagWrite() throws IOException {
         try (Wire wire = wire()) {
             server.node.release();
             Matcher revision = Pattern.compile("\"modRevision\":(\\d+)")
@@ -114,7 +114,7 @@ class PipeliningTest {
     }
 
     @Test
-    void noMoreThanSoManyAreUnderWay() throws IOException {
+    void pipelinedRequestsInFlightAreLimited() throws IOException {
         int many = 3 * Limits.PIPELINED_REQUESTS_MAX;
         try (Wire wire = wire()) {
             StringBuilder requests = new StringBuilder();
@@ -153,7 +153,7 @@ class PipeliningTest {
     }
 
     @Test
-    void whatIsNeitherAReadNorAWriteOfAKeyIsUnderWayByItself() throws IOException {
+    void batchesAndExpectContinueRequestsRunAlone() throws IOException {
         String batch = "{\"operations\":[{\"op\":\"put\",\"key\":\"batch/1\",\"value\":\"x\"}]}";
         String post = "POST /v1/batch HTTP/1.1\r\n" + HOST + "Content-Type: application/json\r\nContent-Length: "
                 + batch.length() + "\r\n\r\n" + batch;
@@ -173,7 +173,7 @@ class PipeliningTest {
     }
 
     @Test
-    void aClientIsToldToContinueWhenItsTurnHasCome() throws IOException {
+    void continueResponseIsSentAfterEarlierResponses() throws IOException {
         try (Wire wire = wire()) {
             wire.send(put("continue/1", "x") + "PUT /v1/kv/continue/2 HTTP/1.1\r\n" + HOST
                     + "Expect: 100-continue\r\nContent-Length: 2\r\n\r\n");
@@ -186,7 +186,7 @@ class PipeliningTest {
     }
 
     @Test
-    void aConnectionEndsWithItsLastRequestAndNotSomeTimeLater() throws IOException {
+    void connectionCloseIsHonouredWithoutLingering() throws IOException {
         long begin = System.nanoTime();
         for (int i = 0; i < 10; i++) {
             try (Wire wire = wire()) {
@@ -200,7 +200,7 @@ class PipeliningTest {
     }
 
     @Test
-    void anAnswerWaitsForThoseBeforeIt() throws IOException {
+    void responseWaitsForEarlierResponses() throws IOException {
         try (Wire wire = wire()) {
             wire.send(get("/v1/kv/order") + get("/v1/limits") + get("/v1/nowhere"));
             assertThat(writes()).isZero();
@@ -212,7 +212,7 @@ class PipeliningTest {
     }
 
     @Test
-    void aRefusalIsAnsweredInItsPlace() throws IOException {
+    void rejectionKeepsItsPositionAmongPipelinedResponses() throws IOException {
         try (Wire wire = wire()) {
             wire.send(put("refusal/1", "x") + put("refusal/2?ttl=1", "x") + put("refusal/3", "x"));
             assertThat(writes()).isEqualTo(2);
@@ -224,7 +224,7 @@ class PipeliningTest {
     }
 
     @Test
-    void aRefusalThatEndsTheConnectionLetsTheAnswersBeforeItOut() throws IOException {
+    void fatalRejectionClosesTheConnectionAfterEarlierResponses() throws IOException {
         try (Wire wire = wire()) {
             wire.send(put("end/1", "x") + "PUT /v1/kv/end/2 HTTP/1.1\r\n" + HOST + "Content-Length: 3000000\r\n\r\n");
             assertThat(writes()).isEqualTo(1);
@@ -243,7 +243,7 @@ class PipeliningTest {
     }
 
     @Test
-    void nothingBehindTheLastRequestIsLookedAt() throws IOException {
+    void requestsAfterConnectionCloseAreIgnored() throws IOException {
         try (Wire wire = wire()) {
             wire.send(put("last/1", "x") + put("last/2", "x", "Connection: close\r\n") + put("last/3", "x"));
             assertThat(writes()).isEqualTo(2);
@@ -256,7 +256,7 @@ class PipeliningTest {
     }
 
     @Test
-    void aClientThatLeavesTakesNothingWithIt() throws IOException {
+    void disconnectReleasesResourcesAndKeepsProposedWrites() throws IOException {
         try (Wire wire = wire()) {
             wire.send(
                     put("gone/1", "x") + put("gone/2", "x") + get("/v1/kv/gone/1") + "PUT /v1/kv/gone/3 HTTP/1.1\r\n");

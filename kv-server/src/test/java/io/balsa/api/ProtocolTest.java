@@ -28,7 +28,7 @@ class ProtocolTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"http://h", "HTTP://other:8081", "https://h", "http://user@h"})
-    void aTargetMayBeAWholeUrl(String site) throws IOException {
+    void absoluteFormRequestTargetIsAccepted(String site) throws IOException {
         assertThat(ask("PUT " + site + "/v1/kv/url%2F1?prev HTTP/1.1\r\n" + HOST + "Content-Length: 1\r\n\r\nx"))
                 .startsWith("HTTP/1.1 20")
                 .contains("\"key\":\"url/1\"");
@@ -41,14 +41,14 @@ class ProtocolTest {
     }
 
     @Test
-    void aRedirectNamesTheLeaderAloneWhateverTheTargetWas() throws IOException {
+    void redirectOfAnAbsoluteFormTargetUsesTheLeadersUrl() throws IOException {
         server.node.refuse(Refusal.NOT_LEADER, InProcessNode.OTHER);
         assertThat(ask("DELETE http://h:1/v1/kv/a HTTP/1.1\r\n" + HOST + "\r\n"))
                 .containsIgnoringCase("location: " + TestServer.OTHER_URL + "/v1/kv/a\r\n");
     }
 
     @Test
-    void aLater1xIsServedAs11() throws IOException {
+    void higherHttp1MinorVersionIsServedAsHttp11() throws IOException {
         try (Wire wire = new Wire(server.port)) {
             for (int i = 0; i < 2; i++) { // The connection stays.
                 assertThat(wire.send("GET /v1/limits HTTP/1.2\r\n" + HOST + "\r\n")
@@ -61,7 +61,7 @@ class ProtocolTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"HTTP/2.0", "HTTP/3.0", "HTTP/0.9"})
-    void anotherMajorVersionIsRefusedAsSuch(String version) throws IOException {
+    void otherHttpMajorVersionGets505(String version) throws IOException {
         try (Wire wire = new Wire(server.port)) {
             assertThat(wire.send("GET /v1/limits " + version + "\r\n" + HOST + "\r\n")
                             .answer())
@@ -72,7 +72,7 @@ class ProtocolTest {
     }
 
     @Test
-    void anOldClientIsNeverToldToContinue() throws IOException {
+    void http10ClientNeverGets100Continue() throws IOException {
         try (Wire wire = new Wire(server.port)) {
             wire.send("PUT /v1/kv/old HTTP/1.0\r\nExpect: 100-continue\r\nContent-Length: 1\r\n\r\nx");
             assertThat(wire.answer()).startsWith("HTTP/1.0 201 ");
@@ -80,7 +80,7 @@ class ProtocolTest {
     }
 
     @Test
-    void aClientThatExpectsToContinueIsSentToTheLeaderWithItsBody() throws IOException {
+    void expectContinueAtAFollowerIsRedirectedBeforeTheBodyIsSent() throws IOException {
         server.node.refuse(Refusal.NOT_LEADER, InProcessNode.OTHER);
         String expects = HOST + "Expect: 100-continue\r\nTransfer-Encoding: chunked\r\n\r\n";
         for (String line : new String[] {"PUT /v1/kv/pipe", "POST /v1/cluster/members", "POST /v1/cluster/leader"}) {
@@ -99,7 +99,7 @@ class ProtocolTest {
     }
 
     @Test
-    void aPartIsNotTakenForTheWhole() throws IOException {
+    void putWithContentRangeIsRejected() throws IOException {
         server.put("/v1/kv/part", "whole");
         assertThat(ask("PUT /v1/kv/part HTTP/1.1\r\n" + HOST
                         + "Content-Range: bytes 3-4/5\r\nContent-Length: 2\r\n\r\nle"))
@@ -109,7 +109,7 @@ class ProtocolTest {
     }
 
     @Test
-    void answersAreDated() throws IOException {
+    void responsesHaveADateHeader() throws IOException {
         for (String request : new String[] {
             "PUT /v1/kv/date HTTP/1.1\r\n" + HOST + "Content-Length: 1\r\n\r\nx",
             "GET /v1/kv/date HTTP/1.1\r\n" + HOST + "\r\n",
@@ -129,7 +129,7 @@ class ProtocolTest {
     }
 
     @Test
-    void noCacheAnswersInPlaceOfAServer() {
+    void cacheControlPreventsServingCachedResponses() {
         server.put("/v1/kv/fresh", "x");
         for (String target :
                 new String[] {"/v1/kv/fresh", "/v1/kv/fresh?raw", "/v1/kv?prefix=f", "/v1/status", "/livez"}) {
@@ -146,7 +146,7 @@ class ProtocolTest {
 
     /** Half of all senders write a blank so, the others a plus. */
     @Test
-    void aPlusInAQueryIsNeverTakenForAnotherKey() {
+    void ambiguousPlusInAQueryIsRejected() {
         server.put("/v1/kv/my%20app/x", "blank");
         server.put("/v1/kv/my+app/x", "plus");
         long before = server.node.writes();
@@ -165,7 +165,7 @@ class ProtocolTest {
     }
 
     @Test
-    void anIdempotencyKeyIsTheSameInQuotes() {
+    void quotedAndUnquotedIdempotencyKeysAreEquivalent() {
         TestServer.Answer first = server.put("/v1/kv/quoted", "1", "Idempotency-Key", "K \"1\"");
         server.put("/v1/kv/quoted", "2");
         TestServer.Answer retry = server.put("/v1/kv/quoted", "1", "Idempotency-Key", "\"K \\\"1\\\"\"");

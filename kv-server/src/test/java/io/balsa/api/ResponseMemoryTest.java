@@ -111,7 +111,7 @@ final class ResponseMemoryTest {
     }
 
     @Test
-    void smallResponsesCountOnceTheirClientFallsBehind() throws IOException {
+    void smallUnsentResponsesCountTowardsMemoryUsage() throws IOException {
         server.put("/v1/kv/small", "v".repeat(30_000));
         stall("/v1/kv/small");
 

@@ -19,7 +19,7 @@ final class SpaceContractTest {
     static final TestServer server = new TestServer();
 
     @Test
-    void aWriteIsRefusedWithTheLimitAndDeletesAreTaken() {
+    void exceededQuotaRejectsPutsWith507ButAllowsDeletes() {
         server.put("/v1/kv/space/a", "1");
         server.shortage = new SpaceShortage(SpaceShortage.Kind.QUOTA, 1_000, 1_024);
         Answer refused = server.put("/v1/kv/space/a", "2");
@@ -45,7 +45,7 @@ final class SpaceContractTest {
     }
 
     @Test
-    void aBatchIsRefusedOperationByOperation() {
+    void exceededQuotaRejectsOnlyThePutsOfABatch() {
         server.put("/v1/kv/space/b", "1");
         server.shortage = new SpaceShortage(SpaceShortage.Kind.QUOTA, 1_000, 1_024);
         String batch = """
@@ -65,7 +65,7 @@ final class SpaceContractTest {
     }
 
     @Test
-    void whoDoesNotLeadSendsToTheLeaderAllTheSame() {
+    void followerRedirectsWritesEvenWhenTheQuotaIsExceeded() {
         server.shortage = new SpaceShortage(SpaceShortage.Kind.QUOTA, 1_000, 1_024);
         server.node.refuse(Refusal.NOT_LEADER, InProcessNode.OTHER);
         assertThat(server.put("/v1/kv/space/d", "1").status()).isEqualTo(307);
@@ -73,7 +73,7 @@ final class SpaceContractTest {
 
     /** It would wait for the next leader, and that may be this server. */
     @Test
-    void whatWouldWaitForALeaderIsRefusedToo() {
+    void leaderlessServerRejectsWritesWith507WhenTheQuotaIsExceeded() {
         server.shortage = new SpaceShortage(SpaceShortage.Kind.QUOTA, 1_000, 1_024);
         server.node.refuse(Refusal.NO_LEADER, null);
         assertThat(server.put("/v1/kv/more", "x").status()).isEqualTo(507);

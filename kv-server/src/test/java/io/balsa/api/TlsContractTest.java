@@ -98,7 +98,7 @@ final class TlsContractTest {
     }
 
     @Test
-    void bothVersionsOfTlsAreSpokenAndNoOlderOne() throws IOException {
+    void tls12AndTls13AreSupported() throws IOException {
         int port = serve(tls(false, false));
         for (String version : new String[] {"TLSv1.3", "TLSv1.2"}) {
             try (SSLSocket socket = (SSLSocket) client(null).createSocket("127.0.0.1", port)) {
@@ -111,7 +111,7 @@ final class TlsContractTest {
     }
 
     @Test
-    void aSecondHandshakeIsRejected() throws IOException {
+    void tlsRenegotiationIsRejected() throws IOException {
         int port = serve(tls(false, false));
         try (SSLSocket socket = (SSLSocket) client(null).createSocket("127.0.0.1", port)) {
             socket.setEnabledProtocols(new String[] {"TLSv1.2"});
@@ -128,7 +128,7 @@ final class TlsContractTest {
     }
 
     @Test
-    void plainTextIsToldToUseHttps() throws IOException {
+    void plainHttpRequestGetsAHintToUseHttps() throws IOException {
         TlsPort tls = tls(false, false);
         int port = serve(tls);
         try (Wire wire = new Wire(port)) {
@@ -143,7 +143,7 @@ final class TlsContractTest {
     }
 
     @Test
-    void whereTlsIsOptionalBothAreServed() throws IOException {
+    void optionalTlsServesBothHttpAndHttps() throws IOException {
         TlsPort tls = tls(false, true);
         int port = serve(tls);
         assertServed(client(null), port);
@@ -154,7 +154,7 @@ final class TlsContractTest {
 
     /** Whose bytes look like the beginning of a request that never ends. */
     @Test
-    void tlsTowardsAPlainPortFailsAtOnceAndIsLogged() throws IOException {
+    void tlsHandshakeOnAPlainPortFailsImmediatelyAndIsLogged() throws IOException {
         int port = serve(null);
         for (int i = 0; i < 20; i++) {
             try (SSLSocket socket = (SSLSocket) client(null).createSocket("127.0.0.1", port)) {
@@ -167,7 +167,7 @@ final class TlsContractTest {
     }
 
     @Test
-    void aClientMayShowACertificateThatIsChecked() throws IOException {
+    void optionalClientCertificateIsVerified() throws IOException {
         int port = serve(tls(true, false));
         assertServed(client(null), port);
         assertServed(client(AUTHORITY.issue("alice")), port);
@@ -193,7 +193,7 @@ final class TlsContractTest {
     }
 
     @Test
-    void aHandshakeThatDoesNotEndIsCut() throws IOException {
+    void stalledHandshakeTimesOut() throws IOException {
         int port = serve(tls(false, false));
         long start = System.nanoTime();
         try (Wire silent = new Wire(port);

@@ -27,7 +27,7 @@ class AuditLogTest {
     }
 
     @Test
-    void anEntryIsALineWhateverIsInIt() throws IOException {
+    void entryIsOneJsonLineEvenWithControlCharacters() throws IOException {
         Path file = directory.resolve("audit.log");
         try (AuditLog log = new AuditLog(file, "n1")) {
             assertThat(file).doesNotExist();
@@ -40,7 +40,7 @@ class AuditLogTest {
     }
 
     @Test
-    void aFullFileIsKeptUnderAnotherNameAndTheOldestIsDeleted() throws Exception {
+    void fullFileIsRotatedAndTheOldestIsDeleted() throws Exception {
         Path file = directory.resolve("audit.log");
         Path oldest = directory.resolve("audit.log.9");
         AtomicInteger written = new AtomicInteger();

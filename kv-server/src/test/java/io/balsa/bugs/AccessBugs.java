@@ -8,13 +8,13 @@ import java.util.List;
 /** What lets in who has no right, or some servers and not others: a part of {@link BugZoo}. */
 final class AccessBugs {
     private static final String TABLE = "kv/machine/AccessTable.java";
-    private static final String MODEL = "kv.machine.KvModelTest.whoMayDoWhatIsWhatTheModelSays";
+    private static final String MODEL = "kv.machine.KvModelTest.authorizationDecisionsMatchTheModel";
 
     private AccessBugs() {}
 
     static List<Bug> all() {
         return List.of(
-                simulated("a restart forgets what roles allow", "71", "OutcomesFollowTheLog", "RightsAreObeyed")
+                simulated("a restart forgets the permissions of roles", "71", "OutcomesFollowTheLog", "RightsAreObeyed")
                         .by(TABLE, "roles.put(text(name), role(text(name), record));", "role(text(name), record);"),
                 simulated("reads are not authorized", "72", "RightsAreObeyed")
                         .by(
@@ -24,20 +24,20 @@ final class AccessBugs {
                 tested(
                                 "a deleted user's tokens remain",
                                 "72",
-                                "kv.machine.AccessTest.aUserHasFewTokensAndLosesAllWithHisName",
+                                "kv.machine.AccessTest.tokensPerUserAreLimitedAndDeletedWithTheUser",
                                 MODEL)
                         .by(TABLE, "        dropTokensOf(command.name());\n", ""),
                 tested(
                                 "a grant reaches beyond its prefix",
                                 "73",
                                 MODEL,
-                                "api.auth.AccessContractTest.aRangeThatReachesBeyondAPrefixIsRefusedAsAWhole")
+                                "api.auth.AccessContractTest.rangeExceedingTheGrantedPrefixIsDeniedEntirely")
                         .by("kv/KeyRange.java", "Arrays.compareUnsigned(other.end, end) <= 0", "other.end.length > 0"),
                 tested(
                                 "any user can revoke a lease by its ID",
                                 "73",
                                 MODEL,
-                                "kv.machine.AccessTest.aLeaseIsOfWhoHasMadeIt")
+                                "kv.machine.AccessTest.leaseIsAccessibleOnlyToItsOwnerAndOperators")
                         .by(
                                 "kv/machine/Authorizer.java",
                                 "owner == null || owner.equals(user)",
@@ -45,7 +45,7 @@ final class AccessBugs {
                 tested(
                                 "an idempotency key reveals its outcome to other users",
                                 "73",
-                                "kv.machine.AccessTest.nobodyIsToldWhatSomebodyElsesRequestHasDone")
+                                "kv.machine.AccessTest.idempotencyKeyDoesNotRevealAnotherUsersOutcome")
                         .by(
                                 "kv/machine/KvStateMachine.java",
                                 "if (denial(by) != null) {\n                    return",
@@ -53,7 +53,7 @@ final class AccessBugs {
                 tested(
                                 "a watch continues after its permission is revoked",
                                 "74",
-                                "api.auth.AccessContractTest.aWatchEndsWithTheRightToIt")
+                                "api.auth.AccessContractTest.watchClosesWhenItsPermissionIsRevoked")
                         .by("watch/WatchLoop.java", "isDenied(watch, access);\n", "access.isOn();\n"));
     }
 }

@@ -58,7 +58,7 @@ public record Bug(
         return new Builder(name, rows, Detector.SCRIPTS, List.of(script), 0, 0);
     }
 
-    /** Caught by one of these tests, each like {@code client.LockTest.nobodyWaitsBehindHimself}. */
+    /** Caught by one of these tests, each like {@code client.LockTest.retriedAcquireDoesNotQueueTwice}. */
     static Builder tested(String name, String rows, String... tests) {
         return new Builder(name, rows, Detector.TESTS, List.of(tests), 0, 0);
     }

@@ -110,7 +110,12 @@ public final class BugZoo {
                                         "commitIndex;")),
                 simulated("entries are applied before they are written", "2, 28", "AppliedIsWritten")
                         .by("raft/Raft.java", "Math.min(commitIndex, log.writtenIndex());", "commitIndex;"),
-                simulated("the leader counts what it has sent", "2", "CommittedIsOnAMajority", "Check", "EqualServers")
+                simulated(
+                                "the leader counts sent entries as replicated",
+                                "2",
+                                "CommittedIsOnAMajority",
+                                "Check",
+                                "EqualServers")
                         .by(
                                 "raft/Progress.java",
                                 "        nextIndex = lastIndex + 1;",
@@ -158,7 +163,7 @@ public final class BugZoo {
                                 "raft.currentTerm(), true, matchIndex, 0,",
                                 "raft.currentTerm(), true, log.lastIndex(), 0,"),
                 simulated(
-                                "no consistency check",
+                                "AppendEntries skips the log consistency check",
                                 "§5.3",
                                 "Check",
                                 "StateMachineSafety",
@@ -170,7 +175,7 @@ public final class BugZoo {
                                 "if (!log.contains(prevLog)) {",
                                 "if (prevLog.index() > log.lastIndex()) {"),
                 simulated(
-                                "the cache forgets one entry too many",
+                                "the log cache evicts one entry too many",
                                 "28",
                                 "MemoryIsTheDisk",
                                 "Check",
@@ -193,7 +198,7 @@ public final class BugZoo {
                                 "majorityHas > raft.commitIndex() && raft.log().termAt(majorityHas) == raft.currentTerm()",
                                 "majorityHas > raft.commitIndex()"),
                 simulated(
-                                "an empty AppendEntries commits what it has not verified",
+                                "an empty AppendEntries commits unverified entries",
                                 "13",
                                 "StateMachineSafety",
                                 "CommittedIsOnAMajority")
@@ -218,7 +223,7 @@ public final class BugZoo {
                                 "ReadIndexIsFresh")
                         .within(300)
                         .by("raft/Leader.java", "if (!hasCommittedInItsTerm()) {", "if (false) {"),
-                simulated("a deposed leader serves reads without asking", "26", "ReadsAreFresh")
+                simulated("a deposed leader serves reads without a quorum", "26", "ReadsAreFresh")
                         .within(300)
                         .by(
                                 "raft/Leader.java",
@@ -232,7 +237,7 @@ public final class BugZoo {
                 scripted(
                                 "a rejection in a new term confirms a read from an old term",
                                 "8",
-                                "10-round-of-an-older-term.txt")
+                                "10-stale-response-confirms-no-read.txt")
                         .by(
                                 new Patch(
                                         "raft/Raft.java",
@@ -242,7 +247,7 @@ public final class BugZoo {
                                         "raft/Raft.java",
                                         "AppendEntriesReply(currentTerm(), false, 0, 0, EntryId.NONE, 0)",
                                         "AppendEntriesReply(currentTerm(), false, 0, 0, EntryId.NONE, request.round())")),
-                simulated("the same, reproduced in the simulation", "8", "ReadsAreFresh")
+                simulated("a rejection in a new term confirms an old read (simulation)", "8", "ReadsAreFresh")
                         .at(470)
                         .by(
                                 new Patch(
@@ -272,7 +277,7 @@ public final class BugZoo {
 
     private static List<Bug> liveness() {
         return List.of(
-                simulated("only the last attempt of a read is answered", "slow network", "Progress")
+                simulated("responses to earlier attempts of a read are ignored", "slow network", "Progress")
                         .within(200)
                         .by(
                                 "node/WaitingReads.java",
@@ -284,47 +289,53 @@ public final class BugZoo {
                                 "        PreCandidate preCandidate = new PreCandidate(this, trigger == Trigger.CONNECTION_CLOSED);",
                                 "        hardState = new HardState(currentTerm() + 1, null);\n"
                                         + "        PreCandidate preCandidate = new PreCandidate(this, trigger == Trigger.CONNECTION_CLOSED);"),
-                scripted("a stale leader is not informed of the new term", "14", "11-a-term-of-its-own.txt")
+                scripted("a stale leader is not informed of the new term", "14", "11-higher-term-server-rejoins.txt")
                         .by(
                                 "raft/Raft.java",
                                 "if (message instanceof Message.AppendEntries) {\n            promise",
                                 "if (false) {\n            promise"),
-                scripted("a live leader is disturbed by candidates", "15", "12-a-chain.txt")
+                scripted("a live leader is disturbed by candidates", "15", "12-partial-partition-keeps-leader.txt")
                         .by(
                                 new Patch("raft/RaftRole.java", "                && !raft.hasLiveLeader()\n", ""),
                                 new Patch(
                                         "raft/Raft.java",
                                         "!vote.leaderTransfer() && hasLiveLeader()",
                                         "!vote.leaderTransfer() && false")),
-                partitioned("a leader without a majority stays", "15")
+                partitioned("a leader without a majority does not step down", "15")
                         .by(
                                 "raft/Leader.java",
                                 "if (ticksSinceMajorityContact() >= raft.config().electionTicksMin()) {",
                                 "if (false) {"),
-                scripted("a failed leadership transfer blocks proposals forever", "9", "05-transfer.txt")
+                scripted("a failed leadership transfer blocks proposals forever", "9", "05-leadership-transfer.txt")
                         .by("raft/LeadershipTransfer.java", "--ticksUntilItFails > 0", "--ticksUntilItFails > -1_000"),
-                scripted("a candidate gives up at the first refusal", "14", "13-a-late-vote.txt")
+                scripted("a candidate gives up at the first rejection", "14", "13-candidate-waits-for-late-vote.txt")
                         .by(
                                 "raft/Candidate.java",
                                 "if (!refusals.isEmpty() && mayStillVote < raft.membership().majority()) {",
                                 "if (!refusals.isEmpty()) {"),
-                scripted("a follower does not yield to an earlier candidate", "14", "14-two-heirs.txt")
+                scripted("a follower does not yield to an earlier candidate", "14", "14-simultaneous-pre-votes.txt")
                         .by("raft/Follower.java", "if (leaderLost && !deferred", "if (false && !deferred"),
-                scripted("neither of two simultaneous candidates yields", "14", "14-two-heirs.txt")
+                scripted("neither of two simultaneous candidates yields", "14", "14-simultaneous-pre-votes.txt")
                         .by("raft/PreCandidate.java", "if (mayYield && ", "if (false && "),
                 scripted(
                                 "a candidate waits for the vote of a dead server",
                                 "14",
-                                "15-a-split-vote-and-a-dead-leader.txt")
+                                "15-split-vote-after-leader-crash.txt")
                         .by("raft/Candidate.java", "|| raft.isSilent(voter)", "|| false"),
-                scripted("the election timeout does not back off after a false alarm", "14", "32-patience.txt")
+                scripted(
+                                "the election timeout does not back off after a false alarm",
+                                "14",
+                                "32-timeout-backoff-after-false-alarm.txt")
                         .by("raft/AdaptiveElectionTimeout.java", "ticksSinceAlarm < calmTicks", "false"),
-                scripted("the election timeout ignores past heartbeat gaps", "14", "33-a-gap.txt")
+                scripted(
+                                "the election timeout ignores past heartbeat gaps",
+                                "14",
+                                "33-heartbeat-gap-raises-timeout.txt")
                         .by(
                                 "raft/AdaptiveElectionTimeout.java",
                                 "int gap = Math.max(longestGap, longestGapBefore);",
                                 "int gap = 0;"),
-                simulated("a candidate tries once", "14", "LeaderAfterHealing", "Progress")
+                simulated("a candidate never retries its election", "14", "LeaderAfterHealing", "Progress")
                         .within(300)
                         .from(55)
                         .by(
@@ -354,18 +365,18 @@ public final class BugZoo {
 
     private static List<Bug> answers() {
         return List.of(
-                simulated("a write is answered for another entry at its index", "17", "AnswersAreCommitted")
+                simulated("a write gets the result of another entry at its index", "17", "AnswersAreCommitted")
                         .within(200)
                         .by(
                                 "node/PendingWrites.java",
                                 "if (write.id.equals(id)) {",
                                 "if (write.id.index() == id.index()) {"),
-                simulated("an unknown write is called not applied", "17", "NotAppliedIsNeverApplied")
+                simulated("an unknown outcome is reported as not applied", "17", "NotAppliedIsNeverApplied")
                         .by(
                                 "node/PendingWrites.java",
                                 "new WriteResult.Unknown(reason, leader, term)",
                                 "new WriteResult.NotApplied(Refusal.NOT_LEADER, leader, term)"),
-                simulated("a write that timed out is answered again", "35", "AnsweredOnce")
+                simulated("a write that timed out is completed twice", "35", "AnsweredOnce")
                         .by("node/PendingWrites.java", "                iterator.remove();\n", ""),
                 simulated(
                                 "a write that found no leader in time is proposed nevertheless",
@@ -439,7 +450,7 @@ public final class BugZoo {
     /** Some of the above once more, with all checks but the clients' own switched off. */
     private static List<Bug> histories() {
         return List.of(
-                seenByClients("(seen by clients) a deposed leader serves reads without asking", "26")
+                seenByClients("(seen by clients) a deposed leader serves reads without a quorum", "26")
                         .within(300)
                         .by(
                                 "raft/Leader.java",
@@ -454,13 +465,13 @@ public final class BugZoo {
                 seenByClients("(seen by clients) a read is confirmed before a commit in the current term", "7")
                         .within(300)
                         .by("raft/Leader.java", "if (!hasCommittedInItsTerm()) {", "if (false) {"),
-                seenByClients("(seen by clients) a write is answered for another entry at its index", "17")
+                seenByClients("(seen by clients) a write gets the result of another entry at its index", "17")
                         .within(300)
                         .by(
                                 "node/PendingWrites.java",
                                 "if (write.id.equals(id)) {",
                                 "if (write.id.index() == id.index()) {"),
-                seenByClients("(seen by clients) an unknown write is called not applied", "17")
+                seenByClients("(seen by clients) an unknown outcome is reported as not applied", "17")
                         .by(
                                 "node/PendingWrites.java",
                                 "new WriteResult.Unknown(reason, leader, term)",

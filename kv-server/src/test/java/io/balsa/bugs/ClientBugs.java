@@ -16,9 +16,12 @@ final class ClientBugs {
                 tested(
                                 "renewal stops after the first failure",
                                 "64",
-                                "client.LeaseTest.renewalGoesOnAfterFailuresOfEveryKind")
+                                "client.LeaseTest.renewalContinuesAfterEveryKindOfFailure")
                         .by(LEASE, " && refused.code().equals(\"lease_not_found\")", ""),
-                tested("a lost lease becomes valid after reconnecting", "61", "client.LeaseTest.lostIsFinalAndTellsWhy")
+                tested(
+                                "a lost lease becomes valid after reconnecting",
+                                "61",
+                                "client.LeaseTest.leaseLossIsFinalAndReportsItsCause")
                         .by(
                                 new Bug.Patch(
                                         LEASE, "if (over == null) {\n            disarm", "{\n            disarm"),
@@ -31,7 +34,7 @@ final class ClientBugs {
                                         "        if (isAlive()) {\n            renewedAtNanos",
                                         "        over = null;\n        {\n            renewedAtNanos")),
                 tested(
-                                "leadership is given up while its work goes on",
+                                "leadership is released while its task still runs",
                                 "61",
                                 "client.LeaderElectionTest.leadershipIsHandedOverOnceItsWorkHasEnded")
                         .by(
@@ -44,19 +47,22 @@ final class ClientBugs {
                                 }
                                 notifyAll();"""),
                 tested(
-                                "whoever is interrupted while he waits keeps his place",
+                                "an interrupted waiter stays in the lock queue",
                                 "62",
-                                "client.LockTest.whoGivesUpLeavesTheQueue")
+                                "client.LockTest.cancelledInterruptedOrTimedOutWaiterLeavesTheQueue")
                         .by("client/LockAcquisition.java", "leave(); // Cancelled, or out of time.", ""),
                 tested(
                                 "a barrier opens without rechecking its parties",
                                 "70",
-                                "client.BarrierTest.itStaysClosedWhenAPartyLeavesAtTheLastMoment")
+                                "client.BarrierTest.barrierStaysClosedWhenAPartyLeavesJustBeforeItOpens")
                         .by(
                                 "client/BarrierParty.java",
                                 "present.forEach(party -> all.add(Txn.present(party.key())));",
                                 ""),
-                tested("only a command's shell is terminated", "68", COMMAND_TEST + "commandIsGoneWithTheLock")
+                tested(
+                                "only a command's shell is terminated",
+                                "68",
+                                COMMAND_TEST + "commandThatIgnoresSigtermIsKilledWhenTheLockIsLost")
                         .by(
                                 new Bug.Patch(
                                         "cli/supervisor/PosixJob.java",
@@ -75,7 +81,7 @@ final class ClientBugs {
                 tested(
                                 "a command starts after a signal cancelled its wait",
                                 "68",
-                                COMMAND_TEST + "whoIsToldToEndWhileItWaitsLeavesTheQueue")
+                                COMMAND_TEST + "sigtermWhileWaitingLeavesTheQueue")
                         .by(
                                 "cli/lease/LockedCommand.java",
                                 "        } catch (CancellationException signalled) {\n",
@@ -85,10 +91,13 @@ final class ClientBugs {
                                                 new ProcessBuilder(command).start().waitFor();
                                             } catch (java.io.IOException impossible) {}
                                         """),
-                tested("a lost lock looks like success", "69", COMMAND_TEST + "commandIsGoneWithTheLock")
+                tested(
+                                "the lock command exits with 0 after losing the lock",
+                                "69",
+                                COMMAND_TEST + "commandThatIgnoresSigtermIsKilledWhenTheLockIsLost")
                         .by("cli/lease/LockCommand.java", "orElse(ExitCodes.LOST)", "orElse(ExitCodes.OK)"),
                 tested(
-                                "a lost lease looks like success",
+                                "lease keepalive exits with 0 after losing the lease",
                                 "69",
                                 "cli.lease.LeaseCommandTest.keepaliveRenewsUntilTheLeaseIsLostAndExitsWithOne")
                         .by("cli/lease/LeaseCommand.java", "return ExitCodes.NOT_FOUND;", "return ExitCodes.OK;"));

@@ -47,7 +47,12 @@ final class HistoryBugs {
                                 "history",
                                 "kv.machine.LongEntriesTest.aLargeDeleteIsOneRecordedRevisionAndTakesLinearWork")
                         .by("kv/machine/DeletedKeys.java", "record.length + 1", "record.length"),
-                simulated("a restart loses the open block", "history", "EqualStates", "NoDivergence", "HistoryIsKept")
+                simulated(
+                                "a restart loses the partly filled history block",
+                                "history",
+                                "EqualStates",
+                                "NoDivergence",
+                                "HistoryIsKept")
                         .from(FIRST_SEED)
                         .by(BLOCKS, "while (slotsUsed < slots.size() &&", "while (slotsUsed < 0 &&"),
                 tested(

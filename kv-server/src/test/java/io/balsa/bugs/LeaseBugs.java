@@ -26,7 +26,10 @@ final class LeaseBugs {
                                 "raft/ReadLeaseConfig.java",
                                 "counted / (100 + clockDriftPercent) * (100 - clockDriftPercent)",
                                 "counted"),
-                scripted("the same, with one slow clock and several fast ones", "26", "30-a-slow-clock.txt")
+                scripted(
+                                "a read lease ignores a slow leader clock (script)",
+                                "26",
+                                "30-read-lease-with-clock-drift.txt")
                         .by(
                                 "raft/ReadLeaseConfig.java",
                                 "counted / (100 + clockDriftPercent) * (100 - clockDriftPercent)",
@@ -34,7 +37,10 @@ final class LeaseBugs {
                 simulated("a read lease survives a leadership transfer", "9", "LeaseIsExclusive", "ReadsAreFresh")
                         .from(300)
                         .by("raft/LeadershipTransfer.java", "            leader.readLease().giveUp();\n", ""),
-                scripted("read leases resume after a transfer times out", "9", "27-a-lease-and-a-hand-over.txt")
+                scripted(
+                                "read leases resume after a transfer times out",
+                                "9",
+                                "27-read-lease-and-leadership-transfer.txt")
                         .by(
                                 new Patch(
                                         "raft/LeadershipTransfer.java",
@@ -50,7 +56,10 @@ final class LeaseBugs {
                                 LEASES,
                                 "Math.max(nowNanos, clockNanos - originNanos);",
                                 "Math.max(nowNanos, Math.min(clockNanos - originNanos, nowNanos + 10_000_000));"),
-                scripted("a server that was restarted votes at once", "5", "28-a-lease-and-a-restart.txt")
+                scripted(
+                                "a restarted server votes before its lease grant expires",
+                                "5",
+                                "28-read-lease-and-follower-restart.txt")
                         .by(LEASES, "Math.max(pledgedUntilNanos, config.formerPledgeNanos());", "0;"),
                 simulated("a closed connection cancels a read lease grant", "26", "LeaseIsExclusive", "ReadsAreFresh")
                         .within(300)
@@ -68,7 +77,7 @@ final class LeaseBugs {
                         .within(500)
                         .from(110)
                         .by(LEASE, "config.leaseNanos(pledgeNanos)", "config.leaseNanos(config.pledgeNanos())"),
-                scripted("one grant is enough for a read lease", "thesis §6.4.1", "29-pledges-of-some.txt")
+                scripted("one grant is enough for a read lease", "thesis §6.4.1", "29-read-lease-needs-a-majority.txt")
                         .by(
                                 LEASE,
                                 "leader.majorityReached(Long.MAX_VALUE, follower -> follower.pledgedUntilNanos)",
@@ -83,7 +92,7 @@ final class LeaseBugs {
                                 "node/WaitingReads.java",
                                 "batch.readIndex = readIndex;\n            batches",
                                 "batch.readIndex = 0;\n            batches"),
-                scripted("a read lease grant blocks only pre-votes", "15", "31-a-vote-asked-for-too-late.txt")
+                scripted("a read lease grant blocks only pre-votes", "15", "31-lease-grant-blocks-vote.txt")
                         .by(
                                 new Patch(
                                         "raft/Raft.java",
@@ -93,7 +102,7 @@ final class LeaseBugs {
                                         "raft/Raft.java",
                                         "!vote.leaderTransfer() && hasLiveLeader()",
                                         "!vote.leaderTransfer() && role.hasLiveLeader()")),
-                scripted("a server starts an election before its grant expires", "15", "26-leases.txt")
+                scripted("a server starts an election before its grant expires", "15", "26-read-leases.txt")
                         .by(
                                 "raft/Follower.java",
                                 "boolean pledged = raft.readLeases().isPledged();",

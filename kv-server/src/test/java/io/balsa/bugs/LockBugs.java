@@ -17,12 +17,12 @@ final class LockBugs {
     static List<Bug> all() {
         return List.of(
                 simulated(
-                                "whoever has held a lock may go on writing",
+                                "a former lock holder's fencing token is accepted",
                                 "61",
                                 "OutcomesFollowTheLog",
                                 "FencedWritesAreTheHolders")
                         .by(MACHINE, "if (holder == fenced.fence())", "if (holder >= fenced.fence())"),
-                simulated("a waiter is told that it holds the lock", "61", "OneHolder")
+                simulated("a waiter is reported as the lock holder", "61", "OneHolder")
                         .by(
                                 "kv/QueryResult.java",
                                 "return holder != null && holder.fence() == lease;",
@@ -36,7 +36,7 @@ final class LockBugs {
                 tested(
                                 "a crashed waiter holds the lock for a full TTL",
                                 "62",
-                                "kv.machine.LocksTest.whoIsGoneDoesNotHoldTheLockForLongerThanHisOwnTime")
+                                "kv.machine.LocksTest.crashedWaiterHoldsTheLockOnlyUntilItsOwnDeadline")
                         .by(
                                 "kv/machine/LockTable.java",
                                 "Math.min(next.deadline(), leases.deadline(next.ttlMillis()))",
@@ -74,18 +74,21 @@ final class LockBugs {
                                         } catch (io.balsa.kv.MalformedCommandException impossible) {}
                                         int version = CommandCodec.version(command);
                                         """)),
-                tested("a waiter's fencing token is accepted", "61", CONTRACT + "whoWaitsMayWriteNothingYet")
+                tested(
+                                "a waiter's fencing token is accepted",
+                                "61",
+                                CONTRACT + "waitersFencingTokenIsRejectedUntilItHoldsTheLock")
                         .by(MACHINE, "if (holder == fenced.fence())", "if (holder <= fenced.fence())"),
                 tested(
                                 "a lock is released without checking the fencing token",
                                 "67",
-                                CONTRACT + "aWriteWithALostFenceChangesNothing")
+                                CONTRACT + "writeWithAStaleFencingTokenIsRejected")
                         .by(
                                 MACHINE,
                                 "long holder = locks.holder(fenced.name());",
                                 "long holder = locks.holder(fenced.name());\n"
                                         + "if (fenced.command() instanceof LeaseCommand.End) { return new LeaseCommand.End(holder).giveTo(leases); }"),
-                tested("a retried lock request is queued twice", "65", CONTRACT + "aRepetitionGoesOnWaitingWhereItWas")
+                tested("a retried lock request is queued twice", "65", CONTRACT + "retriedAcquireKeepsItsQueuePosition")
                         .by(
                                 MACHINE,
                                 "return idempotency.once(once, bytes, user, this);",
@@ -94,7 +97,7 @@ final class LockBugs {
                 tested(
                                 "fencing tokens restart when a lock becomes free",
                                 "61",
-                                CONTRACT + "whoWaitsHoldsTheLockAsSoonAsItIsFree")
+                                CONTRACT + "waiterAcquiresTheLockAsSoonAsItIsReleased")
                         .by(
                                 "kv/machine/Leases.java",
                                 "long id = revision.ofChange();\n        long ttl = acquire",

@@ -17,7 +17,7 @@ final class MembershipBugs {
                 scripted(
                                 "a membership change precedes a commit in the current term",
                                 "10",
-                                "18-an-add-and-a-remove.txt")
+                                "18-concurrent-add-and-remove.txt")
                         .by(CHANGES, "if (raft.commitIndex() < firstIndex) {", "if (false) {"),
                 simulated("two membership changes run concurrently", "10", "OneChangeAtATime")
                         .by(CHANGES, "if (raft.commitIndex() < raft.membership().revision()) {", "if (false) {"),
@@ -66,25 +66,25 @@ final class MembershipBugs {
                                 "kv/machine/KvStateMachine.java",
                                 "        records.put(Tables.MEMBERSHIP, record.array());\n",
                                 ""),
-                scripted("the membership's revision is not compared", "11", "17-one-change-at-a-time.txt")
+                scripted("the membership's revision is not compared", "11", "17-rejected-membership-changes.txt")
                         .by(CHANGES, "expectedRevision != now.revision()", "false"),
-                scripted("a membership change may lose the quorum", "11", "17-one-change-at-a-time.txt")
+                scripted("a membership change may lose the quorum", "11", "17-rejected-membership-changes.txt")
                         .by(CHANGES, "return living >= next.majority()", "return living >= 0"),
-                scripted("a learner is promoted before it has caught up", "11", "17-one-change-at-a-time.txt")
+                scripted("a learner is promoted before it has caught up", "11", "17-rejected-membership-changes.txt")
                         .by(CHANGES, "progress.caughtUpTicks == 0", "false"),
                 scripted("a server that was removed calls elections", "thesis §4.2.3", "16-membership.txt")
                         .by(
                                 "raft/Raft.java",
                                 "return log.memberships().mayCampaign(self, directoryId, commitIndex);",
                                 "return true;"),
-                scripted("a learner never calls an election", "thesis §4.2.2", "36-a-learner-that-is-needed.txt")
+                scripted("a learner never calls an election", "thesis §4.2.2", "36-learner-leads-when-no-voter-can.txt")
                         .by("raft/Follower.java", "electionsLeftToOthers >= LEARNER_PATIENCE && isLearner()", "false"),
-                scripted("a leader that was removed stays", "thesis §4.2.2", "16-membership.txt")
+                scripted("a removed leader does not step down", "thesis §4.2.2", "16-membership.txt")
                         .by("raft/Leader.java", "!transfer.isUnderWay() && isRemoved()", "false"),
                 scripted(
                                 "a server does not complete its own removal",
                                 "thesis §4.2.2",
-                                "23-the-last-vote-for-a-removal.txt")
+                                "23-leader-completes-own-removal.txt")
                         .by("raft/Memberships.java", "if (membership.revision() <= commitIndex) {", "if (true) {"));
     }
 
@@ -113,9 +113,12 @@ final class MembershipBugs {
                                 "Check")
                         .from(19)
                         .by("raft/Raft.java", "if (isFromUnknownDisk(envelope)) {", "if (false) {"),
-                scripted("a server with a wiped disk never rejoins", "18", "22-a-wiped-disk.txt")
+                scripted("a server with a wiped disk never rejoins", "18", "22-wiped-server-rejoins-as-learner.txt")
                         .by(CHANGES, "if (directoryId != null\n", "if (false\n"),
-                scripted("a late message from a replaced disk demotes a voter", "18", "35-the-last-words-of-a-disk.txt")
+                scripted(
+                                "a late message from a replaced disk demotes a voter",
+                                "18",
+                                "35-late-response-from-wiped-disk.txt")
                         .by(CHANGES, "                && reply.round() >= other.round()", ""));
     }
 }

@@ -43,7 +43,7 @@ final class SnapshotBugs {
                 scripted(
                                 "matching entries after a snapshot are discarded",
                                 "16, 17",
-                                "37-entries-behind-a-snapshot.txt")
+                                "37-entries-after-a-snapshot-are-kept.txt")
                         .by(
                                 "raft/Follower.java",
                                 "if (lastIncluded.index() > raft.commitIndex() && !raft.log().contains(lastIncluded)) {",
@@ -104,7 +104,7 @@ final class SnapshotBugs {
                                 "node/Compaction.java",
                                 "Math.min(log.lastIndex() - tail, log.checkpointIndex());",
                                 "log.lastIndex() - tail;"),
-                simulated("nextIndex stays behind an installed snapshot", "16", "SnapshotOnlyWhereNeeded")
+                simulated("nextIndex is not advanced after a snapshot", "16", "SnapshotOnlyWhereNeeded")
                         .by(
                                 new Patch(
                                         "raft/Leader.java",
@@ -160,7 +160,7 @@ final class SnapshotBugs {
                 tested(
                                 "a truncated backup is saved as complete",
                                 "75",
-                                "cli.admin.BackupCommandTest.whatWasCutOffLeavesNothingBehind")
+                                "cli.admin.BackupCommandTest.truncatedBackupLeavesNoFile")
                         .by("cli/admin/BackupCommand.java", "check(part)));", "0));"));
     }
 }

@@ -24,7 +24,7 @@ final class TestHunt {
     /**
      * Returns the first of the tests that fails; null: none does.
      *
-     * @param tests like {@code client.LockTest.nobodyWaitsBehindHimself}
+     * @param tests like {@code client.LockTest.retriedAcquireDoesNotQueueTwice}
      */
     static BugHunt.@Nullable Catch run(Mutant mutant, List<String> tests) {
         String classPath = System.getProperty(CLASS_PATH, "");

@@ -56,7 +56,7 @@ final class TransactionBugs {
                                         both.addAll(txn.otherwise());
                                         for (TxnOperation operation : both) {"""),
                 simulated(
-                                "an operation does not see those before it",
+                                "a transaction's operation does not see earlier operations",
                                 "atomicity",
                                 "OutcomesFollowTheLog",
                                 "WatchesTellTheLog")
@@ -65,7 +65,7 @@ final class TransactionBugs {
                                 "return changed.containsKey(key) ? changed.get(key) : keys.find(key);",
                                 "return keys.find(key);"),
                 simulated(
-                                "each change of a transaction has a revision of its own",
+                                "each change of a transaction gets a separate revision",
                                 "atomicity",
                                 "OutcomesFollowTheLog",
                                 "ReadsAreCommitted",

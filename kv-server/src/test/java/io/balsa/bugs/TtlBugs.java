@@ -14,7 +14,7 @@ final class TtlBugs {
 
     static List<Bug> all() {
         return List.of(
-                simulated("a leader counts the time since it last led", "57", "LeasesLastTheirTtl")
+                simulated("lease time includes the time between a server's terms as leader", "57", "LeasesLastTheirTtl")
                         .by(
                                 TIME,
                                 "        leads = true;\n",
@@ -22,7 +22,7 @@ final class TtlBugs {
                 tested(
                                 "lease time includes a leader's pause",
                                 "63",
-                                "node.LeaseClockTest.aStalledLeaderEndsNoLeaseThatIsBeingRenewed")
+                                "node.LeaseClockTest.leaderStallDoesNotExpireLeases")
                         .by(TIME, "Math.min(nowNanos - lastTurnNanos, TURN_NANOS_MAX)", "nowNanos - lastTurnNanos"),
                 simulated("a new leader commits lease time from its earlier term", "57", "LeasesLastTheirTtl")
                         .from(590)

@@ -51,9 +51,9 @@ final class WatchBugs {
                 tested(
                                 "a watch reports that it is synchronized too early",
                                 "53",
-                                "watch.WatchLoopTest.watchesTellTheLog")
+                                "watch.WatchLoopTest.randomWatchesDeliverExactlyTheLoggedChanges")
                         .by(LISTINGS, "watch.wholeFrom = page.revision();", "watch.wholeFrom = 0;"),
-                simulated("a client may go on amid a revision", "54", WATCHES_TELL_THE_LOG)
+                simulated("a watch can resume in the middle of a revision", "54", WATCHES_TELL_THE_LOG)
                         .by(WATCH, "before.revision() == next.revision()", "false"),
                 simulated("a watch can resume in the middle of the initial listing", "54", WATCHES_TELL_THE_LOG)
                         .by(WATCH, "more || wholeFrom >= 0", "more"),

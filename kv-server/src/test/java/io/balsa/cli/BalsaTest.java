@@ -25,13 +25,13 @@ final class BalsaTest {
     private final Terminal terminal = new Terminal();
 
     @Test
-    void whatTheServerDoesNotUnderstandExitsWithTwo() {
+    void badRequestResponseExitsWithTwo() {
         terminal.problem(400, "bad_request", "not_applied");
         assertThat(terminal.run("put", "k", "v")).isEqualTo(2);
     }
 
     @Test
-    void aTimeHasAUnit() {
+    void timeoutOptionRequiresAUnitAndAValidRange() {
         ClientOptions.TimeConverter times = new ClientOptions.TimeConverter();
         assertThat(times.convert("500ms")).isEqualTo(Duration.ofMillis(500));
         assertThat(times.convert("5s")).isEqualTo(Duration.ofSeconds(5));
@@ -141,7 +141,7 @@ final class BalsaTest {
     }
 
     @Test
-    void helpIsACommandToo() {
+    void helpIsAvailableAsASubcommand() {
         assertThat(terminal.line().execute("help", "txn")).isZero();
         assertThat(terminal.out()).startsWith("Usage: balsa txn ");
     }
@@ -153,7 +153,7 @@ final class BalsaTest {
     }
 
     @Test
-    void aCommandSaysTheSameWithoutTheOthers() {
+    void subcommandHelpIsTheSameWhenLoadedAlone() {
         CommandLine all = Balsa.commandLine();
         assertThat(all.getSubcommands()).hasSizeGreaterThan(15);
         all.getSubcommands().forEach((name, command) -> {

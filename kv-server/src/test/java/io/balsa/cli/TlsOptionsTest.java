@@ -131,7 +131,7 @@ final class TlsOptionsTest {
     }
 
     @Test
-    void filesThatCannotBeUsedAreAWrongCommandLine() {
+    void unusableTlsFilesExitWithTwo() {
         assertThat(terminal.run("get", "k", "--cacert", file("none.pem"))).isEqualTo(2);
         assertThat(terminal.err()).hasLineCount(1).contains("none.pem does not exist");
         terminal.clear();
@@ -141,7 +141,7 @@ final class TlsOptionsTest {
     }
 
     @Test
-    void commandsUnderALockFindTheSameFilesWhereverTheyRun() {
+    void childProcessEnvironmentUsesAbsoluteFilePaths() {
         ClientOptions options = new ClientOptions();
         new CommandLine(options)
                 .setCaseInsensitiveEnumValuesAllowed(true)

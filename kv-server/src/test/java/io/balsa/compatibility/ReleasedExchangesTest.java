@@ -33,7 +33,7 @@ final class ReleasedExchangesTest {
 
     @ParameterizedTest
     @MethodSource("io.balsa.compatibility.Releases#all")
-    void programsOfAReleaseGetTheirAnswers(String commit) throws Exception {
+    void recordedRequestsOfEachReleaseGetCompatibleResponses(String commit) throws Exception {
         List<Exchange> recorded = Exchange.read(Releases.folder(commit).resolve("exchanges.http"));
         recorded.removeIf(exchange -> ADDED.contains(exchange.requestLine()));
         ServerProcess server =
@@ -50,7 +50,7 @@ final class ReleasedExchangesTest {
     }
 
     @Test
-    void soDoThoseThatAskAServerWhichDoesNotLead() throws Exception {
+    void recordedRequestsToFollowersAndLeaderlessServersGetCompatibleResponses() throws Exception {
         List<Exchange> follower = new ArrayList<>();
         List<Exchange> leaderless = new ArrayList<>();
         for (String commit : Releases.all()) {

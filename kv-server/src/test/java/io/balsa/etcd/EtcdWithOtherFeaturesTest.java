@@ -143,7 +143,7 @@ final class EtcdWithOtherFeaturesTest {
     }
 
     @Test
-    void aFullStoreRefusesOnlyWhatWouldGrowIt() throws Exception {
+    void fullStoreRejectsOnlyRequestsThatAddData() throws Exception {
         try (EtcdCluster cluster = new EtcdCluster(directory, 1, "--quota-mb=1");
                 EtcdClient client = cluster.peer(0).connect()) {
             client.call(Methods.LEASE_GRANT, grant(7));

@@ -75,7 +75,7 @@ final class HistoryTest {
     }
 
     @Test
-    void whatWasSeenOnceMustNotGoBack() {
+    void readOfAnOlderValueAfterANewerOneIsDetected() {
         write(Outcome.APPLIED);
         write(Outcome.UNKNOWN);
         assertThat(read(1)).isTrue();
@@ -97,14 +97,14 @@ final class HistoryTest {
     }
 
     @Test
-    void aRefusedWriteThatIsThereIsFound() {
+    void visibleRejectedWriteIsDetected() {
         write(Outcome.APPLIED);
         write(Outcome.NOT_APPLIED);
         assertThat(read(2)).isFalse();
     }
 
     @Test
-    void aWrongValueAndAKeyThatNobodyWroteAreFound() {
+    void wrongValueAndNeverWrittenKeyAreDetected() {
         write(Outcome.APPLIED);
         assertThat(register.read("n1", 1, 1, register.value(1).replace('x', 'y')))
                 .isFalse();
@@ -115,7 +115,7 @@ final class HistoryTest {
     /** A plant whose snippet has moved would be noticed only where there are loop devices. */
     @ParameterizedTest
     @EnumSource(Plant.class)
-    void thePlantedBugsAreJava(Plant plant, @TempDir Path directory) throws Exception {
+    void plantedBugsCompile(Plant plant, @TempDir Path directory) throws Exception {
         String classPath = System.getProperty("surefire.test.class.path", System.getProperty("java.class.path", ""));
         plant.compile(classPath, directory);
         assertThat(directory.resolve("io/balsa")).isDirectory();

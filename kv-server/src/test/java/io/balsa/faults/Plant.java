@@ -29,22 +29,22 @@ public enum Plant {
     GOES_ON("a failed commit is ignored", Ignored.COMMIT, Ignored.APPEND, Ignored.CHECKPOINT),
     /** The same of the log's, by a server that does not see its disk fill up; checkpoints wait for room as they should. */
     SEES_NO_END(
-            "a full disk is not seen, and a failed commit is ignored",
+            "a full disk is not detected, and a failed commit is ignored",
             new Patch("storage/DiskSpace.java", "shortage = judge(", "shortage = null; judge("),
             Ignored.COMMIT,
             Ignored.APPEND),
     /** Serves every read from its own state. */
     LOCAL_READS(
-            "reads ask nobody",
+            "reads skip the quorum check",
             new Patch("node/RaftLoop.java", "reads.add(query, consistency,", "reads.add(query, Consistency.STALE,")),
     /** Believes whatever the disk says of a value, and the others' states do not shake it. */
     NO_CHECKSUMS(
-            "values are not checked, nor what the others have",
+            "checksums and state hashes are not verified",
             new Patch("storage/state/Segment.java", "if (bytes.getInt(at) != checksum) {", "if (false) {"),
             new Patch("node/RaftLoop.java", "Divergence own = raft.digests().own();", "Divergence own = null;")),
     /** Loses updates of whoever looked at several keys. */
     LAST_CONDITION(
-            "a transaction looks at its last condition alone",
+            "a transaction checks only its last condition",
             new Patch("kv/machine/Transactions.java", "succeeded &= holds(", "succeeded = holds("));
 
     /** A failure that changes nothing. */

@@ -92,7 +92,7 @@ final class ForwardingNodeTest {
     }
 
     @Test
-    void requestBytesAreBoundedAndSmallWritesOvertake() {
+    void inFlightBytesAreBoundedAndSmallWritesBypassLargeOnes() {
         write(70, LARGE);
         assertThat(leader.writes).hasSize(2);
         assertThat(results).hasSize(6).containsOnly(new WriteResult.NotApplied(Refusal.BUSY, leader.id, 7));
@@ -114,7 +114,7 @@ final class ForwardingNodeTest {
     }
 
     @Test
-    void aRenewalOvertakesAFullWindow() {
+    void leaseRenewalBypassesTheInFlightLimit() {
         write(9_000, SMALL);
         assertThat(leader.writes).hasSize(8_192);
         write(1, CommandCodec.encode(new LeaseCommand.KeepAlive(4, 0)));
@@ -132,7 +132,7 @@ final class ForwardingNodeTest {
     }
 
     @Test
-    void aDeposedLeadersRejectionIsRetriedAndItsSilenceIsUnknown() {
+    void deposedLeadersRejectionIsRetriedAndAMissingResponseIsUnknown() {
         write(2, SMALL);
         follower.leader = successor.id;
         successor.result = APPLIED;
@@ -237,7 +237,7 @@ final class ForwardingNodeTest {
     }
 
     @Test
-    void aLeaderOfTheFirstReleaseMeansARedirect() {
+    void writeIsRedirectedWhenTheLeaderDoesNotSupportForwarding() {
         link.state = PeerLink.State.UNSUPPORTED;
         write(1, SMALL);
         assertThat(results).containsExactly(new WriteResult.NotApplied(Refusal.NOT_LEADER, leader.id, 7));

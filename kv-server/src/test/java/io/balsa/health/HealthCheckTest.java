@@ -60,7 +60,7 @@ class HealthCheckTest {
     }
 
     @Test
-    void aStoppedVoterLowersTheToleranceBeforeTheLeaderMissesIt() {
+    void stoppedVoterLowersFailureToleranceBeforeTheLeaderNoticesIt() {
         assertThat(check()).isEqualTo("healthy 2 []");
         stop("n5");
         assertThat(check()).isEqualTo("unknown 1 [not-checked n5]");
@@ -69,7 +69,7 @@ class HealthCheckTest {
     }
 
     @Test
-    void anElectionDoesNotReviveADeadMember() {
+    void deadMemberStaysReportedAsDownAfterAnElection() {
         stop("n5");
         progress("n5", LAST_INDEX, 10);
         assertThat(check()).isEqualTo("degraded 1 [member-down n5]");
@@ -86,7 +86,7 @@ class HealthCheckTest {
     }
 
     @Test
-    void aRestartedVoterCountsOnlyOnceItFollows() {
+    void restartedVoterCountsOnlyOnceItKnowsTheLeader() {
         status("n3").remove("leader");
         assertThat(check()).isEqualTo("unknown 1 [not-checked n3]");
     }
@@ -103,7 +103,7 @@ class HealthCheckTest {
     }
 
     @Test
-    void withoutTheLeadersReportNothingMayFail() {
+    void failureToleranceIsZeroWithoutTheLeadersReport() {
         stop("n1");
         assertThat(check()).isEqualTo("unknown 0 [not-checked n1, not-checked the cluster]");
         statuses.values().forEach(status -> status.remove("leader"));

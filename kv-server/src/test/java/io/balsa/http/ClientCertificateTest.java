@@ -33,7 +33,7 @@ final class ClientCertificateTest {
     }
 
     @Test
-    void itIsKnownAsLongAsTheConnectionStands() throws Exception {
+    void certificateIdentityIsAvailableToEveryRequestOnTheConnection() throws Exception {
         authority.issue("n1", "127.0.0.1").write(directory, "n1");
         Vertx vertx = Vertx.vertx();
         try (Metrics metrics = new Metrics();

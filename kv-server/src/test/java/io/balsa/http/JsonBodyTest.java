@@ -19,7 +19,7 @@ class JsonBodyTest {
     }
 
     @Test
-    void membersAreReadByName() {
+    void fieldsAreReadByName() {
         JsonBody body = read("{\"promote\":false,\"id\":\"n4\"}");
         assertThat(body.text("id")).isEqualTo("n4");
         assertThat(body.requiredText("id")).isEqualTo("n4");
@@ -27,14 +27,14 @@ class JsonBodyTest {
     }
 
     @Test
-    void whatIsAbsentHasItsDefault() {
+    void absentFieldsReturnTheirDefaults() {
         assertThat(read("{}").text("id")).isNull();
         assertThat(read("{\"id\":null}").text("id")).isNull();
         assertThat(read("{}").flag("promote", true)).isTrue();
     }
 
     @Test
-    void aBodyInTheMiddleOfItsBufferIsReadAndLeftAsItWas() {
+    void bodyAtABufferOffsetIsReadWithoutMovingThePosition() {
         ByteBuffer buffer = ByteBuffer.allocateDirect(20);
         buffer.put(5, "{\"id\":\"a\"}".getBytes(StandardCharsets.UTF_8))
                 .position(5)
@@ -60,7 +60,7 @@ class JsonBodyTest {
                 "{\"id\":\"n4\",\"id\":\"n5\"}",
                 "{\"name\":\"n4\"}"
             })
-    void whatIsNoFlatObjectOfKnownMembersIsRefused(String body) {
+    void bodyThatIsNotAFlatObjectOfKnownFieldsIsRejected(String body) {
         assertThatThrownBy(() -> read(body))
                 .isInstanceOfSatisfying(
                         Refused.class,
@@ -68,14 +68,14 @@ class JsonBodyTest {
     }
 
     @Test
-    void anIntegerIsNotText() {
+    void integerFieldCannotBeReadAsText() {
         JsonBody body = read("{\"id\":4}");
         assertThat(body.number("id")).isEqualTo(4);
         assertThatThrownBy(() -> body.text("id")).isInstanceOf(Refused.class);
     }
 
     @Test
-    void aMemberOfAnotherTypeIsRefusedWithTheHint() {
+    void fieldOfTheWrongTypeIsRejectedWithTheHint() {
         JsonBody body = read("{\"promote\":\"no\",\"id\":true}");
         assertThatThrownBy(() -> body.flag("promote", true)).isInstanceOf(Refused.class);
         assertThatThrownBy(() -> body.text("id")).hasMessage("the body must be " + HINT);
@@ -87,7 +87,7 @@ class JsonBodyTest {
     /** Each of these is an 'a' or more to a reader that does not look closely. */
     @ParameterizedTest
     @ValueSource(strings = {"c1a1", "e081a1", "eda080", "f08081a1", "80", "c3"})
-    void aTextThatIsNoUtf8IsRefused(String hex) {
+    void invalidUtf8IsRejected(String hex) {
         byte[] id = HexFormat.of().parseHex(hex);
         ByteBuffer body = ByteBuffer.allocate(40).put("{\"id\":\"0123456789".getBytes(StandardCharsets.UTF_8));
         body.put(id).put("\"}".getBytes(StandardCharsets.UTF_8)).flip();
@@ -96,14 +96,14 @@ class JsonBodyTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"UTF-8", "UTF-16BE", "UTF-16LE", "UTF-32BE", "UTF-32LE"})
-    void aMarkTellsTheEncoding(String charset) {
+    void byteOrderMarkSelectsTheEncoding(String charset) {
         byte[] body = "\uFEFF{\"id\":\"n\u00fc\"}".getBytes(Charset.forName(charset));
         assertThat(JsonBody.read(ByteBuffer.wrap(body), HINT, "id").text("id")).isEqualTo("n\u00fc");
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"UTF-16BE", "UTF-16LE", "UTF-32BE", "UTF-32LE"})
-    void halfACharacterIsRefusedInEachEncoding(String charset) {
+    void unpairedSurrogateIsRejectedInEveryEncoding(String charset) {
         for (String mark : new String[] {"\uFEFF", ""}) {
             byte[] body = (mark + "{\"id\":\"n\u1234\"}").getBytes(Charset.forName(charset));
             assertThat(JsonBody.read(ByteBuffer.wrap(body), HINT, "id").text("id"))
@@ -121,7 +121,7 @@ class JsonBodyTest {
     }
 
     @Test
-    void aStrangersNameIsCut() {
+    void longUnknownFieldNameIsTruncatedInTheError() {
         assertThatThrownBy(() -> read("{\"" + "x".repeat(10_000) + "\":1}"))
                 .satisfies(refused -> assertThat(refused.getMessage()).hasSizeLessThan(200));
     }

@@ -18,7 +18,7 @@ class JsonBufferTest {
     private final JsonBuffer json = new JsonBuffer();
 
     @Test
-    void anyBytesComeBackAsTextExactlyWhenTheJdkSaysThatTheyAreUtf8() throws Exception {
+    void bytesAreWrittenAsTextExactlyWhenTheyAreValidUtf8() throws Exception {
         long seed = System.nanoTime();
         System.out.println("JsonBufferTest seed " + seed);
         Random random = new Random(seed);
@@ -100,7 +100,7 @@ class JsonBufferTest {
     }
 
     @Test
-    void aBufferIsGoodForTheNextDocument() {
+    void clearedBufferShrinksAndIsReusable() {
         json.beginObject();
         json.field("a", "x".repeat(200_000));
         json.endObject();
@@ -126,7 +126,7 @@ class JsonBufferTest {
 
     /** Wherever the memory ends: before a quote, a comma, a digit, an escape. */
     @Test
-    void aDocumentGrowsAtAnyByte() throws Exception {
+    void bufferGrowsCorrectlyAtEveryByteOffset() throws Exception {
         for (int length = 960; length < 1_030; length++) {
             JsonBuffer growing = new JsonBuffer();
             growing.beginObject();

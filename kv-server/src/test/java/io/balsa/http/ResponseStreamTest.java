@@ -169,7 +169,7 @@ class ResponseStreamTest {
     }
 
     @Test
-    void aClientThatStopsReadingStopsTheSourceAndGetsAllOnceItGoesOn() throws Exception {
+    void stalledClientPausesTheSourceAndReceivesEverythingAfterResuming() throws Exception {
         HttpResponse<InputStream> response = get("/large");
         AtomicLong before = new AtomicLong(-1);
         await().pollInterval(300, TimeUnit.MILLISECONDS)
@@ -187,7 +187,7 @@ class ResponseStreamTest {
     }
 
     @Test
-    void theSourceIsToldThatTheClientIsGone() throws Exception {
+    void sourceIsNotifiedWhenTheClientDisconnects() throws Exception {
         int gone = 0;
         for (String target : new String[] {"/endless", "/large"}) {
             try (Socket socket = ask(connect(), target)) {
@@ -201,7 +201,7 @@ class ResponseStreamTest {
     }
 
     @Test
-    void answersKeepTheirOrderAroundAStream() throws Exception {
+    void pipelinedResponsesStayInOrderAroundAStream() throws Exception {
         try (Socket socket = ask(connect(), "/whole", "/word", "/whole", "/later", "/word", "/whole")) {
             assertThat(readTo(socket, "whole")).startsWith("HTTP/1.1 200 OK").contains("content-length: 5");
             assertThat(readTo(socket, "0\r\n\r\n")).endsWith("\r\n\r\n4\r\none \r\n4\r\nword\r\n0\r\n\r\n");
@@ -213,7 +213,7 @@ class ResponseStreamTest {
     }
 
     @Test
-    void aHeadHasNoBodyAndAnOldClientReadsToTheEndOfTheConnection() throws Exception {
+    void headHasNoBodyAndHttp10StreamEndsByClosingTheConnection() throws Exception {
         try (Socket socket = connect()) {
             socket.getOutputStream()
                     .write("HEAD /word HTTP/1.1\r\nHost: h\r\n\r\n".getBytes(StandardCharsets.US_ASCII));
@@ -225,7 +225,7 @@ class ResponseStreamTest {
     }
 
     @Test
-    void aConnectionThatShallCloseDoesSoBehindTheLastPiece() throws Exception {
+    void connectionCloseTakesEffectAfterTheLastChunk() throws Exception {
         try (Socket socket = connect()) {
             socket.getOutputStream()
                     .write("GET /later HTTP/1.1\r\nHost: h\r\nConnection: close\r\n\r\n"
@@ -235,7 +235,7 @@ class ResponseStreamTest {
     }
 
     @Test
-    void aFailureEndsTheConnectionWithoutALastPiece() throws Exception {
+    void sourceFailureClosesTheConnectionWithoutATerminalChunk() throws Exception {
         try (Socket socket = ask(connect(), "/broken")) {
             assertThat(readTo(socket, "never")).doesNotContain("0\r\n\r\n");
         }
@@ -244,7 +244,7 @@ class ResponseStreamTest {
 
     /** Its turn comes only when the server is stopping. */
     @Test
-    void aStreamThatBeginsLateEndsAtOnce() throws Exception {
+    void streamStartedDuringShutdownEndsImmediately() throws Exception {
         try (Socket socket = ask(connect(), "/held", "/endless")) {
             await().until(() -> held.get() != null);
             Future<Void> stopped = server.stop();
@@ -256,7 +256,7 @@ class ResponseStreamTest {
     }
 
     @Test
-    void aServerThatStopsLetsItsStreamsEnd() throws Exception {
+    void shutdownEndsOpenStreamsCleanly() throws Exception {
         try (Socket socket = ask(connect(), "/endless")) {
             assertThat(readTo(socket, "begun")).startsWith("HTTP/1.1 200 OK");
             Future<Void> stopped = server.stop();

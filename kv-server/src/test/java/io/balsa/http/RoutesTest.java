@@ -47,7 +47,7 @@ class RoutesTest {
     }
 
     @Test
-    void aPathIsFoundWhateverItsQuery() {
+    void routeMatchingIgnoresTheQuery() {
         serve("/status", "/kv", "/kv/{key}");
         assertThat(found("/status")).isEqualTo("/status");
         assertThat(found("/status?a=/b")).isEqualTo("/status");
@@ -60,7 +60,7 @@ class RoutesTest {
     }
 
     @Test
-    void theMostSpecificTemplateWinsInWhateverOrderTheyCome() {
+    void mostSpecificTemplateWinsRegardlessOfRegistrationOrder() {
         serve("/m/{id}", "/m/{id}/promote", "/m/x/{id}");
         assertThat(found("/m/a")).isEqualTo("/m/{id}");
         assertThat(found("/m/a/promote?b")).isEqualTo("/m/{id}/promote");
@@ -69,7 +69,7 @@ class RoutesTest {
     }
 
     @Test
-    void theVariableMayBeNamedInTheQuery() {
+    void pathVariableCanBePassedAsAQueryParameter() {
         routes.put("/kv/{key}", exchange -> {});
         routes.nameInQueryToo("/kv/{key}");
         serve("/kv");
@@ -84,7 +84,7 @@ class RoutesTest {
     }
 
     @Test
-    void aRouteThatIsThereTwiceIsAMistake() {
+    void duplicateRouteIsRejected() {
         serve("/status");
         assertThatThrownBy(() -> serve("/status")).hasMessageContaining("GET /status");
     }

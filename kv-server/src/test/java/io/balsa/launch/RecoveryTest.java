@@ -212,7 +212,7 @@ final class RecoveryTest {
     }
 
     @Test
-    void historyStartsAnewAfterARestoreAndAfterARecovery() throws Exception {
+    void historyIsClearedByRestoreAndByRecovery() throws Exception {
         Path plain = backupOfLostCluster();
         assertThat(Files.readString(plain, StandardCharsets.ISO_8859_1)).contains("\"format\":1");
         restore(0, plain, "plain");
@@ -306,7 +306,7 @@ final class RecoveryTest {
 
     @Test
     @Tag("slow")
-    void aSurvivorOfTheOldClusterDoesNotCaptureAJoiner() throws Exception {
+    void survivorOfTheOldClusterDoesNotPreventJoiningTheNewOne() throws Exception {
         InProcess leader = n1.start("n1");
         InProcess lost = n2.start("n2", "--join");
         n3.start("n3", "--join");

@@ -20,7 +20,7 @@ final class RevisionOptionsTest {
     }
 
     @Test
-    void theClockDecidesWhicheverCopyIsUsed() {
+    void firstRevisionComesFromTheClockRegardlessOfTheBackup() {
         assertThat(options().firstRevision(7, NOW, NOW)).isEqualTo(CLOCK);
         assertThat(options().firstRevision(CLOCK + 500, NOW, NOW.plusSeconds(1)))
                 .isEqualTo(CLOCK + 1_000_000);
@@ -35,7 +35,7 @@ final class RevisionOptionsTest {
     }
 
     @Test
-    void aClockThatIsBehindNeedsAMinimumAboveTheData() {
+    void clockBehindTheDataRequiresASufficientMinRevision() {
         assertThatThrownBy(() -> options().firstRevision(CLOCK, NOW, NOW)).hasMessageContaining("is behind");
         assertThatThrownBy(() -> options().firstRevision(7, NOW.plusSeconds(3_600), NOW))
                 .hasMessageContaining("is behind");
@@ -46,7 +46,7 @@ final class RevisionOptionsTest {
     }
 
     @Test
-    void revisionsStayExactAsDoubles() {
+    void revisionsBeyondDoublePrecisionAreRejected() {
         assertThatThrownBy(() -> options("--min-revision=" + (1L << 53)).firstRevision(7, NOW, NOW))
                 .hasMessageContaining("must be between");
         assertThatThrownBy(() -> options().firstRevision(7, NOW, Instant.parse("2300-01-01T00:00:00Z")))

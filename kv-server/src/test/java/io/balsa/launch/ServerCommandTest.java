@@ -25,7 +25,7 @@ import picocli.CommandLine;
 /** What {@code balsa server} leaves out to start sooner must not show. */
 final class ServerCommandTest {
     @Test
-    void aloneItHelpsAndRefusesAsAmongTheOthers() {
+    void serverCommandBehavesTheSameWithoutSiblingCommands() {
         Map<String, CommandLine> all =
                 Balsa.commandLine().addSubcommand(new ServerCommand()).getSubcommands();
         CommandLine alone = Balsa.alone(new ServerCommand());
@@ -38,7 +38,7 @@ final class ServerCommandTest {
     }
 
     @Test
-    void theLogGoesToStandardOutputWithoutTheLibrariesSmallTalk() {
+    void serverLogsToStandardOutputWithLibrariesAtWarnLevel() {
         LoggerContext context = new LoggerContext();
         Logging logging = new Logging();
         logging.setContext(context);
@@ -58,7 +58,7 @@ final class ServerCommandTest {
 
     /** A blocked event loop wrote into the value that {@code balsa get a --raw > file} was to store. */
     @Test
-    void theLogOfACommandKeepsOffStandardOutput() {
+    void cliCommandsLogToStandardErrorOnly() {
         LoggerContext context = new LoggerContext();
         Logging logging = new Logging();
         logging.setContext(context);
@@ -90,7 +90,7 @@ final class ServerCommandTest {
     }
 
     @Test
-    void aLineOfTheLogIsWhatLogbacksPatternWouldMakeOfIt() {
+    void logLineMatchesTheEquivalentLogbackPattern() {
         LoggerContext context = new LoggerContext();
         PatternLayout pattern = new PatternLayout();
         pattern.setContext(context);

@@ -118,7 +118,7 @@ final class SettingsTableTest {
 
     @Test
     @Tag("slow")
-    void everyCellHolds() throws Exception {
+    void everySettingBehavesAsTabulatedInEveryServerState() throws Exception {
         TestAuthority.Issued issued = new TestAuthority("ca").issue("other");
         issued.write(directory, "other");
         issued.write(Files.createDirectory(directory.resolve("copy")), "other");

@@ -88,7 +88,7 @@ final class StartupCheckTest {
     }
 
     @Test
-    void unusableCertificates() throws IOException {
+    void rejectsUnusableCertificates() throws IOException {
         new TestAuthority("other").issue("foreign").write(directory, "foreign");
         CA.issueToClient("client").write(directory, "client");
         issue("good", 9);
@@ -104,7 +104,7 @@ final class StartupCheckTest {
     }
 
     @Test
-    void aCertificateThatExpiresSoon() throws IOException {
+    void warnsAboutACertificateThatExpiresSoon() throws IOException {
         issue("n1", 2);
         assertThat(node.check(tls("n1", "n1")).output()).contains("warning: --tls-cert", "configuration is valid");
         LocalNode.Run doctor = node.doctor(tls("n1", "n1"));
@@ -122,7 +122,7 @@ final class StartupCheckTest {
     }
 
     @Test
-    void unusableOperatorTokens() throws IOException {
+    void rejectsUnusableOperatorTokens() throws IOException {
         Path token = Files.writeString(Files.createTempFile(directory, "token", ""), "short");
         assertRejected("unusable-file", "at least 32", "--auth", "--operator-token=" + token);
         assertRejected("unusable-file", "does not exist", "--auth", "--operator-token=" + token + ".missing");
@@ -131,7 +131,7 @@ final class StartupCheckTest {
     }
 
     @Test
-    void unusableDirectories() throws IOException {
+    void rejectsUnusableDataDirectories() throws IOException {
         DataDirectory.open(node.data, "home", N1).close();
         assertRejected("wrong-directory", "belongs to node n1", "--id=n2");
         assertRejected("wrong-directory", "belongs to cluster 'home'", "--cluster-id=away");
@@ -141,7 +141,7 @@ final class StartupCheckTest {
     }
 
     @Test
-    void portsThatAreTaken() throws IOException {
+    void rejectsPortsThatAreInUse() throws IOException {
         try (ServerSocket other = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             assertRejected("port-taken", "cannot listen for clients", "--http=127.0.0.1:" + other.getLocalPort());
         }

@@ -118,7 +118,7 @@ class ElectionJournalTest {
     }
 
     @Test
-    void aPausedLeaderIsFoundOutByItsOwnWatch() {
+    void leaderPauseIsIdentifiedFromTheLeadersOwnRecord() {
         calm();
         nowMillis += 187;
         n2TakesOver(Transition.Trigger.ELECTION_TIMEOUT);
@@ -137,7 +137,7 @@ class ElectionJournalTest {
     }
 
     @Test
-    void aStalledDiskAClosedConnectionATransferAndALostMajorityAreToldApart() {
+    void distinguishesDiskStallClosedConnectionTransferAndLostQuorum() {
         calm();
         nowMillis += 200;
         n2TakesOver(Transition.Trigger.CONNECTION_CLOSED);
@@ -158,7 +158,7 @@ class ElectionJournalTest {
     }
 
     @Test
-    void anAttemptThatComesToNothingIsKeptOnceAndCounted() {
+    void repeatedFailedAttemptsAreRecordedOnceWithACount() {
         calm();
         for (int i = 0; i < 3; i++) {
             n3.asks(8, Transition.Trigger.CONNECTION_CLOSED, N1, N2);
@@ -181,7 +181,7 @@ class ElectionJournalTest {
 
     /** "n2 refused, since it heard from a live leader (n3)" read as if n3 led. */
     @Test
-    void aRefusalSaysWhoWantedToLeadAndWhoDid() {
+    void voteRejectionNamesTheCandidateAndTheCurrentLeader() {
         calm();
         n3.asks(8, Transition.Trigger.ELECTION_TIMEOUT, N2);
         n2.journal.vote(new Vote(8, N3, N2, true, Verdict.LEADER_ALIVE));
@@ -199,7 +199,7 @@ class ElectionJournalTest {
     }
 
     @Test
-    void aSplitVoteLeavesTwoTerms() {
+    void splitVoteIsRecordedAsTwoTerms() {
         calm();
         n2.asks(8, Transition.Trigger.CONNECTION_CLOSED, N1, N3);
         n2.becomes(8, "candidate", null, Transition.Trigger.PRE_VOTE_WON);
@@ -232,7 +232,7 @@ class ElectionJournalTest {
 
     /** Seed 42, too: the voter's own pre-vote had begun when the request came a second time. */
     @Test
-    void aVoteThatWasGivenStaysGiven() {
+    void grantedVoteIsNotOverwrittenByALaterRejection() {
         n1.becomes(5, "candidate", null, Transition.Trigger.PRE_VOTE_WON);
         n1.journal.vote(new Vote(5, N1, N2, false, Verdict.GRANTED));
         n1.journal.vote(new Vote(5, N1, N2, false, Verdict.REFUSED));
@@ -266,7 +266,7 @@ class ElectionJournalTest {
     }
 
     @Test
-    void aRestartGoesOnFromWhatWasKept() {
+    void journalContinuesFromSavedRecordsAfterARestart() {
         calm();
         pass(1_000);
         int kept = n2.saved.size();
@@ -280,7 +280,7 @@ class ElectionJournalTest {
     }
 
     @Test
-    void theLastThousandAreKept() {
+    void onlyTheLastThousandElectionsAreKept() {
         for (int term = 1; term <= ElectionJournal.KEPT + 10; term++) {
             n1.wins(term, N2);
             pass(1_000);
@@ -291,7 +291,7 @@ class ElectionJournalTest {
 
     /** Its process stood still while the votes came in, for longer than an election is held open. */
     @Test
-    void aCandidateThatWinsLateWasStillVotedForByItself() {
+    void lateWinStillRecordsTheCandidatesOwnVote() {
         calm();
         n1.becomes(8, "candidate", null, Transition.Trigger.PRE_VOTE_WON);
         n1.journal.vote(new Vote(8, N1, N3, false, Verdict.ASKED));
@@ -306,7 +306,7 @@ class ElectionJournalTest {
 
     /** It asks for the next term already when the vote that it lacked comes. */
     @Test
-    void aCandidateThatHadGivenUpAndWinsWasStillVotedForByItself() {
+    void winAfterAnElectionTimeoutStillRecordsTheCandidatesOwnVote() {
         calm();
         n1.becomes(8, "candidate", null, Transition.Trigger.PRE_VOTE_WON);
         pass(300);
@@ -321,7 +321,7 @@ class ElectionJournalTest {
     }
 
     @Test
-    void electionsComeBackAsTheyWereWritten() {
+    void electionsRoundTripThroughTheCodec() {
         calm();
         n2TakesOver(Transition.Trigger.ELECTION_TIMEOUT);
         List<Election> elections = n2.journal.elections();

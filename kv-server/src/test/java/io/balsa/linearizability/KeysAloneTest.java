@@ -20,7 +20,7 @@ class KeysAloneTest {
     private final History history = History.ofKeysAlone(() -> 0);
 
     @Test
-    void aKeyMayBeOlderThanWhatWasSeenOfAnother() {
+    void revisionOrderAcrossKeysIsNotRequired() {
         write("a", "x", 1);
         write("b", "y", 2);
         history.ok(get("a"), found("a", "x", 1));
@@ -31,7 +31,7 @@ class KeysAloneTest {
     }
 
     @Test
-    void aReadThatMissesAnAcknowledgedWriteIsShownBesideIt() {
+    void staleReadIsReportedWithTheWriteItMissed() {
         for (int revision = 1; revision < 100; revision++) {
             write("b", "b" + revision, revision, revision, 1);
         }
@@ -51,14 +51,14 @@ class KeysAloneTest {
     }
 
     @Test
-    void aWriteThatWasLostIsMissedByTheNextReader() {
+    void lostWriteIsDetectedByTheNextRead() {
         write("a", "x", 1);
         history.ok(get("a"), new QueryResult.One(0, null));
         assertThat(LinearizabilityChecker.check(history)).isInstanceOf(LinearizabilityChecker.Verdict.Violation.class);
     }
 
     @Test
-    void aConflictWithWhatWasThereBeforeIsRejected() {
+    void preconditionFailureReportingAnOutdatedRevisionIsRejected() {
         write("a", "x", 1);
         write("a", "y", 2, 2, 1);
         history.ok(
@@ -68,7 +68,7 @@ class KeysAloneTest {
     }
 
     @Test
-    void itHasNoDeletes() {
+    void deletesAreNotSupported() {
         assertThatThrownBy(() -> history.invoke(1, new Command.Delete(Key.of("a"), Precondition.NONE, false)))
                 .hasMessageContaining("does not support deletes");
     }

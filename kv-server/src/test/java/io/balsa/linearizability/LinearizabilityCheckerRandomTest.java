@@ -38,7 +38,7 @@ class LinearizabilityCheckerRandomTest {
     }
 
     @Test
-    void whatAnAtomicStoreAnswersIsAccepted() {
+    void historiesOfAnAtomicStoreAreAccepted() {
         long seed = Long.getLong("balsa.seed", System.nanoTime());
         System.out.println("LinearizabilityCheckerRandomTest.accepted: -Dbalsa.seed=" + seed);
         for (int round = 0; round < 60; round++) {
@@ -53,7 +53,7 @@ class LinearizabilityCheckerRandomTest {
     }
 
     @Test
-    void oneFaultOfTheStoreIsEnoughToBeRejected() {
+    void historyWithASingleInjectedFaultIsRejected() {
         long seed = Long.getLong("balsa.seed", System.nanoTime());
         System.out.println("LinearizabilityCheckerRandomTest.rejected: -Dbalsa.seed=" + seed);
         for (Fault fault : Fault.values()) {
@@ -80,7 +80,7 @@ class LinearizabilityCheckerRandomTest {
      * were too hard: many writes with unknown outcomes, and the search tried each order of those that nobody saw.
      */
     @Test
-    void aThousandOperationsAreCheckedInMoments() {
+    void thousandOperationsAreCheckedWithinTheSearchBudget() {
         long seed = Long.getLong("balsa.seed", System.nanoTime());
         System.out.println("LinearizabilityCheckerRandomTest.moments: -Dbalsa.seed=" + seed);
         for (long each : new long[] {316_760, 1_401_663, seed}) {

@@ -28,7 +28,7 @@ class LinearizabilityCheckerTest {
     }
 
     @Test
-    void operationsOneAfterTheOther() {
+    void sequentialOperationsAreAccepted() {
         history.ok(put(1, "a", "x", Precondition.ABSENT), written(1, 1, 1));
         history.ok(get(2, "a"), found(1, "a", "x", 1, 1, 1));
         history.ok(put(1, "a", "y", new Precondition.ModRevision(1)), written(2, 2, 1));
@@ -41,7 +41,7 @@ class LinearizabilityCheckerTest {
     }
 
     @Test
-    void aReadBesideAWriteMaySeeEither() {
+    void readConcurrentWithAWriteMaySeeTheOldOrNewValue() {
         int write = put(1, "a", "x", NONE);
         history.ok(get(2, "a"), absent(0));
         history.ok(get(3, "a"), found(1, "a", "x", 1, 1, 1));
@@ -66,7 +66,7 @@ class LinearizabilityCheckerTest {
     }
 
     @Test
-    void readsThatGoBackAreRejectedEvenBesideTheWrite() {
+    void nonMonotonicReadsAreRejectedEvenDuringTheWrite() {
         int write = put(1, "a", "x", NONE);
         history.ok(get(2, "a"), found(1, "a", "x", 1, 1, 1));
         history.ok(get(3, "a"), absent(0));
@@ -113,7 +113,7 @@ class LinearizabilityCheckerTest {
     }
 
     @Test
-    void eachVersionNeedsARevisionOfItsOwn() {
+    void eachVersionOfAKeyRequiresADistinctRevision() {
         history.info(put(1, "a", "x", NONE));
         history.info(put(1, "a", "y", NONE));
         history.ok(put(2, "a", "z", NONE), written(3, 3, 2));
@@ -121,7 +121,7 @@ class LinearizabilityCheckerTest {
     }
 
     @Test
-    void theFirstVersionHasTheRevisionOfTheCreation() {
+    void firstVersionMustHaveTheCreateRevision() {
         history.info(put(1, "a", "x", NONE));
         history.info(put(2, "a", "x", Precondition.ABSENT));
         history.ok(get(3, "a"), found(2, "a", "x", 1, 1, 2));
@@ -161,7 +161,7 @@ class LinearizabilityCheckerTest {
     }
 
     @Test
-    void anUnknownDeleteExplainsAVersionThatStartsAgain() {
+    void unknownDeleteExplainsAVersionReset() {
         history.ok(put(1, "a", "x", NONE), written(1, 1, 1));
         history.info(delete(2, "a"));
         history.ok(put(1, "a", "y", NONE), written(3, 1, 3));
@@ -169,7 +169,7 @@ class LinearizabilityCheckerTest {
     }
 
     @Test
-    void anUnknownWriteNeedsARevisionOfItsOwn() {
+    void unknownWriteRequiresADistinctRevision() {
         history.ok(put(1, "a", "x", NONE), written(1, 1, 1));
         history.info(delete(2, "a"));
         history.ok(put(1, "a", "y", NONE), written(2, 1, 2));
@@ -199,7 +199,7 @@ class LinearizabilityCheckerTest {
     }
 
     @Test
-    void anUnknownChangeThatAReadDatesSharesNoRevisionEither() {
+    void unknownWriteObservedByAReadCannotShareARevision() {
         int one = put(1, "a", "x", NONE);
         history.info(put(2, "b", "y", NONE));
         history.ok(get(3, "b"), found(1, "b", "y", 1, 1, 1));
@@ -215,7 +215,7 @@ class LinearizabilityCheckerTest {
     }
 
     @Test
-    void aPageIsASnapshot() {
+    void listPageMustBeAConsistentSnapshot() {
         history.ok(put(1, "a", "x", NONE), written(1, 1, 1));
         history.ok(put(1, "b", "y", NONE), written(2, 1, 2));
         int page = history.invoke(2, page());
@@ -232,7 +232,7 @@ class LinearizabilityCheckerTest {
     }
 
     @Test
-    void aPageThatHasMoreSaysNothingOfTheRest() {
+    void partialPageDoesNotConstrainLaterKeys() {
         history.ok(put(1, "a", "x", NONE), written(1, 1, 1));
         history.ok(put(1, "b", "y", NONE), written(2, 1, 2));
         byte[] last = "a".getBytes(StandardCharsets.UTF_8);
@@ -292,7 +292,7 @@ class LinearizabilityCheckerTest {
     }
 
     @Test
-    void aSearchThatGivesUpIsNoPass() {
+    void exhaustedSearchBudgetIsReportedAsTooHard() {
         for (int i = 0; i < 30; i++) {
             history.info(put(i, "a", "v", NONE)); // All the same, so the answer fits to each of them.
             history.info(delete(i, "a"));

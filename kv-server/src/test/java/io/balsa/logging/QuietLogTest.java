@@ -8,7 +8,7 @@ import org.slf4j.LoggerFactory;
 
 final class QuietLogTest {
     @Test
-    void aTopicThatRepeatsItselfIsLeftOutAndCounted() {
+    void repeatedMessagesAreSuppressedAndCounted() {
         QuietLog log = new QuietLog(LoggerFactory.getLogger(QuietLogTest.class));
         for (int i = 0; i < QuietLog.LINES_PER_WINDOW; i++) {
             assertThat(log.admit("n2", 0)).isZero();
@@ -22,7 +22,7 @@ final class QuietLogTest {
     }
 
     @Test
-    void strangersCannotFillItsMemory() {
+    void numberOfTrackedTopicsIsBounded() {
         QuietLog log = new QuietLog(LoggerFactory.getLogger(QuietLogTest.class));
         for (int i = 0; i < 100_000; i++) {
             assertThat(log.admit("host " + i, 0)).isZero();

@@ -7,7 +7,7 @@ import org.junit.jupiter.api.Test;
 
 final class ShellWordsTest {
     @Test
-    void aShellReadsTheWordsThatWereGiven() throws Exception {
+    void quotedWordsRoundTripThroughAShell() throws Exception {
         String[] words = {"data/n 2", "it's", "$HOME", "a\"b", "*", "", "~", "a\\b", "x;y", "#"};
         Process shell = new ProcessBuilder("sh", "-c", "printf '%s|' " + ShellWords.command(words)).start();
         assertThat(new String(shell.getInputStream().readAllBytes(), StandardCharsets.UTF_8))
@@ -15,7 +15,7 @@ final class ShellWordsTest {
     }
 
     @Test
-    void whatNeedsNoQuotesHasNone() {
+    void safeWordsAreNotQuoted() {
         assertThat(ShellWords.command("balsa", "server", "--data-dir", "data/n2", "--raft", "127.0.0.1:9082"))
                 .isEqualTo("balsa server --data-dir data/n2 --raft 127.0.0.1:9082");
     }

@@ -83,7 +83,7 @@ class MetricsTest {
 
     /** A new cluster has none at its start, and servers come and go. */
     @Test
-    void eachOtherMemberHasItsGaugesFromTheFirstScrapeOn() {
+    void peerGaugesFollowTheMembershipFromTheFirstScrape() {
         NodeStatus[] now = {status("leader", OWN, List.of())};
         metrics.raft().node(() -> now[0]);
         assertThat(scrape()).doesNotContain("peer=");
@@ -173,7 +173,7 @@ class MetricsTest {
 
     /** A server adds them some time after its start, and then a scrape may come. */
     @Test
-    void collectionsAreCountedFromWhenTheJvmsMetersAreThere() {
+    void garbageCollectionsAreCountedOnceJvmMetricsAreRegistered() {
         metrics.addJvm();
         System.gc();
         metrics.addJvm();

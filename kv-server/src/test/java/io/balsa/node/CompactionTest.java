@@ -14,32 +14,32 @@ final class CompactionTest {
     }
 
     @Test
-    void aSmallAndYoungLogIsKept() {
+    void smallRecentLogIsNotCompacted() {
         assertThat(through(0, 0, 100, 10_000, 100, NONE)).isZero();
         assertThat(through(1_599, 0, 100, 10_000, 100, NONE)).isZero();
     }
 
     @Test
-    void tooManyEntriesAreCutDownToTheTail() {
+    void logAboveTheEntryLimitIsCompactedToTheRetainedTail() {
         assertThat(through(0, 0, 101, 1_000, 101, NONE)).isEqualTo(81);
         assertThat(through(0, 500, 601, 1_000, 601, NONE)).isEqualTo(581);
     }
 
     @Test
-    void aTailThatIsLongerThanTheLogMayBeIsCutToo() {
+    void retainedTailIsCappedWhenItExceedsTheEntryLimit() {
         Compaction.Limits limits = new Compaction.Limits(50, 10_000, 40_000, 1_600, 50_000, 50_000);
         assertThat(new Compaction(limits).through(0, new Compaction.Log(0, 51, 1_000, 0, 51, NONE)))
                 .isEqualTo(26);
     }
 
     @Test
-    void tooManyBytesAreCutAndTheTailTakesHalfOfThemAtMost() {
+    void logAboveTheByteLimitIsCompactedToAtMostHalfOfIt() {
         assertThat(through(0, 0, 50, 10_001, 50, NONE)).isEqualTo(30);
         assertThat(through(0, 0, 50, 40_000, 50, NONE)).isEqualTo(44);
     }
 
     @Test
-    void aLogIsCutWhenItIsLargerThanTheState() {
+    void logIsCompactedWhenItIsLargerThanTheState() {
         assertThat(throughBeside(20_000, 20_000)).isZero();
         assertThat(throughBeside(20_000, 19_999)).isEqualTo(30);
         assertThat(throughBeside(39_000, 12_000)).as("half of 12,000 bytes").isEqualTo(43);
@@ -53,13 +53,13 @@ final class CompactionTest {
     }
 
     @Test
-    void neverBeyondTheCheckpoint() {
+    void compactionNeverPassesTheCheckpoint() {
         assertThat(through(0, 10, 1_000, 20_000, 60, NONE)).isEqualTo(60);
         assertThat(through(0, 60, 1_000, 20_000, 60, NONE)).isEqualTo(60);
     }
 
     @Test
-    void entriesThatAreTooOldAreCutButForTheTail() {
+    void oldEntriesAreCompactedExceptForTheRetainedTail() {
         assertThat(through(0, 0, 50, 100, 90, NONE)).isZero();
         assertThat(through(800, 0, 70, 100, 90, NONE)).isZero();
         assertThat(through(1_600, 0, 90, 100, 90, NONE)).isEqualTo(50);
@@ -68,13 +68,13 @@ final class CompactionTest {
     }
 
     @Test
-    void aFollowerThatAnswersHoldsTheLogUpToALimit() {
+    void responsiveFollowerDelaysCompactionUpToALimit() {
         assertThat(through(0, 0, 400, 50_000, 400, 7)).isEqualTo(7);
         assertThat(through(0, 0, 400, 50_001, 400, 7)).isGreaterThan(300);
     }
 
     @Test
-    void limitsThatMakeNoSenseAreRefused() {
+    void inconsistentLimitsAreRejected() {
         assertThatThrownBy(() -> new Compaction.Limits(0, 1, 1, 100, 0, 1))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining("need 1 ≤ entriesMax");

@@ -19,7 +19,7 @@ class InboxTest {
     }
 
     @Test
-    void theFirstInputWakes() {
+    void onlyTheFirstInputWakesTheLoop() {
         inbox.message(INPUT);
         assertThat(wakes).isEqualTo(1);
         inbox.request(INPUT);
@@ -33,7 +33,7 @@ class InboxTest {
     }
 
     @Test
-    void anInputThatComesDuringTheTurnWakesAfterIt() {
+    void inputArrivingDuringATurnWakesTheLoopAfterwards() {
         inbox.request(INPUT);
         assertThat(inbox.take()).hasSize(1);
         inbox.request(INPUT);
@@ -45,7 +45,7 @@ class InboxTest {
 
     /** A tick takes what it finds, whoever was woken. */
     @Test
-    void whoFindsNothingIsWokenAgainLater() {
+    void loopIsWokenAgainAfterAnEmptyTurn() {
         inbox.request(INPUT);
         assertThat(inbox.take()).hasSize(1);
         inbox.turned(SETTLED);
@@ -56,13 +56,13 @@ class InboxTest {
     }
 
     @Test
-    void anAcknowledgementThatIsNewsWakes() {
+    void acknowledgementOfANewIndexWakesTheLoop() {
         inbox.acknowledgement(ACKNOWLEDGEMENT, SETTLED + 1);
         assertThat(wakes).isEqualTo(1);
     }
 
     @Test
-    void anAcknowledgementOfWhatIsSettledComesWithTheNextInput() {
+    void redundantAcknowledgementIsDeliveredWithTheNextInput() {
         inbox.acknowledgement(ACKNOWLEDGEMENT, SETTLED);
         assertThat(wakes).isZero();
         inbox.request(INPUT);
@@ -71,14 +71,14 @@ class InboxTest {
     }
 
     @Test
-    void anAcknowledgementOfWhatIsSettledIsTakenByWhoeverComes() {
+    void redundantAcknowledgementIsTakenWithoutAWakeUp() {
         inbox.acknowledgement(ACKNOWLEDGEMENT, SETTLED);
         assertThat(inbox.take()).containsExactly(ACKNOWLEDGEMENT);
         assertThat(wakes).isZero();
     }
 
     @Test
-    void whatIsSettledAndWhatIsNotTogetherAreNews() {
+    void mixOfRedundantAndNewAcknowledgementsWakesTheLoopInOrder() {
         inbox.acknowledgement(ACKNOWLEDGEMENT, SETTLED);
         inbox.acknowledgement(ACKNOWLEDGEMENT, SETTLED + 1);
         assertThat(wakes).isEqualTo(1);
@@ -91,7 +91,7 @@ class InboxTest {
     }
 
     @Test
-    void anAcknowledgementThatTurnsOutToBeNoNewsIsNoReasonForATurn() {
+    void acknowledgementMadeRedundantByATurnDoesNotWakeTheLoop() {
         inbox.turned(SETTLED - 1);
         assertThat(inbox.take()).isEmpty();
         inbox.acknowledgement(ACKNOWLEDGEMENT, SETTLED);
@@ -102,7 +102,7 @@ class InboxTest {
     }
 
     @Test
-    void anAcknowledgementThatTurnsOutToBeNewsWakes() {
+    void deferredAcknowledgementWakesTheLoopOnceItIsRelevant() {
         inbox.acknowledgement(ACKNOWLEDGEMENT, SETTLED);
         assertThat(wakes).isZero();
         inbox.turned(SETTLED + 1);
@@ -110,21 +110,21 @@ class InboxTest {
     }
 
     @Test
-    void whereNothingIsSettledAllAreNews() {
+    void everyAcknowledgementWakesTheLoopWhileWorkIsPending() {
         inbox.turned(-1);
         inbox.acknowledgement(ACKNOWLEDGEMENT, SETTLED);
         assertThat(wakes).isEqualTo(1);
     }
 
     @Test
-    void acknowledgementsAreBoundedToo() {
+    void queuedAcknowledgementsAreBounded() {
         assertThat(inbox.acknowledgement(ACKNOWLEDGEMENT, SETTLED)).isTrue();
         assertThat(inbox.acknowledgement(ACKNOWLEDGEMENT, SETTLED)).isTrue();
         assertThat(inbox.acknowledgement(ACKNOWLEDGEMENT, SETTLED)).isFalse();
     }
 
     @Test
-    void whatIsRefusedWakesNobody() {
+    void rejectedInputDoesNotWakeTheLoop() {
         inbox.request(INPUT);
         inbox.request(INPUT);
         assertThat(inbox.request(INPUT)).isEqualTo(Refusal.BUSY);

@@ -77,7 +77,7 @@ final class LeaseClockTest {
     }
 
     @Test
-    void aLeaseEndsAfterItsTtlAndSoonAfterIt() {
+    void leaseExpiresShortlyAfterItsTtlAndNotBefore() {
         long lease = grant(5_000);
         pass(4_950);
         assertThat(isAlive(lease)).isTrue();
@@ -86,7 +86,7 @@ final class LeaseClockTest {
     }
 
     @Test
-    void aStalledLeaderEndsNoLeaseThatIsBeingRenewed() {
+    void leaderStallDoesNotExpireLeases() {
         long lease = grant(5_000);
         pass(1_000);
         stall(60_000);
@@ -96,7 +96,7 @@ final class LeaseClockTest {
     }
 
     @Test
-    void whatPassedBeforeALeaseIsNotPartOfIt() {
+    void timeElapsedBeforeAGrantDoesNotShortenTheLease() {
         grant(60_000);
         for (long i = 0; i < 20; i++) {
             pass(i * TURN_MILLIS);
@@ -107,7 +107,7 @@ final class LeaseClockTest {
     }
 
     @Test
-    void timeIsWrittenOnlyWhileThereAreLeases() {
+    void elapsedTimeIsReplicatedOnlyWhileLeasesExist() {
         long before = log.last().index();
         pass(60_000);
         assertThat(log.last().index()).isEqualTo(before);

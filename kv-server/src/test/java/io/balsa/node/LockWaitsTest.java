@@ -81,7 +81,7 @@ final class LockWaitsTest {
     }
 
     @Test
-    void theEndOfOneHolderWakesTheNextAndNobodyElse() {
+    void releaseWakesOnlyTheNextWaiter() {
         long first = acquire();
         List<ReadResult> second = await(acquire(), 1_000);
         List<ReadResult> third = await(acquire(), 1_000);
@@ -92,12 +92,12 @@ final class LockWaitsTest {
     }
 
     @Test
-    void whoHoldsTheLockAlreadyIsToldAtOnce() {
+    void waitOfTheCurrentHolderCompletesImmediately() {
         assertThat(place(await(acquire(), 1_000)).holds()).isTrue();
     }
 
     @Test
-    void whosePlaceIsGoneIsToldSo() {
+    void waitCompletesWhenItsQueueEntryIsRemoved() {
         long first = acquire();
         long second = acquire();
         List<ReadResult> told = await(second, 1_000);
@@ -108,7 +108,7 @@ final class LockWaitsTest {
     }
 
     @Test
-    void afterItsTimeAWaitEndsAndThePlaceStays() {
+    void waitTimesOutButKeepsItsQueueEntry() {
         long first = acquire();
         List<ReadResult> told = await(acquire(), 20);
         for (int i = 0; i < 30; i++) {
@@ -120,7 +120,7 @@ final class LockWaitsTest {
     }
 
     @Test
-    void whoComesAgainKeepsHisPlaceForAnotherWait() {
+    void repeatedWaitsKeepTheQueueEntryAlive() {
         long first = acquire();
         long second = acquire();
         for (int i = 0; i < 10; i++) {
@@ -135,7 +135,7 @@ final class LockWaitsTest {
     }
 
     @Test
-    void aSecondWaitForTheSamePlaceEndsTheFirst() {
+    void secondWaitForAQueueEntryCompletesTheFirst() {
         acquire();
         long second = acquire();
         List<ReadResult> told = await(second, 1_000);
@@ -145,7 +145,7 @@ final class LockWaitsTest {
     }
 
     @Test
-    void aServerThatStopsLetsNobodyWait() {
+    void shutdownRejectsPendingWaits() {
         acquire();
         List<ReadResult> told = await(acquire(), 1_000);
         loop.stop();

@@ -22,7 +22,7 @@ class PendingWritesTest {
     }
 
     @Test
-    void aWriteIsAppliedWhenItsOwnEntryComesBack() {
+    void writeSucceedsWhenItsOwnEntryIsApplied() {
         propose(5, 1, 100);
         writes.applied(new EntryId(5, 1), OUTCOME, 0, LEADER);
         assertThat(answers).containsExactly(new WriteResult.Applied(OUTCOME, 5, 1));
@@ -30,7 +30,7 @@ class PendingWritesTest {
     }
 
     @Test
-    void aWriteIsNotAppliedWhenAnotherEntryHasItsPlace() {
+    void writeIsNotAppliedWhenAnotherEntryTakesItsIndex() {
         propose(5, 1, 100);
         propose(6, 1, 100);
         writes.applied(new EntryId(5, 2), OUTCOME, 0, LEADER);
@@ -39,7 +39,7 @@ class PendingWritesTest {
     }
 
     @Test
-    void aWriteIsNotAppliedWhenANewLeadersFirstEntryHasItsPlace() {
+    void writeIsNotAppliedWhenANewLeadersNoOpTakesItsIndex() {
         propose(5, 1, 100);
         propose(6, 1, 100);
         writes.overtaken(new EntryId(5, 2), LEADER);
@@ -48,7 +48,7 @@ class PendingWritesTest {
     }
 
     @Test
-    void aWriteIsUnknownWhenItsTimeIsOver() {
+    void writeIsUnknownAtItsDeadline() {
         propose(5, 1, 100);
         writes.expire(99, LEADER, 1);
         assertThat(answers).isEmpty();
@@ -57,7 +57,7 @@ class PendingWritesTest {
     }
 
     @Test
-    void aWriteIsUnknownSoonAfterItsServerLedNoLonger() {
+    void writeIsUnknownSoonAfterLeadershipIsLost() {
         propose(5, 1, 1_000);
         writes.leadershipLost(160);
         writes.expire(160, LEADER, 2);
@@ -65,7 +65,7 @@ class PendingWritesTest {
     }
 
     @Test
-    void aWriteIsUnknownWhenItsServerLeadsAgainAndReusesItsPlace() {
+    void writeIsUnknownWhenItsIndexIsReusedInALaterTerm() {
         propose(5, 1, 1_000);
         propose(5, 3, 1_000);
         assertThat(answers).containsExactly(new WriteResult.Unknown(Uncertainty.LEADER_CHANGED, null, 3));
@@ -74,7 +74,7 @@ class PendingWritesTest {
     }
 
     @Test
-    void aWriteWhoseEntryMayHaveComeWithinASnapshotIsUnknown() {
+    void writeCoveredByAnInstalledSnapshotIsUnknown() {
         propose(5, 1, 1_000);
         propose(6, 1, 1_000);
         propose(7, 1, 1_000);
@@ -85,7 +85,7 @@ class PendingWritesTest {
     }
 
     @Test
-    void everythingIsAnsweredWhenTheServerStops() {
+    void shutdownCompletesAllPendingWritesAsUnknown() {
         propose(5, 1, 1_000);
         propose(6, 1, 1_000);
         writes.stop(1);

@@ -77,7 +77,7 @@ final class ProposalsTest {
     }
 
     @Test
-    void aNewCommandWaitsUntilEveryMemberSaysThatItKnowsIt() {
+    void newCommandVersionIsRejectedUntilEveryMemberSupportsIt() {
         loop.turn(List.of(acknowledged(1)));
         write(NEW);
         assertThat(results).containsExactly(new WriteResult.NotApplied(Refusal.NOT_KNOWN_TO_ALL, SELF, 1));
@@ -99,7 +99,7 @@ final class ProposalsTest {
     }
 
     @Test
-    void itWaitsForTheLastChangeOfTheMembership() {
+    void commandVersionUpgradeWaitsForThePendingMembershipChange() {
         followersVersion = 2;
         write(NEW);
         assertThat(results).containsExactly(new WriteResult.NotApplied(Refusal.BUSY, SELF, 1));
@@ -109,7 +109,7 @@ final class ProposalsTest {
     }
 
     @Test
-    void aBuildThatDoesNotKnowWhatTheLogHoldsHalts() {
+    void serverHaltsWhenTheLogRequiresANewerCommandVersion() {
         loop.turn(List.of(acknowledged(1)));
         followersVersion = 2;
         write(NEW);
@@ -123,7 +123,7 @@ final class ProposalsTest {
     }
 
     @Test
-    void aMembershipThatRequiresNothingIsWrittenAsTheFirstReleaseReadsIt() {
+    void membershipWithoutAVersionRequirementUsesTheFirstReleaseFormat() {
         List<Member> members = List.of(new Member(SELF, Member.Standing.VOTER, "d", "host:1"));
         assertThat(MembershipCodec.encode(new Membership(3, "home", members)).get(0))
                 .isEqualTo((byte) 1);

@@ -90,7 +90,7 @@ final class RaftLoopTest {
 
     /** A change of the voters that is committed without this server has a majority without it, so its old note does no harm. */
     @Test
-    void whoVotesIsNotedBesideTheWriteAndBeforeTheAcknowledgement() {
+    void votersAreRecordedDuringTheLogWriteAndBeforeTheAcknowledgement() {
         VoterRecorder notes = new VoterRecorder() {
             private boolean writing;
 
@@ -121,7 +121,7 @@ final class RaftLoopTest {
 
     /** Lest a reader wait for a flush, too. */
     @Test
-    void aFollowerWithReadersAppliesFirst() {
+    void followerWithPendingReadsAppliesBeforeItWrites() {
         RaftLoop follower = loop(SELF, LEADER, new NodeId(3));
         turn(follower, appended(1, 0));
         assertThat(turn(
@@ -177,7 +177,7 @@ final class RaftLoopTest {
     }
 
     @Test
-    void aWriteThatWaitedIsProposedWhenItsServerLeads() {
+    void heldWriteIsProposedWhenItsServerBecomesLeader() {
         RaftLoop alone = loop(SELF);
         List<WriteResult> results = new ArrayList<>();
         turn(alone, loop -> loop.write(PUT.duplicate(), 1_000, results::add));
@@ -191,7 +191,7 @@ final class RaftLoopTest {
 
     /** An election takes as long as its timeout as a rule; then the client shall know, or sooner if it wants to. */
     @Test
-    void aWriteWaitsForNoLeaderInVain() {
+    void heldWriteFailsWithNoLeaderAtItsDeadlineOrTheElectionTimeout() {
         RaftLoop cutOff = loop(SELF, LEADER, new NodeId(3));
         List<WriteResult> results = new ArrayList<>();
         turn(
@@ -214,7 +214,7 @@ final class RaftLoopTest {
 
     /** The log would take both, and if the first one's record was evicted between them, apply both. */
     @Test
-    void aRepetitionWaitsForTheAttemptThatIsOnItsWay() {
+    void retryWaitsForTheInFlightAttemptInsteadOfBeingProposed() {
         ByteBuffer once = CommandCodec.encode(new Command.Once(
                 new IdempotencyKey("order-7"),
                 new Command.Put(Key.of("key"), ByteBuffer.wrap(new byte[] {1}), Precondition.NONE, false)));
@@ -238,7 +238,7 @@ final class RaftLoopTest {
 
     /** Others lead by then, and nothing more can be learnt here. */
     @Test
-    void clientsOfALeaderThatIsCutOffAreToldSoon() {
+    void writesAtAPartitionedLeaderSoonCompleteAsUnknown() {
         RaftLoop leader = loop(SELF, LEADER, new NodeId(3));
         while (!leader.status().role().equals("pre-candidate")) {
             turn(leader, RaftLoop::tick);
@@ -262,7 +262,7 @@ final class RaftLoopTest {
     }
 
     @Test
-    void aWriteThatWaitsIsRefusedWhenItsServerStops() {
+    void heldWriteIsRejectedAtShutdown() {
         RaftLoop follower = loop(SELF, LEADER, new NodeId(3));
         List<WriteResult> results = new ArrayList<>();
         turn(follower, loop -> loop.write(PUT.duplicate(), 1_000, results::add));

@@ -88,7 +88,7 @@ final class RaftThreadTest {
     }
 
     @Test
-    void aWriteHasTwoTurnsAndWaitsForNoTick() {
+    void writeTakesTwoTurnsAndDoesNotWaitForATick() {
         startAndLead();
         int before = turns.get();
         long start = System.nanoTime();
@@ -101,7 +101,7 @@ final class RaftThreadTest {
 
     /** What servers tell each other when they meet: the status of the last tick may be older than a change of the membership. */
     @Test
-    void theStatusOfThisMomentCountsWhatNoTickHasSeen() {
+    void statusNowIncludesChangesSinceTheLastTick() {
         startAndLead();
         for (int i = 0; i < 50; i++) {
             get(write());
@@ -112,7 +112,7 @@ final class RaftThreadTest {
     }
 
     @Test
-    void whatComesDuringATurnIsOneTurn() throws InterruptedException {
+    void inputsArrivingDuringATurnAreBatchedIntoTheNextTurn() throws InterruptedException {
         startAndLead();
         CompletableFuture<Void> go = block();
         List<CompletableFuture<WriteResult>> writes = new ArrayList<>();
@@ -131,7 +131,7 @@ final class RaftThreadTest {
 
     /** A server that stood still must not believe, all at once, that nobody has spoken to it for so many ticks. */
     @Test
-    void afterAPauseOneTickIsLateAndNotAHundred() throws InterruptedException {
+    void missedTicksAreNotReplayedAfterAPause() throws InterruptedException {
         startAndLead();
         CompletableFuture<Void> go = block();
         pause(1_000);
@@ -142,7 +142,7 @@ final class RaftThreadTest {
     }
 
     @Test
-    void afterAFailureNoTurnFollows() throws InterruptedException {
+    void loopStopsAfterAStorageFailure() throws InterruptedException {
         startAndLead();
         log.failure = new StorageException("the disk has failed");
         CompletableFuture<WriteResult> lost = write();
@@ -156,7 +156,7 @@ final class RaftThreadTest {
 
     /** The executor would log it and go on, and no tick would ever follow. */
     @Test
-    void aBugBetweenTurnsIsToldToo() throws InterruptedException {
+    void assertionErrorBetweenTurnsIsReportedAsAFailure() throws InterruptedException {
         startAndLead();
         log.bug = new AssertionError("in the status");
         assertThat(get(failure)).isSameAs(log.bug);
@@ -164,7 +164,7 @@ final class RaftThreadTest {
     }
 
     @Test
-    void whenTheStoreIsDamagedWhatWaitsIsAnswered() throws InterruptedException {
+    void storeCorruptionCompletesPendingWrites() throws InterruptedException {
         startAndLead();
         log.failure = new CorruptStoreException("a bit has flipped");
         assertThat(get(write())).isInstanceOf(WriteResult.Unknown.class);
@@ -178,7 +178,7 @@ final class RaftThreadTest {
     }
 
     @Test
-    void theEndAnswersWhatWaitsAndRefusesTheRest() throws Exception {
+    void closeCompletesQueuedWritesAndRejectsNewOnes() throws Exception {
         startAndLead();
         CompletableFuture<Void> go = block();
         CompletableFuture<WriteResult> waiting = write();

@@ -7,7 +7,7 @@ import org.junit.jupiter.api.Test;
 
 final class SocketFailureTest {
     @Test
-    void theCallAndItsNumberAreLeftOut() {
+    void syscallNameAndErrnoAreStrippedFromTheMessage() {
         assertThat(reason("bind(..) failed with error(-98): Address already in use"))
                 .isEqualTo("Address already in use");
         assertThat(reason("finishConnect(..) failed with error(-111): Connection refused: /127.0.0.1:9"))
@@ -15,7 +15,7 @@ final class SocketFailureTest {
     }
 
     @Test
-    void anythingElseStays() {
+    void otherMessagesAreUnchanged() {
         assertThat(reason("Connection refused: /127.0.0.1:9")).isEqualTo("Connection refused: /127.0.0.1:9");
         assertThat(reason("it said: bind(..) failed with error(-98): no")).startsWith("it said: bind");
         assertThat(SocketFailure.reason(new IOException())).isEqualTo("null");

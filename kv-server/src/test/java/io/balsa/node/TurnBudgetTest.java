@@ -191,7 +191,7 @@ final class TurnBudgetTest {
     }
 
     @Test
-    void stoppingCompletesEverythingThatWaits() {
+    void shutdownCompletesAllPendingRequests() {
         fill();
         turn(Collections.nCopies(VALUES, write(put(0))));
         loop.turn(Collections.nCopies(VALUES, read(new Query.Get(Key.of("k1")), Consistency.STALE)));

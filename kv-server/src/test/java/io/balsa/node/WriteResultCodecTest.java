@@ -27,14 +27,14 @@ class WriteResultCodecTest {
     }
 
     @Test
-    void everyResultComesBackAsItWas() {
+    void everyResultRoundTrips() {
         for (WriteResult result : results()) {
             assertThat(WriteResultCodec.decode(WriteResultCodec.encode(result))).isEqualTo(result);
         }
     }
 
     @Test
-    void whatIsCutShortOrNotKnownIsNoResult() {
+    void truncatedOrUnknownEncodingIsRejected() {
         for (WriteResult result : results()) {
             byte[] bytes = WriteResultCodec.encode(result);
             for (int length = 0; length < bytes.length; length++) {

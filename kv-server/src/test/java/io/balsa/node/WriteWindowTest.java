@@ -28,7 +28,7 @@ final class WriteWindowTest {
     }
 
     @Test
-    void shrinksToWhatTheServerAppliesInTime() {
+    void windowShrinksWhenWritesAreAppliedSlowly() {
         assertThat(round(800)).isEqualTo(32);
         assertThat(round(200)).isEqualTo(8);
         assertThat(round(5_000)).isEqualTo(8);

@@ -49,7 +49,7 @@ final class BackupTest {
     }
 
     @Test
-    void whatWasAcknowledgedBeforeIsThereInTheNewCluster() throws Exception {
+    void restoredClusterContainsAllWritesAcknowledgedBeforeTheBackup() throws Exception {
         Path file = directory.resolve("all.backup");
         int acknowledged;
         try (ProcessCluster cluster = ProcessCluster.startSteady("backup");

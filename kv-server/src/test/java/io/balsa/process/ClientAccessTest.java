@@ -94,7 +94,7 @@ final class ClientAccessTest {
     }
 
     @Test
-    void tokenIsReplacedWhileItsClientWorksAndEndsWithItsUser() throws Exception {
+    void tokenIsRotatedWhileInUseAndRevokedWithItsUser() throws Exception {
         NewToken operator;
         try (BalsaClient anybody = client().build()) {
             operator = anybody.access().enable().orElseThrow();
@@ -136,7 +136,7 @@ final class ClientAccessTest {
     }
 
     @Test
-    void plainClientIsToldToUseTls() {
+    void plainHttpClientGetsAHintToUseHttps() {
         try (BalsaClient plain =
                 BalsaClient.builder().endpoints("http://127.0.0.1:" + port).build()) {
             await().atMost(LATE_MAX)

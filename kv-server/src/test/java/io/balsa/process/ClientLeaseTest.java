@@ -22,7 +22,7 @@ final class ClientLeaseTest {
 
     @Test
     @Timeout(300)
-    void leaseOutlivesLeadersAndEndsWithItsOwner() throws Exception {
+    void leaseSurvivesLeaderChangesAndExpiresAfterItsClientCloses() throws Exception {
         try (ProcessCluster cluster = ProcessCluster.start("client-lease", 3, "standard");
                 BalsaClient reader = client(cluster)) {
             BalsaClient owner = client(cluster);

@@ -30,7 +30,7 @@ final class ClientLockTest {
     @Test
     @Timeout(300)
     @Tag("slow")
-    void holderAndWhoeverWaitsOutliveTheServersLeader() throws Exception {
+    void lockHolderAndWaitersSurviveALeaderCrash() throws Exception {
         try (ProcessCluster cluster = ProcessCluster.start("client-lock", 3, "standard");
                 BalsaClient one = client(cluster);
                 BalsaClient other = client(cluster)) {
@@ -66,7 +66,7 @@ final class ClientLockTest {
     /** In whichever moment that is: else the others would wait for somebody who is gone, until the ttl is over. */
     @Test
     @Timeout(300)
-    void whoeverGivesUpLeavesNoPlaceInTheQueue() throws Exception {
+    void cancelledAcquireLeavesNoQueueEntry() throws Exception {
         try (ProcessCluster cluster = ProcessCluster.startSteady("client-lock-left");
                 BalsaClient one = client(cluster)) {
             Held held = one.lock("left").ttl(LATE_MAX).acquire(LATE_MAX);

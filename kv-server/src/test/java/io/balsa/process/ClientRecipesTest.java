@@ -28,7 +28,7 @@ final class ClientRecipesTest {
     private static final int BARRIERS = 20;
 
     @Test
-    void semaphoreLetsInAsManyAsItHasPermits() throws Exception {
+    void semaphoreAdmitsAsManyClientsAsItHasPermits() throws Exception {
         try (ProcessCluster cluster = ProcessCluster.startSteady("recipes");
                 BalsaClient client = client(cluster)) {
             Semaphore pool = client.semaphore("pool", PERMITS).ttl(TTL);

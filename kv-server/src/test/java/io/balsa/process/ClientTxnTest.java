@@ -43,7 +43,7 @@ final class ClientTxnTest {
 
     @Test
     @Timeout(300)
-    void whatTheClientSendsIsWhatTheServersUnderstand(@TempDir Path directory) throws Exception {
+    void clientAndCliTransactionsWorkAgainstARealServer(@TempDir Path directory) throws Exception {
         try (ProcessCluster cluster = ProcessCluster.start("client-txn", 1, "standard");
                 BalsaClient client = client(cluster)) {
             long a = client.put("a", "old", CallOption.exactlyOnce()).modRevision();
@@ -89,7 +89,7 @@ final class ClientTxnTest {
     @Test
     @Timeout(300)
     @Tag("slow")
-    void addThatIsForgottenIsUnknownAndNotDoneAgain() throws Exception {
+    void retriedAddWithAForgottenIdempotencyKeyIsUnknownAndNotReapplied() throws Exception {
         try (ProcessCluster cluster = ProcessCluster.start("client-forgotten", 1, "standard");
                 TcpProxy proxy = new TcpProxy(
                         Ports.free(), cluster.servers().get(0).http().getPort());

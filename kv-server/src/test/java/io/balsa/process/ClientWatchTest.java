@@ -80,7 +80,7 @@ final class ClientWatchTest {
     @Test
     @Timeout(300)
     @Tag("slow")
-    void everyChangeComesOnceAndACopyIsAlwaysAStateThatWas() throws Exception {
+    void everyChangeIsDeliveredOnceAndTheCacheIsAlwaysConsistent() throws Exception {
         try (ProcessCluster cluster = ProcessCluster.start("client-watch", 3, "standard");
                 BalsaClient client = client(cluster)) {
             AtomicBoolean done = new AtomicBoolean();
@@ -133,7 +133,7 @@ final class ClientWatchTest {
     /** One is cut off, the other is busy, while more is changed than the server remembers. */
     @Test
     @Timeout(300)
-    void whoeverWasAwayForTooLongBeginsAnewWithAllKeys() throws Exception {
+    void watchThatFellBehindCompactionResetsAndReloadsAllKeys() throws Exception {
         try (ProcessCluster cluster = ProcessCluster.start("client-away", 1, "standard", "--watch-mb", "1");
                 TcpProxy proxy = new TcpProxy(
                         Ports.free(), cluster.servers().get(0).http().getPort());

@@ -127,7 +127,7 @@ final class ClusterScriptTest {
 
     @Test
     @Tag("slow")
-    void aClusterIsStartedBrokenMendedAndRemoved() throws Exception {
+    void clusterIsStartedPausedKilledRestartedAndWiped() throws Exception {
         says(0, "1 server(s) up, leader: n1", up());
         says(STATE, "the cluster is already running; see: " + script + " --dir " + shown(run) + " status", up());
         says(USAGE, "unknown server 'n2'; choose one of: n1", cluster("kill", "n2"));
@@ -158,7 +158,7 @@ final class ClusterScriptTest {
 
     @Test
     @Tag("slow")
-    void aServerThatNobodyElseIsThereForSaysWhomItWaitsFor() throws Exception {
+    void restartWithoutAQuorumNamesTheServersToRestart() throws Exception {
         says(
                 0,
                 "Logs: " + shown(run) + "/n*/server.log",
@@ -177,7 +177,7 @@ final class ClusterScriptTest {
 
     @ParameterizedTest
     @ValueSource(ints = {0, 1_000})
-    void aPortThatSomebodyListensOnIsNamed(int offset) throws Exception {
+    void portInUseIsNamedInTheError(int offset) throws Exception {
         try (ServerSocket taken = listen(basePort + offset)) {
             says(
                     STATE,
@@ -191,7 +191,7 @@ final class ClusterScriptTest {
     }
 
     @Test
-    void aListenerWithAFullQueueIsSeenWithoutWaitingForIt() throws Exception {
+    void portWithAFullAcceptBacklogIsDetectedAsInUse() throws Exception {
         List<Socket> waiting = new ArrayList<>();
         try (ServerSocket taken = listen(basePort)) {
             for (int i = 0; i < 4; i++) { // Nobody accepts: further connections would only time out.
@@ -227,7 +227,7 @@ final class ClusterScriptTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"0", "-1", "x", "64527", "99999", "08081", "", "70000000000000000000"})
-    void aBasePortThatIsNoneIsRefusedWithTheRange(String port) throws Exception {
+    void invalidBasePortIsRejectedWithTheValidRange(String port) throws Exception {
         says(
                 USAGE,
                 "--base-port must be a number from 1 to 64526, not '" + port + "'",
@@ -235,7 +235,7 @@ final class ClusterScriptTest {
     }
 
     @Test
-    void aCommandLineThatIsNotUnderstoodIsRefused() throws Exception {
+    void invalidArgumentsAreRejected() throws Exception {
         says(USAGE, "--base-port needs a value", cluster("up", "--base-port"));
         says(USAGE, "unknown option 'extra'", cluster("up", "extra"));
         says(USAGE, "--nodes must be a number from 1 to 9, not '10'", cluster("up", "--nodes", "10"));

@@ -14,7 +14,7 @@ final class DivergenceTest {
 
     @Test
     @Timeout(180)
-    void aServerWhoseStateDiffersIsFoundThoughNothingIsWritten() throws Exception {
+    void divergedServerIsDetectedWithoutNewWrites() throws Exception {
         try (ProcessCluster cluster = ProcessCluster.startSteady("divergence")) {
             ServerProcess leader = cluster.awaitLeader();
             cluster.kv().put(leader.http(), "a", "1");

@@ -163,7 +163,7 @@ final class EncryptionTest {
 
     @Test
     @Timeout(600)
-    void aClusterGoesToTlsAndBackWhileClientsWrite() throws Exception {
+    void clusterSwitchesToTlsAndBackWhileClientsWrite() throws Exception {
         awaitWrites();
         restartEach("http", "--tls-optional");
         assertThat(raftConnections(0, "encrypted")).isPositive();

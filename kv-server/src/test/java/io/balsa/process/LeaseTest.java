@@ -20,7 +20,7 @@ final class LeaseTest {
     @Test
     @Timeout(180)
     @Tag("slow")
-    void aLeaderThatWakesWhenItsLeaseHasRunOutServesNoOldValueByIt() throws Exception {
+    void pausedLeaderServesNoStaleReadFromAnExpiredReadLease() throws Exception {
         int oldValues = 0;
         try (ProcessCluster cluster = ProcessCluster.start("lease", 3, "lan", "--read-leases")) {
             KvHttp kv = cluster.kv();
@@ -54,7 +54,7 @@ final class LeaseTest {
 
     @Test
     @Timeout(180)
-    void aLeaseIsTheLeadersAndComesBackAfterAHandOverAndAKill() throws Exception {
+    void onlyTheLeaderHoldsAReadLeaseAlsoAfterTransferAndCrash() throws Exception {
         try (ProcessCluster cluster = ProcessCluster.startSteady("lease-moves", "--read-leases")) {
             KvHttp kv = cluster.kv();
             ServerProcess first = cluster.awaitLeader();
@@ -75,7 +75,7 @@ final class LeaseTest {
     @Test
     @Timeout(120)
     @Tag("slow")
-    void withoutTheOptionOfAMajorityThereIsNoLease() throws Exception {
+    void leaseReadsAreLinearizableWhenReadLeasesAreDisabled() throws Exception {
         try (ProcessCluster cluster = ProcessCluster.startSteady("no-lease")) {
             KvHttp kv = cluster.kv();
             ServerProcess leader = cluster.awaitLeader();

@@ -80,7 +80,7 @@ final class LimitedAccessTest {
 
     @Test
     @Tag("slow")
-    void whoMayDoWhatOutlivesEveryServer() throws Exception {
+    void permissionsSurviveARestartOfAllServers() throws Exception {
         try (BalsaClient app = client(operator.access().newToken("app").secret());
                 BalsaClient stranger = client(null)) {
             for (int round = 0; round < 2; round++) {
@@ -103,7 +103,7 @@ final class LimitedAccessTest {
 
     /** Whatever can hold a text holds one that must be seen by nobody else. */
     @Test
-    void secretsAreInNoLogNoMetricAndNoAnswerToOthers() throws Exception {
+    void secretsNeverAppearInLogsMetricsOrResponsesToOtherUsers() throws Exception {
         operator.access().putRole(Role.named("viewer").with(ClusterRight.VIEW));
         operator.access().putUser("viewer", List.of("viewer"));
         String viewer = operator.access().newToken("viewer").secret();

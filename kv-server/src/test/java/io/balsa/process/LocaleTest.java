@@ -41,7 +41,7 @@ final class LocaleTest {
     }
 
     @Test
-    void whatIsTypedIsWhatIsStored() throws Exception {
+    void nonAsciiArgumentsAreStoredUnchanged() throws Exception {
         try (ProcessCluster cluster = ProcessCluster.start("locale", 1, "lan")) {
             String to = " --timeout 2m --endpoints " + cluster.server("n1").http() + "; ";
             assertThat(shell("balsa put $name $year" + to + "balsa put $year 2" + to + "balsa get $name" + to
@@ -59,7 +59,7 @@ final class LocaleTest {
 
     /** It was another directory, of question marks. */
     @Test
-    void aServerDoesNotBeginInADirectoryThatNobodyNamed() throws Exception {
+    void serverRejectsADataDirectoryPathThatTheLocaleCannotEncode() throws Exception {
         for (String where : List.of("--data-dir data", "--data-dir $year", "--data-dir $PWD/$year")) {
             ServerProcess.Run refused = shell("mkdir -p $name && cd $name"
                     + " && exec timeout 120 balsa server --id n1 --http 127.0.0.1:0 --raft 127.0.0.1:0 " + where);

@@ -129,7 +129,7 @@ final class LockCommandTest {
 
     @Test
     @Tag("slow")
-    void whoIsToldToEndWhileItWaitsLeavesTheQueue() throws Exception {
+    void sigtermWhileWaitingLeavesTheQueue() throws Exception {
         try (var held = client.lock("queue").acquire(LATE_MAX)) {
             assertThat(exit(balsa("lock", "queue", "--wait", "200ms", "--", "true")))
                     .isEqualTo(124);
@@ -161,7 +161,7 @@ final class LockCommandTest {
     /** It ignores what it is asked, and so does what it has started. */
     @Test
     @Tag("slow")
-    void commandIsGoneWithTheLock() throws Exception {
+    void commandThatIgnoresSigtermIsKilledWhenTheLockIsLost() throws Exception {
         String stubborn =
                 "trap '' TERM; (trap '' TERM; while :; do sleep 0.1; done) & balsa put stubborn x --timeout 60s; wait";
         Process balsa = balsa("lock", "lost", "--ttl", "9s", "--", "sh", "-c", stubborn);
@@ -195,7 +195,7 @@ final class LockCommandTest {
     @ParameterizedTest
     @EnumSource
     @Tag("slow")
-    void pausedLeaderWritesNothingOnceAnotherLeads(Paused servers) throws Exception {
+    void pausedLeaderCannotWriteAfterASuccessorIsElected(Paused servers) throws Exception {
         String service = "balsa put %1$s-%2$s x; while [ ! -e go ]; do sleep 0.1; done; balsa put written-%1$s %2$s;"
                 + " echo wrote-$BALSA_FENCE $?";
         Process first = elect(servers, service, "a");

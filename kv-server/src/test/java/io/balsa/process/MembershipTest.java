@@ -63,7 +63,7 @@ final class MembershipTest {
     @Test
     @Timeout(300)
     @Tag("slow")
-    void aClusterGrowsReplacesAServerAndLetsItsLeaderGoUnderLoad() throws Exception {
+    void aClusterGrowsReplacesAServerAndRemovesItsLeaderUnderLoad() throws Exception {
         try (ProcessCluster cluster = ProcessCluster.start("grow", 1, "standard")) {
             join(cluster, "n2");
             awaitVoters(cluster, "n1", "n2");
@@ -142,7 +142,7 @@ final class MembershipTest {
     @Test
     @Timeout(300)
     @Tag("slow")
-    void whatWouldDoHarmIsRefusedWithTheReason() throws Exception {
+    void unsafeMembershipChangesAreRejectedWithTheReason() throws Exception {
         try (ProcessCluster cluster = ProcessCluster.start("refusals", 3, "standard");
                 BalsaClient client = client(cluster)) {
             assertThatThrownBy(() -> client.addMember("n4", "127.0.0.1:1", true, null))

@@ -39,7 +39,7 @@ final class MigratingTest {
     }
 
     @Test
-    void javaCallsCompile() throws IOException {
+    void javaSnippetsOfTheMigrationGuideCompile() throws IOException {
         List<String> calls = snippets(false);
         assertThat(calls).hasSizeGreaterThan(15);
         String source = "import static io.balsa.client.Txn.*;\nimport io.balsa.client.*;\nimport java.time.Duration;\n"
@@ -64,7 +64,7 @@ final class MigratingTest {
     }
 
     @Test
-    void commandsWork() throws Exception {
+    void shellCommandsOfTheMigrationGuideSucceed() throws Exception {
         List<String> commands = snippets(true);
         assertThat(commands).hasSizeGreaterThan(8);
         try (ProcessCluster cluster = ProcessCluster.start("migrating", 1, "standard")) {

@@ -20,7 +20,7 @@ final class MovedServersTest {
 
     @Test
     @Timeout(300)
-    void serversAreFoundWhereTheyAreNowAndTheMembershipSaysSo() throws Exception {
+    void serversReconnectAtNewAddressesAndTheMembershipIsUpdated() throws Exception {
         try (ProcessCluster cluster = ProcessCluster.start(CLUSTER, 3, "standard")) {
             ServerProcess leader = cluster.awaitLeader();
             for (ServerProcess follower : cluster.othersThan(leader)) {

@@ -61,7 +61,7 @@ final class PartitionTest {
     @Test
     @Timeout(120)
     @Tag("slow")
-    void aLeaderThatOnlyHearsOrOnlySpeaksIsReplacedAndAllAgreeAfterHealing() throws Exception {
+    void leaderWithAOneWayPartitionIsReplacedAndServersAgreeAfterHealing() throws Exception {
         try (ProcessCluster cluster = ProcessCluster.startWithProxies("one-way", 3, "lan")) {
             KvHttp kv = cluster.kv();
             for (boolean speaks : new boolean[] {false, true}) {

@@ -18,7 +18,7 @@ final class QuotaTest {
 
     @Test
     @Timeout(180)
-    void aQuotaRefusesWritesUntilDeletesHaveMadeRoom() throws Exception {
+    void quotaRejectsWritesUntilDeletesFreeSpace() throws Exception {
         try (ProcessCluster cluster = ProcessCluster.startSteady("quota", "--quota-mb", "1");
                 BalsaClient client = BalsaClient.builder()
                         .endpoints(cluster.servers().stream()

@@ -74,7 +74,7 @@ final class RunServerTest {
 
     /** Systemd, for one, takes any other code for a failure. */
     @Test
-    void aServerThatIsToldToEndExitsWithZero() throws Exception {
+    void sigtermExitsWithZero() throws Exception {
         ServerProcess server = start("n1", directory.resolve("n1"), "--http", "127.0.0.1:0", "--raft", "127.0.0.1:0");
         awaitServing(server);
         assertThat(server.terminate()).isZero();
@@ -115,7 +115,7 @@ final class RunServerTest {
     @Test
     @Timeout(300)
     @Tag("slow")
-    void aLogIsCutToWhatHelpPromises() throws Exception {
+    void logIsCompactedToTheDocumentedSize() throws Exception {
         ServerProcess server = start(
                 "n1",
                 directory.resolve("n1"),

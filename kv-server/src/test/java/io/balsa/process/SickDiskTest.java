@@ -110,7 +110,7 @@ final class SickDiskTest {
     @Test
     @Timeout(300)
     @Tag("slow")
-    void aFollowerThatStartsOnDamageHealsByItselfWhileTheClusterServes() throws Exception {
+    void followerWithACorruptStoreAtStartupResyncsWhileTheClusterServes() throws Exception {
         try (ProcessCluster cluster = ProcessCluster.startSteady("damaged-start");
                 Writers writers = Writers.start(cluster, 3)) {
             writers.awaitApplied(300);
@@ -155,7 +155,7 @@ final class SickDiskTest {
     @Test
     @Timeout(300)
     @Tag("slow")
-    void damageThatAReadMeetsHealsInTheRunningProcess() throws Exception {
+    void corruptionFoundByAReadIsRepairedWithoutARestart() throws Exception {
         try (ProcessCluster cluster = ProcessCluster.startSteady("damaged-read");
                 Writers writers = Writers.start(cluster, 2)) {
             ServerProcess leader = cluster.awaitLeader();
@@ -199,7 +199,7 @@ final class SickDiskTest {
 
     @Test
     @Timeout(120)
-    void theOnlyServerOfAClusterKeepsItsDamagedStoreAndSaysWhatToDo() throws Exception {
+    void singleServerKeepsItsCorruptStoreAndPrintsTheRemedy() throws Exception {
         try (ProcessCluster cluster = ProcessCluster.start("damaged-alone", 1, "standard")) {
             ServerProcess alone = cluster.server("n1");
             assertThat(cluster.kv().put(alone.http(), "sick", "a-value-of-its-own-y"))

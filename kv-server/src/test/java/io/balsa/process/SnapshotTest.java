@@ -14,7 +14,7 @@ final class SnapshotTest {
 
     @Test
     @Timeout(300)
-    void aFollowerFromBeforeTheLogsFirstEntryCatchesUpByASnapshotUnderLoad() throws Exception {
+    void followerBehindTheCompactedLogCatchesUpBySnapshotUnderLoad() throws Exception {
         try (ProcessCluster cluster =
                         ProcessCluster.start("snapshot", 3, "wan", "--compact-entries", "300", "--compact-tail", "30");
                 Writers writers = Writers.start(cluster, 3)) {

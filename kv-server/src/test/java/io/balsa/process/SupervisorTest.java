@@ -149,7 +149,7 @@ final class SupervisorTest {
 
     @Test
     @Tag("slow")
-    void aLossKillsOrphansAndDaemonsButNoProcessOfTheCaller() throws Exception {
+    void lockLossKillsOrphansAndDaemonsButNotTheCallersProcesses() throws Exception {
         Process balsa = bash("setsid sh worker other & exec balsa lock $JOB --ttl 6s -- "
                 + "sh -c '(sh worker orphan &); (setsid sh worker daemon &); exec sleep 300'");
         awaitOutput("orphan runs", "daemon runs", "other runs");
@@ -162,7 +162,7 @@ final class SupervisorTest {
     @ParameterizedTest
     @ValueSource(strings = {"KILL", "STOP"})
     @Tag("slow")
-    void theCommandIsGoneBeforeTheLockPassesOnWhenBalsaCannotAct(String signal) throws Exception {
+    void commandDiesBeforeTheLockPassesOnWhenTheCliIsKilledOrStopped(String signal) throws Exception {
         Process balsa = bash("exec balsa lock $JOB --ttl 8s -- sh -c 'sh worker a; echo finished'");
         awaitOutput("a runs");
         List<ProcessHandle> all = balsa.descendants().toList();
@@ -201,7 +201,7 @@ final class SupervisorTest {
 
     @Test
     @Tag("slow")
-    void electBacksOffAfterLossesAndExitsWithTheServicesOwn123() throws Exception {
+    void electBacksOffAfterLossesAndPassesOnTheServicesExitCode123() throws Exception {
         Process balsa = bash("""
                 exec balsa elect $JOB --ttl 6s -- sh -c '
                   echo >>starts; n=$(wc -l <starts); echo "start $n"

@@ -67,7 +67,7 @@ final class ToolsTest {
 
     @Test
     @Order(1)
-    void nothingIsWrongWithAHealthyCluster() throws Exception {
+    void doctorFindsNoProblemsInAHealthyCluster() throws Exception {
         ServerProcess.Run run = balsa("doctor", "--timeout=1m");
         assertThat(run.output()).contains("n1 at http://127.0.0.1:", "Nothing is wrong.");
         assertThat(run.exit()).isZero();
@@ -76,7 +76,7 @@ final class ToolsTest {
 
     @Test
     @Order(2)
-    void norWithTheMachineOfARunningServer() throws Exception {
+    void doctorFindsNoProblemsOnTheHostOfARunningServer() throws Exception {
         List<String> arguments = new ArrayList<>(List.of("--json", "--"));
         arguments.addAll(cluster.arguments(1));
         ServerProcess.Run run = ServerProcess.balsa("doctor", arguments);
@@ -90,7 +90,7 @@ final class ToolsTest {
     @Test
     @Order(2)
     @Tag("slow")
-    void aSlowDiskAndAMeanShell() throws Exception {
+    void doctorReportsASlowDiskAndALowOpenFileLimit() throws Exception {
         List<String> command = new ArrayList<>(List.of(
                 "sh",
                 "-c",
@@ -122,7 +122,7 @@ final class ToolsTest {
     @Test
     @Order(3)
     @Tag("slow")
-    void benchTellsHowFastItIsAndLeavesOnlyWhatWasThere() throws Exception {
+    void benchReportsThroughputAndRemovesOnlyItsOwnKeys() throws Exception {
         client.put("mine", "precious");
         ServerProcess.Run refused = balsa("verify");
         assertThat(refused.exit()).isEqualTo(4);
@@ -143,7 +143,7 @@ final class ToolsTest {
     @Test
     @Order(4)
     @Tag("slow")
-    void benchThatIsInterruptedLeavesNothing() throws Exception {
+    void interruptedBenchRemovesItsKeys() throws Exception {
         List<String> command = new ArrayList<>(List.of("env", "--default-signal=INT"));
         command.addAll(ServerProcess.java());
         command.addAll(List.of("bench", "puts", "--seconds", "60", "--endpoints", cluster.endpoints()));
@@ -224,7 +224,7 @@ final class ToolsTest {
     @Test
     @Order(7)
     @Tag("slow")
-    void verifyFindsServersWhoseReadsAskNobody() throws Exception {
+    void verifyDetectsServersThatServeReadsWithoutAQuorum() throws Exception {
         Path own = Files.createDirectories(directory.resolve("planted"));
         Path report = own.resolve("report");
         try (SpreadCluster planted = new SpreadCluster(own, Plant.LOCAL_READS).awaitReady()) {

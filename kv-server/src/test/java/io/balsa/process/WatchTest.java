@@ -120,7 +120,7 @@ final class WatchTest {
 
     @Test
     @Timeout(300)
-    void everyChangeComesOnceWhateverBecomesOfTheServers() throws Exception {
+    void everyChangeIsDeliveredOnceDespiteServerFailures() throws Exception {
         List<Client> clients = new ArrayList<>();
         AtomicBoolean done = new AtomicBoolean();
         try (ProcessCluster cluster = ProcessCluster.startWithProxies("watch", 3, "standard")) {

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.Test;
 
-/** What two scripts do not tell: {@code 32-patience.txt} and {@code 33-a-gap.txt}. */
+/** What two scripts do not tell: {@code 32-timeout-backoff-after-false-alarm.txt} and {@code 33-heartbeat-gap-raises-timeout.txt}. */
 final class AdaptiveElectionTimeoutTest {
     private static final NodeId LEADER = new NodeId(1);
     private static final int SECOND = 100;
@@ -49,7 +49,7 @@ final class AdaptiveElectionTimeoutTest {
     }
 
     @Test
-    void nothingIsKnownOfALeaderInItsFirstSecond() {
+    void timeoutStaysAtItsMaximumDuringANewLeadersFirstSecond() {
         assertThat(patience.electionTicksMin()).isEqualTo(50);
         patience.heardFromLeader(term);
         assertThat(minAfter(SECOND - 5)).isEqualTo(50);
@@ -61,7 +61,7 @@ final class AdaptiveElectionTimeoutTest {
     }
 
     @Test
-    void aGapCountsForTenToTwentySeconds() {
+    void heartbeatGapRaisesTheTimeoutForTenToTwentySeconds() {
         patience.heardFromLeader(term);
         assertThat(minAfter(12 * SECOND)).isEqualTo(15);
         silence(20);
@@ -75,7 +75,7 @@ final class AdaptiveElectionTimeoutTest {
     }
 
     @Test
-    void timeWithoutALeaderIsNoGap() {
+    void leaderlessTimeDoesNotCountAsAHeartbeatGap() {
         patience.heardFromLeader(term);
         follow(2 * SECOND);
         term++;
@@ -84,7 +84,7 @@ final class AdaptiveElectionTimeoutTest {
     }
 
     @Test
-    void eachMistakeCostsTwiceAsMuchPatienceAsTheOneBefore() {
+    void eachFalseAlarmDoublesTheBackoffPeriod() {
         patience.heardFromLeader(term);
         follow(2 * SECOND);
         for (int minutes : new int[] {1, 2, 4, 8, 16, 16}) {
@@ -101,7 +101,7 @@ final class AdaptiveElectionTimeoutTest {
     }
 
     @Test
-    void itWasNoMistakeWhenTheLeaderComesBackLateOrNeverOrWasNotReplaced() {
+    void noBackoffWhenTheLeaderReturnsLateNeverReturnsOrWasNotReplaced() {
         patience.heardFromLeader(term);
         follow(2 * SECOND);
         replacedAndHeardAgainAfter(101);
@@ -117,7 +117,7 @@ final class AdaptiveElectionTimeoutTest {
 
     /** A pledge lasts as long as the shortest timeout that is configured: who waited less would wait for its end, with all others. */
     @Test
-    void whereThereArePledgesItStaysOut() {
+    void timeoutDoesNotAdaptWhenReadLeasesAreEnabled() {
         AdaptiveElectionTimeout pledged =
                 new AdaptiveElectionTimeout(TestCluster.PATIENT.with(new ReadLeaseConfig(500_000_000, 0, 10)));
         pledged.heardFromLeader(1);

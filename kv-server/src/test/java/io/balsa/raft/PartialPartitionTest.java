@@ -11,14 +11,14 @@ import org.junit.jupiter.api.Test;
  */
 class PartialPartitionTest {
     @Test
-    void everyOneWayGraphOfThreeServersThatCanHaveALeaderHasOne() {
+    void threeServersElectALeaderInEveryOneWayPartitionThatAllowsOne() {
         // Of three pairs, each works both ways in 1 of 4 graphs: 64 - 27 graphs have one that does; three old leaders.
         assertThat(PartialPartitions.checkAllOfThree()).isEqualTo(3 * (64 - 27));
     }
 
     @Test
     @Tag("slow")
-    void sampledGraphsOfFiveServersThatCanHaveALeaderHaveOne() {
+    void fiveServersElectALeaderInSampledPartitionsThatAllowOne() {
         long seed = Long.getLong("balsa.seed", 5);
         System.out.println("PartialPartitionTest: -Dbalsa.seed=" + seed);
         assertThat(PartialPartitions.checkSomeOfFive(2_000, seed)).isGreaterThan(700);

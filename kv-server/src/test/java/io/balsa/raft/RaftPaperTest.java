@@ -37,7 +37,7 @@ class RaftPaperTest {
     @ParameterizedTest
     @ValueSource(strings = {"follower", "candidate", "leader"})
     @DisplayName("§5.1 whoever sees a higher term takes it over and follows")
-    void aHigherTermMakesAFollower(String role) {
+    void higherTermConvertsAnyRoleToFollower(String role) {
         TestCluster cluster = new TestCluster(3);
         if (role.equals("leader")) {
             cluster.elect(1);
@@ -83,7 +83,7 @@ class RaftPaperTest {
     @ParameterizedTest
     @CsvSource({"1, 0, true", "3, 0, false", "3, 1, true", "5, 1, false", "5, 2, true", "4, 1, false", "4, 2, true"})
     @DisplayName("§5.2 a candidate votes for itself and wins with the votes of a majority")
-    void aMajorityElects(int servers, int votes, boolean wins) {
+    void candidateWinsOnlyWithAMajority(int servers, int votes, boolean wins) {
         TestCluster cluster = new TestCluster(servers);
         cluster.tick(1, ELECTION_TICKS);
         for (int voter = 2; voter <= servers; voter++) {
@@ -99,7 +99,7 @@ class RaftPaperTest {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     @DisplayName("§5.2 a candidate asks for votes before its own is written, but not before its log is")
-    void votesAreAskedForOnTheStrengthOfWhatIsWritten(boolean entryIsNew) {
+    void voteRequestsWaitUntilTheLastLogEntryIsDurable(boolean entryIsNew) {
         Raft raft = new TestCluster(3).raft(1);
         raft.step(new Envelope(
                 new NodeId(2), new NodeId(1), new Message.AppendEntries(1, EMPTY, List.of(entry(1, 1)), 0, 0)));
@@ -134,7 +134,7 @@ class RaftPaperTest {
 
     @Test
     @DisplayName("§5.2 one vote a term, first come first served, and never forgotten")
-    void oneVoteATerm() {
+    void serverVotesOncePerTermEvenAfterARestart() {
         TestCluster cluster = new TestCluster(3);
         cluster.step(2, 1, new Message.RequestVote(1, EMPTY, false));
         cluster.step(3, 1, new Message.RequestVote(1, EMPTY, false));
@@ -176,7 +176,7 @@ class RaftPaperTest {
 
     @Test
     @DisplayName("§5.3 an entry is committed once a majority has it on disk, and the followers learn of it")
-    void aMajorityCommits() {
+    void entryIsCommittedOnceAMajorityHasIt() {
         TestCluster cluster = new TestCluster(5);
         cluster.elect(1);
         cluster.propose(1, "x");
@@ -192,7 +192,7 @@ class RaftPaperTest {
 
     @Test
     @DisplayName("§5.3 a follower takes no entry whose predecessor it lacks, and replaces what conflicts")
-    void theConsistencyCheck() {
+    void appendEntriesIsRejectedUnlessThePreviousEntryMatches() {
         TestCluster cluster = new TestCluster(3);
         cluster.haveHistory(1, 2, 1, 1, 2);
         cluster.step(2, 1, new Message.AppendEntries(3, new EntryId(4, 3), List.of(entry(5, 3)), 0, 0));
@@ -225,7 +225,7 @@ class RaftPaperTest {
 
     @Test
     @DisplayName("§5.3 Figure 7: whatever the followers' logs, the leader makes them equal to its own")
-    void figure7() {
+    void leaderRepairsTheDivergentFollowerLogsOfFigure7() {
         long[][] logs = {
             {1, 1, 1, 4, 4, 5, 5, 6, 6, 6}, // The leader of term 8.
             {1, 1, 1, 4, 4, 5, 5, 6, 6}, // (a)
@@ -278,7 +278,7 @@ class RaftPaperTest {
 
     @Test
     @DisplayName("§5.4.2 Figure 8: an entry of an older term is not committed by counting its copies")
-    void figure8() {
+    void entryOfAnOlderTermIsNotCommittedByCountingAsInFigure8() {
         TestCluster cluster = new TestCluster(5);
         // (a) Server 1 leads term 2, and its entry reaches server 2 alone. (b) Server 5 leads term 3 by the votes of 3
         // and 4, and writes an entry of its own. (c) Server 1 comes back as the leader of term 4.
@@ -312,7 +312,7 @@ class RaftPaperTest {
 
     @Test
     @DisplayName("§5.5 requests may be repeated: a second delivery changes nothing")
-    void everyMessageMayComeTwice() {
+    void duplicatedMessagesAreHarmless() {
         TestCluster cluster = new TestCluster(3);
         cluster.elect(1);
         for (int i = 0; i < 20; i++) {
@@ -328,7 +328,7 @@ class RaftPaperTest {
 
     @Test
     @DisplayName("Figure 2: a server comes back with its term, its vote and its log, and learns anew what is committed")
-    void aRestartForgetsNothingThatCounts() {
+    void restartPreservesTermVoteAndLog() {
         TestCluster cluster = new TestCluster(3);
         cluster.elect(1);
         cluster.propose(1, "x");
@@ -352,7 +352,7 @@ class RaftPaperTest {
 
     @Test
     @DisplayName("thesis §10.2.1 the leader's own copy counts only once it is written, and votes and acks wait for it")
-    void nothingIsPromisedBeforeItIsWritten() {
+    void votesAndCommitsWaitForTheDiskWrite() {
         TestCluster cluster = new TestCluster(3);
         Raft voter = cluster.raft(1);
         voter.step(new Envelope(new NodeId(2), new NodeId(1), new Message.RequestVote(1, EMPTY, false)));
@@ -393,7 +393,7 @@ class RaftPaperTest {
 
     @Test
     @DisplayName("thesis §4.2.3 whoever hears a leader is deaf to candidates, and does not even take over their term")
-    void aLiveLeaderIsNotDisturbed() {
+    void voteRequestsAreIgnoredWhileTheLeaderIsAlive() {
         TestCluster cluster = new TestCluster(3);
         cluster.elect(1);
         cluster.step(3, 2, new Message.RequestVote(9, new EntryId(9, 9), false));
@@ -420,7 +420,7 @@ class RaftPaperTest {
 
     @Test
     @DisplayName("thesis §9.6 an election timeout changes no term unless a majority would vote")
-    void aPollChangesNoTerm() {
+    void preVoteDoesNotIncrementTheTerm() {
         TestCluster cluster = new TestCluster(3);
         cluster.elect(1);
         cluster.isolate(3);

@@ -28,7 +28,7 @@ class RaftScriptTest {
     }
 
     @TestFactory
-    Stream<DynamicTest> everyScriptHappensAsItIsWritten() throws IOException {
+    Stream<DynamicTest> everyScriptProducesItsExpectedOutput() throws IOException {
         return scripts().stream()
                 .map(script -> DynamicTest.dynamicTest(script.getFileName().toString(), () -> check(script)));
     }
@@ -44,7 +44,7 @@ class RaftScriptTest {
     }
 
     @Test
-    void thereAreScripts() throws IOException {
+    void scriptFilesAreFound() throws IOException {
         assertThat(scripts()).hasSizeGreaterThanOrEqualTo(8);
     }
 }

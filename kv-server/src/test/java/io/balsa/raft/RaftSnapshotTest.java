@@ -55,7 +55,7 @@ class RaftSnapshotTest {
 
     @Test
     @DisplayName("§7 a server that has the snapshot's last entry keeps what follows it, and says that it has it")
-    void whatFollowsTheSnapshotIsKept() {
+    void matchingEntriesAfterTheSnapshotAreKept() {
         cluster.haveHistory(1, 5, 1, 4, 4, 4, 5);
         cluster.step(2, 1, chunk(1, new EntryId(3, 4), 0, false));
         assertThat(answers()).containsExactly(has(1, 0, 3));
@@ -68,7 +68,7 @@ class RaftSnapshotTest {
 
     @Test
     @DisplayName("a snapshot from before commitIndex is answered, and never installed")
-    void aSnapshotFromThePastIsAnswered() {
+    void outdatedSnapshotIsAcknowledgedButNotInstalled() {
         cluster.haveHistory(1, 5, 1, 4, 4, 4, 5);
         cluster.step(2, 1, new Message.AppendEntries(TERM, new EntryId(5, 5), List.of(), 5, 0));
         answers();
@@ -105,7 +105,7 @@ class RaftSnapshotTest {
 
     @Test
     @DisplayName("transfers do not mix: a new one begins anew, an old one's chunks are ignored")
-    void transfersDoNotMix() {
+    void chunksOfDifferentTransfersAreNotMixed() {
         cluster.step(2, 1, chunk(1, new EntryId(7, 3), 0, false));
         cluster.step(2, 1, chunk(2, new EntryId(9, 3), 4, true));
         assertThat(answers()).as("without its beginning").containsExactly(stored(1, 4), refused(2));
@@ -135,7 +135,7 @@ class RaftSnapshotTest {
 
     @Test
     @DisplayName("a transfer that comes no further is ended, and none is begun to a server that does not answer")
-    void aTransferThatComesNoFurtherIsEnded() {
+    void stalledSnapshotTransferIsAborted() {
         cluster.elect(1);
         cluster.isolate(3);
         cluster.propose(1, "a");

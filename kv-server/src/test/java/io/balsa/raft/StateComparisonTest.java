@@ -28,7 +28,7 @@ class StateComparisonTest {
     }
 
     @Test
-    void equalServersKnowThatTheyAreEqualAlsoWhenNothingIsWritten() {
+    void equalStatesAreConfirmedWithoutNewWrites() {
         lead();
         for (TestCluster.Server server : cluster.servers()) {
             assertThat(server.raft.digests().equalIndex()).as("%s", server.id).isEqualTo(2);
@@ -39,7 +39,7 @@ class StateComparisonTest {
     }
 
     @Test
-    void aFollowerThatIsWrongIsFoundWithTheNextEntryAndNobodyElse() {
+    void onlyTheDivergedFollowerIsDetectedAtTheNextEntry() {
         lead();
         cluster.server(3).wrongBy = 7;
         cluster.propose(1, "y");
@@ -55,7 +55,7 @@ class StateComparisonTest {
     }
 
     @Test
-    void aFollowerDoesNotJudgeItselfBeforeTheLeaderKnowsThatItDiffers() {
+    void followerDoesNotDeclareItselfDivergedBeforeTheLeaderKnows() {
         lead();
         cluster.server(3).wrongBy = 7;
         cluster.cut(3, 1);
@@ -72,7 +72,7 @@ class StateComparisonTest {
     }
 
     @Test
-    void aLeaderThatIsWrongFindsThatItself() {
+    void divergedLeaderDetectsItsOwnDivergence() {
         lead();
         cluster.server(1).wrongBy = 7;
         cluster.propose(1, "y");
@@ -95,7 +95,7 @@ class StateComparisonTest {
 
     /** Whoever is filled from it agrees with it, and the two would be a majority. */
     @Test
-    void aLeaderWhoseStateIsDisputedFillsNobodyFromIt() {
+    void leaderWithDisputedStateSendsNoSnapshot() {
         lead();
         cluster.isolate(3);
         cluster.server(1).wrongBy = 7;
@@ -106,7 +106,7 @@ class StateComparisonTest {
     }
 
     @Test
-    void aLeaderWhoseStateNobodyDisputesFillsWhoeverLacksEntries() {
+    void leaderWithUndisputedStateSendsSnapshotsToLaggingFollowers() {
         lead();
         cluster.isolate(3);
         lackWhatTheLeaderNoLongerHas();
@@ -114,7 +114,7 @@ class StateComparisonTest {
     }
 
     @Test
-    void aDisputeEndsWhenAMajorityAgreesAgain() {
+    void snapshotsResumeWhenAMajorityAgreesOnTheStateAgain() {
         lead();
         cluster.isolate(3);
         cluster.server(2).wrongBy = 7;
@@ -132,7 +132,7 @@ class StateComparisonTest {
 
     /** Without them there is no majority that could take the new disks in, and without that nobody would be filled. */
     @Test
-    void aStateThatIsGoneDisputesNothing() {
+    void hashesOfWipedServersNoLongerBlockSnapshots() {
         TestCluster five = new TestCluster(5);
         five.elect(1);
         five.propose(1, "x");
@@ -170,7 +170,7 @@ class StateComparisonTest {
     }
 
     @Test
-    void whereThreeSayThreeThingsThereIsAnAlarmAndNobodyIsJudged() {
+    void threeDifferentHashesRaiseAnAlarmWithoutBlamingAServer() {
         lead();
         cluster.server(2).wrongBy = 7;
         cluster.server(3).wrongBy = 8;
@@ -187,7 +187,7 @@ class StateComparisonTest {
     }
 
     @Test
-    void ofTwoServersNobodyIsJudged() {
+    void twoServersThatDifferRaiseAnAlarmWithoutBlamingEither() {
         TestCluster two = new TestCluster(2);
         two.elect(1);
         two.server(2).wrongBy = 7;
@@ -206,7 +206,7 @@ class StateComparisonTest {
     }
 
     @Test
-    void aLearnerIsJudgedAndDoesNotCount() {
+    void learnerIsCheckedButDoesNotCountTowardsTheMajority() {
         TestCluster four =
                 new TestCluster(3, 4, TestCluster.CONFIG, new TestCluster.Watcher() {}, TestCluster.InOrder::new);
         four.elect(1);
@@ -231,7 +231,7 @@ class StateComparisonTest {
     }
 
     @Test
-    void aVerdictThatComesLateOrOfAnOldTermOrTwiceHitsNobodyThatHasTheRightState() {
+    void lateStaleOrDuplicateVerdictDoesNotBlameAHealthyServer() {
         lead();
         cluster.server(3).wrongBy = 7;
         cluster.propose(1, "y");

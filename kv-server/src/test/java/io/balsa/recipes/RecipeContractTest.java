@@ -109,7 +109,7 @@ final class RecipeContractTest {
 
     @ParameterizedTest
     @EnumSource
-    void endlessWait(Recipe recipe) {
+    void unboundedWaitSucceedsOnceUnblocked(Recipe recipe) {
         Caller caller = waiting(recipe);
         caller.letProceed();
         caller.expect(Caller.OK);
@@ -117,14 +117,14 @@ final class RecipeContractTest {
 
     @ParameterizedTest
     @EnumSource
-    void zeroWait(Recipe recipe) {
+    void zeroWaitTimesOutAndLeavesNoEntry(Recipe recipe) {
         caller(recipe).start(client, Duration.ZERO, Caller.LONG_TTL).expect(recipe.timedOut);
         assertNoParty();
     }
 
     @ParameterizedTest
     @EnumSource
-    void clientClosed(Recipe recipe) {
+    void closingTheClientEndsWaitsAndLeavesNoEntry(Recipe recipe) {
         Caller caller = waiting(recipe);
         Thread.currentThread().interrupt(); // As in the shutdown of an executor.
         client.close();
@@ -167,7 +167,7 @@ final class RecipeContractTest {
 
     @ParameterizedTest
     @EnumSource
-    void interruptedWhileWaiting(Recipe recipe) {
+    void interruptEndsTheWaitAndLeavesNoEntry(Recipe recipe) {
         Caller caller = waiting(recipe);
         caller.interrupt();
         caller.expect("interrupted");
@@ -180,7 +180,7 @@ final class RecipeContractTest {
     /** The interrupt arrives during the first request of one caller, the second of the next, and so on. */
     @ParameterizedTest
     @EnumSource(names = {"LOCK", "SEMAPHORE", "BARRIER", "LEASE"})
-    void interruptedAtEachRequest(Recipe recipe) {
+    void interruptDuringAnyRequestLeavesNoEntry(Recipe recipe) {
         AtomicInteger countdown = new AtomicInteger();
         client.close();
         client = server.client()
@@ -302,7 +302,7 @@ final class RecipeContractTest {
 
     @ParameterizedTest
     @EnumSource
-    void nestedNames(Recipe recipe) {
+    void recipesWithNestedNamesAreIndependent(Recipe recipe) {
         Caller outer = waiting(recipe);
         Caller finished = caller(recipe, outer.name + "/party").start(client, FOREVER, Caller.LONG_TTL);
         List<Caller> inner = Stream.of("/0", "/party/0")
@@ -322,7 +322,7 @@ final class RecipeContractTest {
     /** Longer than the deadline of a request, and long enough for the waiters to lose their leases. */
     @Test
     @Tag("slow")
-    void fullOutage() throws Exception {
+    void waitersRecoverAfterAFullOutage() throws Exception {
         client.close();
         client = server.client().token(token).deadline(Duration.ofSeconds(3)).build();
         List<Caller> all = new ArrayList<>(allWaiting(recipe -> recipe == Recipe.LEASE ? Caller.LONG_TTL : SHORT_TTL));
@@ -353,7 +353,7 @@ final class RecipeContractTest {
     /** The client may no longer remove its entries, so they expire. */
     @Test
     @Tag("slow")
-    void revokedPermission() {
+    void revokedPermissionFailsHoldersAndWaiters() {
         List<Caller> all = allWaiting(recipe -> SHORT_TTL);
         List<Lease> held = List.of(
                 client.lock("app/held").acquire(FOREVER),
@@ -382,7 +382,7 @@ final class RecipeContractTest {
     /** A restore drops all leases: holders lose what they had, and waiters join again. */
     @Test
     @Tag("slow")
-    void restore() throws Exception {
+    void restoreDropsLeasesAndWaitersRejoin() throws Exception {
         List<Caller> all = allWaiting(recipe -> recipe == Recipe.LEASE ? SHORT_TTL : Caller.LONG_TTL);
         server.backUpAndRestore();
         for (Caller caller : all) {

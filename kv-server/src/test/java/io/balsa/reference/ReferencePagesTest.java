@@ -12,22 +12,22 @@ class ReferencePagesTest {
     private static final String REGENERATE = "mvn -B -pl kv-server -am test -Dtest=ReferencePagesTest -Drewrite";
 
     @Test
-    void errors() throws Exception {
+    void errorsPageIsUpToDate() throws Exception {
         check("errors", ErrorsPage.render());
     }
 
     @Test
-    void metrics() throws IOException {
+    void metricsPageIsUpToDate() throws IOException {
         check("metrics", MetricsPage.render());
     }
 
     @Test
-    void settings() throws IOException {
+    void settingsPageIsUpToDate() throws IOException {
         check("settings", SettingsPage.render());
     }
 
     @Test
-    void commands() throws IOException {
+    void commandsPageIsUpToDate() throws IOException {
         check("commands", CommandsPage.render());
     }
 

@@ -171,7 +171,7 @@ class HealthVerdictTest {
 
     @Test
     @Tag("slow")
-    void oneForwardedPortIsEnough() throws Exception {
+    void statusWorksThroughASingleForwardedPort() throws Exception {
         int[] raft = {Ports.free(), Ports.free()};
         String peers = "--peers=n1=127.0.0.1:" + raft[0] + ",n2=127.0.0.1:" + raft[1];
         String n1 = start("n1", raft[0], peers, "--advertise-http=http://127.0.0.1:" + Ports.free());

@@ -22,7 +22,7 @@ import org.slf4j.LoggerFactory;
 
 final class RaftTelemetryTest {
     @Test
-    void whatIsRefusedOrUnknownIsCountedByItsReason() {
+    void rejectedAndUnknownRequestsAreCountedByReason() {
         try (Metrics metrics = new Metrics()) {
             RaftTelemetry telemetry = telemetry(metrics);
             telemetry.writeRefused(Refusal.BUSY);
@@ -46,7 +46,7 @@ final class RaftTelemetryTest {
     }
 
     @Test
-    void aLeaderSaysWhoseStateCannotBeTrusted() {
+    void leaderLogsWhichServersDiverged() {
         Logger logger = (Logger) LoggerFactory.getLogger("io.balsa.raft");
         ListAppender<ILoggingEvent> logged = new ListAppender<>();
         logged.start();

@@ -61,7 +61,7 @@ final class RefusedRequestsTest {
 
     @Test
     @EnabledOnOs(OS.LINUX) // It looks into /proc.
-    void nothingIsLeftOfRequestsThatWereRefused() throws Exception {
+    void rejectedRequestsChangeNoStateAndLeakNoResources() throws Exception {
         raftPort = Ports.free();
         try (Server server = start()) {
             awaitReady(server);

@@ -93,7 +93,7 @@ final class ServerTest {
     @EnabledOnOs(
             value = OS.LINUX,
             architectures = {"amd64", "aarch64"})
-    void onLinuxItsSocketsAreServedByEpoll() {
+    void socketsUseEpollOnLinux() {
         assertThat(logged.list)
                 .extracting(ILoggingEvent::getFormattedMessage)
                 .filteredOn(line -> line.contains("serves HTTP"))

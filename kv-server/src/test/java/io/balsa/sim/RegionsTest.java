@@ -13,7 +13,7 @@ final class RegionsTest {
     private static final int VIRGINIA = 2;
 
     @Test
-    void aWriteTakesTheWayToTheLeaderAndFromThereToTheNearestMajority() {
+    void writeLatencyIsTheRoundTripToTheLeaderPlusItsNearestMajority() {
         Regions regions = new Regions(Timeouts.WAN, 5);
         regions.leadFrom(FRANKFURT);
         double toDublin = Regions.ROUND_TRIP_MILLIS[FRANKFURT][DUBLIN];
@@ -26,7 +26,7 @@ final class RegionsTest {
     }
 
     @Test
-    void theOthersGoOnWithoutTheLeadersRegion() {
+    void clusterRecoversFromLosingTheLeadersRegion() {
         Regions regions = new Regions(Timeouts.WAN, 6);
         regions.leadFrom(DUBLIN);
         assertThat(regions.changesWithin(600)).as("leaders without a fault").isZero();

@@ -22,7 +22,7 @@ class SimulationTest {
     /** See {@link Faults#turnBudget}. */
     @Test
     @Tag("simulation")
-    void soDoSeedsWhoseTurnsHaveATinyBudget() throws InterruptedException {
+    void seedsWithATinyTurnBudgetKeepTheInvariants() throws InterruptedException {
         assertThat(run(10_001, 10_100))
                 .containsKeys(
                         "write",
@@ -35,7 +35,7 @@ class SimulationTest {
     /** See {@link HistoryClients}. */
     @Test
     @Tag("simulation")
-    void soDoSeedsWithHistory() throws InterruptedException {
+    void seedsWithHistoryKeepTheInvariants() throws InterruptedException {
         assertThat(run(HistoryClients.FIRST_SEED, HistoryClients.FIRST_SEED + 59))
                 .containsKeys(
                         "history Disable",
@@ -56,7 +56,7 @@ class SimulationTest {
     /** Its tag gives it a JVM with the optimizing compiler. */
     @Test
     @Tag("simulation")
-    void soDoTheRemainingSeedsWhichCoverEveryFault() throws InterruptedException {
+    void remainingSeedsKeepTheInvariantsAndCoverEveryFault() throws InterruptedException {
         Map<String, Long> counts = run(FAST_SEEDS + 1, SEEDS);
         if (SEEDS - FAST_SEEDS >= 500) {
             everythingHappened(counts);
@@ -130,7 +130,7 @@ class SimulationTest {
 
     /** Confirming a read took longer than asking for it again, and only the last attempt's answer was taken. */
     @Test
-    void readsAreServedOnANetworkSlowerThanTheirRetries() {
+    void readsCompleteWhenNetworkLatencyExceedsTheRetryInterval() {
         Simulation.run(8);
     }
 

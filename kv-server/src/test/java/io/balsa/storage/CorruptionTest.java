@@ -74,7 +74,7 @@ final class CorruptionTest {
     }
 
     @Test
-    void damageBeforeTheVerifiedPartIsRefusedWhenItIsRead() throws IOException {
+    void corruptionOutsideTheRangeVerifiedAtStartupIsDetectedOnRead() throws IOException {
         LmdbLog.Options tailOnly = new LmdbLog.Options(8 << 10, 0, 1, 64 << 10);
         Path damaged = copyWithFlippedBit(indexOf("</17>") + 1, 3);
         try (LmdbLog log = LmdbLog.open(damaged, MAP_BYTES, tailOnly, CommitObserver.NONE)) {
@@ -96,16 +96,16 @@ final class CorruptionTest {
     }
 
     @Test
-    void aFileThatIsCutShortIsRefused() throws IOException {
+    void truncatedFileIsRejected() throws IOException {
         Path damaged = copyWithFlippedBit(0, 0);
         Files.write(damaged.resolve("data.mdb"), Arrays.copyOf(content, PAGE + 100));
         assertThatThrownBy(() -> digest(damaged, OPTIONS)).hasMessageContaining("it ends after");
     }
 
     @Test
-    void aFlippedBitAnywhereIsRefusedOrHarmlessOrEndsTheProcessButNeverReadsWrong() throws Exception {
+    void randomBitFlipNeverYieldsWrongData() throws Exception {
         long seed = System.nanoTime();
-        System.out.println("aFlippedBitAnywhere…: seed " + seed);
+        System.out.println("randomBitFlipNeverYieldsWrongData: seed " + seed);
         Random random = new Random(seed);
         List<String> copies = new ArrayList<>();
         Map<String, Integer> places = new HashMap<>();

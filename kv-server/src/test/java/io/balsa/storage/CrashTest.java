@@ -39,9 +39,9 @@ final class CrashTest {
     Path directory;
 
     @Test
-    void whatWasAcknowledgedBeforeAKillIsThereAfterIt() throws Exception {
+    void acknowledgedWritesSurviveAKill() throws Exception {
         long seed = System.nanoTime();
-        System.out.println("whatWasAcknowledgedBeforeAKillIsThereAfterIt: seed " + seed);
+        System.out.println("acknowledgedWritesSurviveAKill: seed " + seed);
         Random random = new Random(seed);
         long written = 0;
         long checkpointed = 0;

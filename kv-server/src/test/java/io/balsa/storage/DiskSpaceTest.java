@@ -24,7 +24,7 @@ final class DiskSpaceTest {
     }
 
     @Test
-    void aQuotaClearsByDeletesAloneAndNotAtOnce() {
+    void quotaAlarmClearsOnlyWellBelowTheLimit() {
         assertThat(judge(1_000, 0, 5_000, null)).isNull();
         SpaceShortage over = judge(1_001, 0, 5_000, null);
         assertThat(over).isEqualTo(new SpaceShortage(SpaceShortage.Kind.QUOTA, 1_000, 1_001));
@@ -34,7 +34,7 @@ final class DiskSpaceTest {
     }
 
     @Test
-    void aFullDiskClearsWhenThereIsRoomOnItOrInTheFiles() {
+    void diskAlarmClearsWithFreeDiskSpaceOrFreePages() {
         assertThat(judge(500, 0, 400, null)).isNull();
         SpaceShortage full = judge(500, 0, 399, null);
         assertThat(full).isEqualTo(new SpaceShortage(SpaceShortage.Kind.DISK, 400, 399));
@@ -44,7 +44,7 @@ final class DiskSpaceTest {
     }
 
     @Test
-    void roomInTheFilesIsNotEnoughForTheLog() {
+    void freePagesDoNotReplaceTheDiskSpaceThatTheLogNeeds() {
         assertThat(judge(500, 5_000, 100, null)).isNull();
         SpaceShortage bare = judge(500, 5_000, 99, null);
         assertThat(bare).isEqualTo(new SpaceShortage(SpaceShortage.Kind.DISK, 100, 99));
@@ -53,7 +53,7 @@ final class DiskSpaceTest {
     }
 
     @Test
-    void theReserveIsMadeWhereThereIsPlentyAndGivenUpWhereThereIsNot(@TempDir Path directory) throws Exception {
+    void reserveFileIsCreatedWithAmpleSpaceAndReleasedWhenSpaceIsLow(@TempDir Path directory) throws Exception {
         Path file = directory.resolve("reserve");
         ReserveFile reserve = new ReserveFile(file);
         reserve.keep(ReserveFile.BYTES, 0);
@@ -67,7 +67,7 @@ final class DiskSpaceTest {
     }
 
     @Test
-    void freedPagesCountAsRoom(@TempDir Path parent) {
+    void freedPagesCountAsAvailableSpace(@TempDir Path parent) {
         try (DataDirectory directory = DataDirectory.open(parent, "space", new NodeId(1));
                 LmdbLog log = LmdbLog.open(directory, MAP_BYTES, CommitObserver.NONE)) {
             changeAll(directory, 1, new byte[10_000]);

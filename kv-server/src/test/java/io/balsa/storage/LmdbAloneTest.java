@@ -32,7 +32,7 @@ final class LmdbAloneTest {
 
     /** A run of pages that a transaction has written keeps its length when what it holds becomes smaller. */
     @Test
-    void aValueMayHaveMorePagesThanItNeeds() {
+    void scrubAcceptsAValueWithExcessOverflowPages() {
         try (Env<ByteBuffer> env = Environments.open(directory, MAP_BYTES, MAP_BYTES)) {
             Dbi<ByteBuffer> dbi = env.openDbi((byte[]) null);
             ByteBuffer key = ByteBuffer.allocateDirect(1);
@@ -47,7 +47,7 @@ final class LmdbAloneTest {
 
     /** Who writes to an empty tree has no page to free. */
     @Test
-    void aTreeMayBecomeEmptyAndFillAgain() {
+    void scrubAcceptsATreeThatIsEmptiedAndRefilled() {
         try (Env<ByteBuffer> env = Environments.open(directory, MAP_BYTES, MAP_BYTES)) {
             Dbi<ByteBuffer> dbi = env.openDbi((byte[]) null);
             ByteBuffer record = ByteBuffer.allocateDirect(8);
@@ -66,17 +66,17 @@ final class LmdbAloneTest {
     }
 
     @Test
-    void isWholeWithThisSystemsPages() throws IOException {
+    void scrubPassesWithTheSystemPageSize() throws IOException {
         change(directory, seed());
     }
 
     @Test
-    void isWholeWithPagesOf16KiB() throws Exception {
+    void scrubPassesWith16KibPages() throws Exception {
         assertWhole(16 << 10, 16 << 10);
     }
 
     @Test
-    void isWholeWithTheLargestPagesThatLmdbTakesFromASystemOf64KiB() throws Exception {
+    void scrubPassesWithLmdbsLargestPagesOnA64KibSystem() throws Exception {
         assertWhole(64 << 10, 32 << 10);
     }
 

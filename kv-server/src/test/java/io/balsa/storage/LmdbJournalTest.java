@@ -44,7 +44,7 @@ class LmdbJournalTest {
     }
 
     @Test
-    void whatWasSavedIsThereAgain() {
+    void savedElectionsSurviveReopening() {
         open(journal -> {
             assertThat(journal.kept()).isEmpty();
             journal.save(election(1, null));
@@ -55,7 +55,7 @@ class LmdbJournalTest {
     }
 
     @Test
-    void theLastThousandAreKept() {
+    void onlyTheLastThousandElectionsAreKept() {
         for (int from = 1; from <= ElectionJournal.KEPT + 20; from += 60) {
             int first = from;
             open(journal -> {
@@ -71,7 +71,7 @@ class LmdbJournalTest {
     }
 
     @Test
-    void aDamagedJournalIsSetAsideAndANewOneBegins() throws IOException {
+    void corruptJournalIsQuarantinedAndReplaced() throws IOException {
         open(journal -> journal.save(election(1, SELF)));
         try (RandomAccessFile file =
                 new RandomAccessFile(directory.resolve("journal/data.mdb").toFile(), "rw")) {

@@ -43,7 +43,7 @@ final class NewNamesTest {
     Path parent;
 
     @Test
-    void aServersFilesHaveDurableNamesBeforeItServesAlsoAfterASetAside() throws Exception {
+    void directoryEntriesAreSyncedBeforeServingAlsoAfterAQuarantine() throws Exception {
         Path directory = parent.resolve("on/the/way");
         List<String> calls = Strace.of(
                 parent.resolve("traces"),

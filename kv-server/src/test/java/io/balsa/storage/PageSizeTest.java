@@ -40,7 +40,7 @@ final class PageSizeTest {
 
     @ParameterizedTest
     @ValueSource(ints = {16 << 10, 64 << 10})
-    void whatWasWrittenIsReadAfterARestartAndOnAnotherMachine(int systemPageBytes) throws Exception {
+    void storeIsReadableAfterARestartAndWithAnotherPageSize(int systemPageBytes) throws Exception {
         OtherPages pages = new OtherPages(parent);
         Path theirs = parent.resolve("theirs");
         assertUsed(pages, systemPageBytes, theirs, 1);
@@ -147,7 +147,7 @@ final class PageSizeTest {
     }
 
     @Test
-    void aStoreThatThisMachineCannotReadIsRefusedByNameAndNotCalledDamaged() throws IOException {
+    void foreignByteOrderOrFormatIsRejectedButNotReportedAsCorrupt() throws IOException {
         Path directory = parent.resolve("data");
         use(directory, 1);
         int magic = 16;

@@ -74,7 +74,7 @@ final class ScrubTest {
     }
 
     @Test
-    void whatIsNotThereYetIsWhole() throws IOException {
+    void missingOrEmptyStorePassesTheScrub() throws IOException {
         assertThat(Scrub.log(log)).isEqualTo(Scrub.Result.EMPTY);
         Files.createFile(state.resolve("data.mdb"));
         assertThat(Scrub.state(state)).isEqualTo(Scrub.Result.EMPTY);
@@ -85,7 +85,7 @@ final class ScrubTest {
     }
 
     @Test
-    void aStateIsWholeAfterAnyChanges() {
+    void statePassesTheScrubAfterRandomChanges() {
         Map<String, Integer> expected = new HashMap<>();
         long index = 0;
         for (int round = 0; round < 60; round++) {
@@ -110,7 +110,7 @@ final class ScrubTest {
     }
 
     @Test
-    void aLogIsWholeAfterAnyWrites() {
+    void logPassesTheScrubAfterRandomWrites() {
         try (LmdbLog opened = LmdbLog.open(log, MAP_BYTES, OPTIONS, CommitObserver.NONE)) {
             long term = 1;
             for (int round = 0; round < 600; round++) {
@@ -141,7 +141,7 @@ final class ScrubTest {
     }
 
     @Test
-    void eachKindOfDamageIsNamed() throws IOException {
+    void eachKindOfCorruptionIsNamed() throws IOException {
         writeSmallState();
         byte[] content = Files.readAllBytes(state.resolve("data.mdb"));
         ByteBuffer file = ByteBuffer.wrap(content).order(ByteOrder.nativeOrder());
@@ -183,7 +183,7 @@ final class ScrubTest {
     }
 
     @Test
-    void aPageInUseAmongTheFreeOnesIsFoundThoughTheListIsInOrder() throws IOException {
+    void usedPageOnAWellFormedFreeListIsDetected() throws IOException {
         writeSmallState();
         ByteBuffer file =
                 ByteBuffer.wrap(Files.readAllBytes(state.resolve("data.mdb"))).order(ByteOrder.nativeOrder());
@@ -215,7 +215,7 @@ final class ScrubTest {
 
     /** A key's first byte says whose it is: the last one of the state's would still be the last as somebody else's. */
     @Test
-    void eachBitOfAKeysFirstByteCounts() throws IOException {
+    void everyFlippedBitInAKeysFirstByteIsDetected() throws IOException {
         writeSmallState();
         assertFirstBytesCount(2);
         putInstalled();
@@ -296,7 +296,7 @@ final class ScrubTest {
     }
 
     @Test
-    void whatIsFoundWholeNeitherReadsWrongNorEndsTheProcess() throws Exception {
+    void storeThatPassesTheScrubNeverYieldsWrongDataOrCrashes() throws Exception {
         writeSmallState();
         byte[] content = Files.readAllBytes(state.resolve("data.mdb"));
         List<String> whole = new ArrayList<>();

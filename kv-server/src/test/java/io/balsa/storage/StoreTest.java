@@ -34,7 +34,7 @@ final class StoreTest {
     }
 
     @Test
-    void whatWasWrittenIsThereAgain() {
+    void writtenDataSurvivesReopening() {
         try (Store store = open()) {
             store.log().write(new HardState(3, SELF), List.of(new LogEntry(1, 3, ByteBuffer.wrap(new byte[] {7}))));
         }
@@ -46,7 +46,7 @@ final class StoreTest {
     }
 
     @Test
-    void oneThatCannotBeOpenedIsClosedAgain() throws Exception {
+    void failedOpenReleasesTheStore() throws Exception {
         open().close();
         Path log = directory.resolve("log").resolve("data.mdb");
         byte[] whole = Files.readAllBytes(log);
@@ -57,7 +57,7 @@ final class StoreTest {
     }
 
     @Test
-    void whoVotesIsNotedOnceThatIsWaitedFor() throws Exception {
+    void votersAreRecordedOnDiskOnceAwaited() throws Exception {
         try (Store store = open()) {
             store.voterNotes().note(Membership.of(THREE.subList(0, 2)));
             store.voterNotes().note(Membership.of(THREE));
@@ -97,7 +97,7 @@ final class StoreTest {
 
     /** A server whose store is damaged closes it at any moment, and what is written then must not be written over. */
     @Test
-    void noNoteIsWrittenBehindTheClosing() {
+    void voterRecordIsNotWrittenAfterTheStoreIsClosed() {
         Store store = open();
         store.voterNotes().note(Membership.of(THREE));
         store.abandon();

@@ -56,7 +56,7 @@ final class CertificateReloaderTest {
     }
 
     @Test
-    void newFilesAreUsedOnceTheyHaveStayedTheSame() throws IOException {
+    void changedFilesAreLoadedOnceTheyAreStable() throws IOException {
         CertificateReloader renewal = renewal(directory);
         renewal.look();
         authority.issue("second").write(directory, "n");
@@ -68,7 +68,7 @@ final class CertificateReloaderTest {
     }
 
     @Test
-    void aRenameAndASwitchedLinkAreNoticed() throws IOException {
+    void atomicSymlinkSwapIsDetected() throws IOException {
         Path old = Files.createDirectory(directory.resolve("old"));
         Path now = Files.createDirectory(directory.resolve("now"));
         authority.issue("old").write(old, "n");
@@ -83,7 +83,7 @@ final class CertificateReloaderTest {
     }
 
     @Test
-    void whatCannotBeUsedIsSaidOnceAndChangesNothing() throws IOException {
+    void unusableFilesAreLoggedOnceAndTheOldCertificateIsKept() throws IOException {
         CertificateReloader renewal = renewal(directory);
         Contexts before = renewal.newest();
         TestAuthority.writeSecret(
@@ -108,7 +108,7 @@ final class CertificateReloaderTest {
     }
 
     @Test
-    void aServerDoesNotBeginWithWhatItsPeersWouldRefuse() throws IOException {
+    void startupFailsWithACertificateThatPeersWouldReject() throws IOException {
         Files.writeString(directory.resolve("ca.crt"), new TestAuthority("Another CA").pem());
         assertThatThrownBy(() -> renewal(directory))
                 .isInstanceOf(IOException.class)

@@ -14,7 +14,7 @@ final class HandshakeFailureTest {
     }
 
     @Test
-    void theOtherEndsAlertsAreExplained() {
+    void peerAlertsAreExplained() {
         for (String alert :
                 new String[] {"certificate_unknown", "unknown_ca", "bad_certificate", "certificate_expired"}) {
             assertThat(reason("Received fatal alert: " + alert))
@@ -29,7 +29,7 @@ final class HandshakeFailureTest {
     }
 
     @Test
-    void whoShowsNothingOrLeavesIsToldApart() {
+    void missingCertificateAndClosedConnectionAreDistinguished() {
         assertThat(reason("Empty client certificate chain")).isEqualTo("the peer presented no certificate");
         assertThat(HandshakeFailure.reason(new ClosedChannelException())).contains("closed the connection");
         assertThat(reason("no cipher suites in common")).isEqualTo("TLS: no cipher suites in common");

@@ -58,7 +58,7 @@ final class TlsCredentialsTest {
     }
 
     @Test
-    void aFileIsReadAsEditorsAndToolsSaveIt() throws IOException {
+    void pemFilesAreReadAsSavedByCommonEditorsAndTools() throws IOException {
         String text = "subject=CN = n1\r\n\r\n" + issued.pem().replace("\n", "\r\n") + "\r\nissuer\r\n";
         Files.writeString(certificate, "\uFEFF" + text);
         assertThat(read().chain()).containsExactly(issued.certificate());
@@ -69,7 +69,7 @@ final class TlsCredentialsTest {
     }
 
     @Test
-    void oneFileMayHaveAllOfItInAnyOrder() throws IOException {
+    void oneFileMayContainKeyCertificateAndCaInAnyOrder() throws IOException {
         TestAuthority.writeSecret(key, authority.pem() + issued.keyPem() + issued.pem());
         certificate = key;
         TlsCredentials credentials = read();
@@ -80,7 +80,7 @@ final class TlsCredentialsTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"RSA", "EC", "Ed25519"})
-    void keysOfTheseKindsAreTaken(String algorithm) throws IOException {
+    void supportedKeyAlgorithmsAreAccepted(String algorithm) throws IOException {
         TestAuthority.Issued other = authority.issue(
                 algorithm, Instant.now().minusSeconds(9), Instant.now().plusSeconds(900), "n2");
         other.write(directory, "n1");
@@ -88,7 +88,7 @@ final class TlsCredentialsTest {
     }
 
     @Test
-    void theOlderFormsOfKeysAreTaken() throws IOException {
+    void pkcs1AndSec1KeysAreAccepted() throws IOException {
         TestAuthority.Issued rsa = authority.issue(
                 "RSA", Instant.now().minusSeconds(9), Instant.now().plusSeconds(900), "n2");
         rsa.write(directory, "n1");
@@ -120,7 +120,7 @@ final class TlsCredentialsTest {
     }
 
     @Test
-    void whatCannotBeReadIsNamedWithItsCause() throws IOException {
+    void unreadableFileIsReportedWithItsCause() throws IOException {
         Files.delete(certificate);
         assertRefused(certificate + " does not exist");
         Files.createDirectory(certificate);
@@ -161,7 +161,7 @@ final class TlsCredentialsTest {
     }
 
     @Test
-    void aKeyThatEverybodyMayReadIsRefusedWithItsRemedy() throws IOException {
+    void worldReadableKeyIsRejectedWithTheRemedy() throws IOException {
         Files.setPosixFilePermissions(key, PosixFilePermissions.fromString("rw-r--r--"));
         assertRefused(key + " contains a private key but is world-readable; run: chmod o-rwx " + key);
         Files.setPosixFilePermissions(key, PosixFilePermissions.fromString("rw-r-----"));
@@ -169,13 +169,13 @@ final class TlsCredentialsTest {
     }
 
     @Test
-    void theKeyMustBeThatOfTheCertificate() throws IOException {
+    void keyMustMatchTheCertificate() throws IOException {
         TestAuthority.writeSecret(key, authority.issue("n2").keyPem());
         assertRefused(key + " is not the key of the certificate in " + certificate, "n1, n1.example");
     }
 
     @Test
-    void aCertificateOutOfItsTimeIsRefused() throws IOException {
+    void expiredOrNotYetValidCertificateIsRejected() throws IOException {
         Instant now = Instant.now();
         authority
                 .issue("EC", now.minus(Duration.ofDays(2)), now.minus(Duration.ofDays(1)), "old")
@@ -188,7 +188,7 @@ final class TlsCredentialsTest {
     }
 
     @Test
-    void namesMayBeginWithAPlaceholderForOnePart() {
+    void allowedNamesSupportAWildcardForTheFirstLabel() {
         PeerCertificate n1 = PeerCertificate.of(issued.certificate());
         assertThat(n1.names()).containsExactly("n1", "n1.example");
         assertThat(AllowedNames.ALL.allow(n1)).isTrue();

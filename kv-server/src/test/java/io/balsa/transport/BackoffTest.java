@@ -7,7 +7,7 @@ import org.junit.jupiter.api.Test;
 
 final class BackoffTest {
     @Test
-    void theBackOffGrowsToItsCapAndStartsAgain() {
+    void backoffGrowsToItsCapAndResets() {
         Backoff backoff = new Backoff(new SplittableRandom(1));
         int ceiling = Backoff.FIRST_MILLIS;
         for (int i = 0; i < 20; i++) {

@@ -31,7 +31,7 @@ final class CommandVersionTest extends TransportFixture {
     }
 
     @Test
-    void eachLearnsWhatTheOthersKnow() throws Exception {
+    void peersLearnEachOthersCommandVersion() throws Exception {
         Server newer = knowing(2, N1);
         assertThat(newer.transport.commandVersionOf(N2)).isZero();
         Server older = knowing(1, N2);
@@ -44,7 +44,7 @@ final class CommandVersionTest extends TransportFixture {
 
     /** It knows of no membership, and only dials back. */
     @Test
-    void aServerThatIsToBeTakenInSaysWhatItKnows() throws Exception {
+    void joiningServerReportsItsCommandVersion() throws Exception {
         Server member = knowing(2, N1);
         member.transport.membership(requiring(2));
         Server empty = knowing(2, N2);
@@ -58,7 +58,7 @@ final class CommandVersionTest extends TransportFixture {
     }
 
     @Test
-    void whoDoesNotKnowWhatTheClusterUsesIsRefusedAndBothSidesSayWhy() throws Exception {
+    void serverWithATooOldCommandVersionIsRejectedAndBothSidesLogWhy() throws Exception {
         Server newer = knowing(2, N1);
         newer.transport.membership(requiring(2));
         Server older = knowing(1, N2);

@@ -21,7 +21,7 @@ final class HelloTest {
     }
 
     @Test
-    void aHelloComesBackAsItWasSent() throws Exception {
+    void helloRoundTrips() throws Exception {
         assertThat(Hello.decode(frame(HELLO))).isEqualTo(HELLO);
         Hello refusing = HELLO.refusing(new NodeId(3), "wrong cluster: ¿qué?");
         assertThat(Hello.decode(frame(refusing))).isEqualTo(refusing);
@@ -29,7 +29,7 @@ final class HelloTest {
 
     /** Servers of the first release read a last byte of 1 as "dials back", and any other one as "does not". */
     @Test
-    void theVersionOfCommandsIsWhereTheFirstReleaseReadsNothingWrong() throws Exception {
+    void commandVersionEncodingIsCompatibleWithTheFirstRelease() throws Exception {
         for (boolean dialsBack : new boolean[] {false, true}) {
             for (int version : new int[] {1, 2, Hello.COMMAND_VERSION_MAX}) {
                 Hello hello =
@@ -44,7 +44,7 @@ final class HelloTest {
     }
 
     @Test
-    void aRefusalThatIsTooLongIsCutBetweenTwoCharacters() throws Exception {
+    void overlongRejectionReasonIsTruncatedAtACharacterBoundary() throws Exception {
         Hello refusing = HELLO.refusing(new NodeId(2), "x" + "é".repeat(Hello.TEXT_BYTES_MAX));
         String refusal = Hello.decode(frame(refusing)).refusal();
         assertThat(refusal).isEqualTo("x" + "é".repeat((Hello.TEXT_BYTES_MAX - 1) / 2));
@@ -59,7 +59,7 @@ final class HelloTest {
     }
 
     @Test
-    void anotherVersionIsRefusedByNumberAndItsRefusalIsStillRead() {
+    void otherProtocolVersionIsRejectedWithBothVersionsAndThePeersReason() {
         ByteBuffer frame = ByteBuffer.allocate(4096)
                 .put(frame(HELLO.refusing(new NodeId(2), "too old")))
                 .flip();
@@ -111,7 +111,7 @@ final class HelloTest {
     }
 
     @Test
-    void textsThatCannotBeSentAreRefusedAtOnce() {
+    void overlongOrMultilineFieldsAreRejected() {
         NodeId first = new NodeId(1);
         assertThatThrownBy(() -> new Hello(first, first, "a\nb", "", "", "", "", 0, false, 1, ""))
                 .isInstanceOf(IllegalArgumentException.class);

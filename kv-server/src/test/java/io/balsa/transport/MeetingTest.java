@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(60)
 final class MeetingTest extends TransportFixture {
     @Test
-    void theHellosTellTheHttpUrlAndTheDataDirectoryOfEveryPeer() throws Exception {
+    void handshakeExchangesHttpUrlAndDataDirectoryId() throws Exception {
         Server first = new Server(N1, "home");
         assertThat(first.transport.httpUrlOf(N2)).isNull();
         Server second = new Server(N2, "home");
@@ -36,7 +36,7 @@ final class MeetingTest extends TransportFixture {
     }
 
     @Test
-    void anotherClustersServerIsRefusedAndBothSidesSayWhy() throws Exception {
+    void serverOfAnotherClusterIsRejectedAndBothSidesLogWhy() throws Exception {
         new Server(N1, "home");
         new Server(N2, "away");
         await().until(() -> logLines.lines.stream()
@@ -51,7 +51,7 @@ final class MeetingTest extends TransportFixture {
     }
 
     @Test
-    void theServersOwnIdWrongAddresseesAndOtherVersionsAreRefused() throws Exception {
+    void duplicateIdWrongRecipientAndOtherProtocolVersionAreRejected() throws Exception {
         Server first = new Server(N1, "home");
         RawPeer double_ = RawPeer.dial(first.port);
         double_.send(helloToFirst(N1));
@@ -75,7 +75,7 @@ final class MeetingTest extends TransportFixture {
     }
 
     @Test
-    void membersThatComeAreDialledAndMembersThatGoAreNot() throws Exception {
+    void addedMembersAreConnectedAndRemovedMembersDisconnected() throws Exception {
         addresses.put(N3, freeAddress());
         Server first = new Server(N1, "home");
         Server second = new Server(N2, "home");
@@ -96,7 +96,7 @@ final class MeetingTest extends TransportFixture {
     }
 
     @Test
-    void aVisitorIsDialledBackAndBothSayWhatTheyExpect() throws Exception {
+    void nonMemberIsDialledBackAndHandshakesCarryTheExpectedDirectoryId() throws Exception {
         Server first = new Server(N1, "home");
         first.transport.membership(members(N1, N2));
         addresses.put(N3, freeAddress());
@@ -120,7 +120,7 @@ final class MeetingTest extends TransportFixture {
     }
 
     @Test
-    void aProbeSaysWhoIsThereOrWhyNobodyIs() throws Exception {
+    void probeReturnsThePeersIdentityOrTheFailureReason() throws Exception {
         Server first = new Server(N1, "home");
         Server second = new Server(N2, "home");
         HostAndPort there = HostAndPort.create(LOOPBACK, second.port);
@@ -142,7 +142,7 @@ final class MeetingTest extends TransportFixture {
     }
 
     @Test
-    void aMemberThatComesBackElsewhereIsFoundThere() throws Exception {
+    void memberRestartedAtANewAddressIsReconnected() throws Exception {
         Server first = new Server(N1, "home");
         Server second = new Server(N2, "home");
         Membership membership = membersAtHome();
@@ -177,7 +177,7 @@ final class MeetingTest extends TransportFixture {
 
     /** Each knows the others by their old places, and is told the new ones at its start. */
     @Test
-    void serversThatHaveAllMovedMeetWhereTheyAreToldTo() throws Exception {
+    void serversThatAllMovedConnectAtTheirConfiguredAddresses() throws Exception {
         Membership before = membersAtHome();
         SortedMap<NodeId, HostAndPort> now = new TreeMap<>(Map.of(N1, freeAddress(), N2, freeAddress()));
         Server first = new Server(N1, "home", Objects.requireNonNull(now.get(N1)), now);

@@ -58,8 +58,8 @@ final class MessageCodecTest {
     }
 
     @Test
-    void everyKindOfMessageComesBackAsItWasSent() throws Exception {
-        RandomMessages messages = new RandomMessages(seeded("everyKindOfMessageComesBackAsItWasSent"));
+    void everyKindOfMessageRoundTrips() throws Exception {
+        RandomMessages messages = new RandomMessages(seeded("everyKindOfMessageRoundTrips"));
         for (int i = 0; i < 10_000; i++) {
             Message message = messages.draw(i % RandomMessages.KINDS);
             byte[] frame = frame(message);
@@ -69,8 +69,8 @@ final class MessageCodecTest {
     }
 
     @Test
-    void messagesAreCutOutOfTheStreamWhereverItsReadsEnd() throws Exception {
-        SplittableRandom random = seeded("messagesAreCutOutOfTheStreamWhereverItsReadsEnd");
+    void messagesAreDecodedAcrossArbitraryReadBoundaries() throws Exception {
+        SplittableRandom random = seeded("messagesAreDecodedAcrossArbitraryReadBoundaries");
         RandomMessages messages = new RandomMessages(random.split());
         List<Message> sent = new ArrayList<>();
         ByteBuf stream = Unpooled.buffer();
@@ -102,8 +102,9 @@ final class MessageCodecTest {
     }
 
     @Test
-    void aTruncatedBodyWithARightChecksumIsRefusedOrAShorterListOfEntries() {
-        RandomMessages messages = new RandomMessages(seeded("aTruncatedBodyWithARightChecksumIsRefused"));
+    void truncatedBodyWithAValidChecksumIsRejectedOrHasFewerEntries() {
+        RandomMessages messages =
+                new RandomMessages(seeded("truncatedBodyWithAValidChecksumIsRejectedOrHasFewerEntries"));
         for (int i = 0; i < 10 * RandomMessages.KINDS; i++) {
             Message message = messages.draw(i % RandomMessages.KINDS);
             byte[] whole = frame(message);
@@ -198,7 +199,7 @@ final class MessageCodecTest {
     }
 
     @Test
-    void aCommandLongerThanItsFrameIsRefusedUnallocated() {
+    void commandLongerThanItsFrameIsRejectedWithoutAllocating() {
         for (int length : new int[] {1, Integer.MAX_VALUE, -1}) {
             ByteBuffer body = ByteBuffer.allocate(8 * Long.BYTES + Long.BYTES + 1 + Integer.BYTES);
             body.position(9 * Long.BYTES + 1);
@@ -229,14 +230,14 @@ final class MessageCodecTest {
     }
 
     @Test
-    void entriesThatDoNotFollowPrevLogAreABug() {
+    void encodingEntriesThatDoNotFollowPrevLogFailsAnAssertion() {
         Message gap = new Message.AppendEntries(
                 1, new EntryId(4, 1), List.of(new LogEntry(6, 1, ByteBuffer.allocate(1))), 4, 0);
         assertThatThrownBy(() -> frame(gap)).isInstanceOf(AssertionError.class).hasMessageContaining("index 5");
     }
 
     @Test
-    void aDecodedCommandKeepsNothingElseAlive() throws Exception {
+    void decodedCommandDoesNotShareTheReadBuffer() throws Exception {
         Message message = new Message.AppendEntries(
                 1, EntryId.NONE, List.of(new LogEntry(1, 1, ByteBuffer.wrap(new byte[] {7}))), 0, 0);
         byte[] frame = frame(message);

@@ -37,7 +37,7 @@ final class QuestionsTest extends TransportFixture {
     }
 
     @Test
-    void eachQuestionGetsItsOwnAnswer() throws Exception {
+    void eachRequestGetsItsOwnResponse() throws Exception {
         connected(N1, N2).answers = question -> bytes("to " + new String(question, StandardCharsets.UTF_8));
         TcpTransport asking = servers.get(0).transport;
         List<Future<byte[]>> answers = new ArrayList<>();
@@ -51,7 +51,7 @@ final class QuestionsTest extends TransportFixture {
 
     /** Far more than a hello or a pong may measure. */
     @Test
-    void answersMayBeLarge() throws Exception {
+    void largeResponsesAreDelivered() throws Exception {
         byte[] large = new byte[4 << 20];
         large[large.length - 1] = 1;
         connected(N1, N2).answers = question -> large;
@@ -62,7 +62,7 @@ final class QuestionsTest extends TransportFixture {
     }
 
     @Test
-    void whoAsksIsToldWhyThereIsNoAnswer() throws Exception {
+    void failedRequestReportsTheReason() throws Exception {
         Server asked = connected(N1, N2);
         TcpTransport asking = servers.get(0).transport;
         assertThatThrownBy(() -> get(asking.ask(N3, bytes("?"), PATIENCE_MILLIS)))
@@ -77,7 +77,7 @@ final class QuestionsTest extends TransportFixture {
     }
 
     @Test
-    void aLostConnectionEndsTheWait() throws Exception {
+    void lostConnectionFailsPendingRequests() throws Exception {
         CountDownLatch closed = new CountDownLatch(1);
         CountDownLatch asked = new CountDownLatch(1);
         connected(N1, N2).answers = question -> {
@@ -102,7 +102,7 @@ final class QuestionsTest extends TransportFixture {
 
     /** It would take the frame for damage, and close the connection. */
     @Test
-    void aServerOfTheFirstReleaseIsNotAsked() throws Exception {
+    void requestsAreNotSentToAFirstReleaseServer() throws Exception {
         Server newer = new Server(N1, "home");
         commandVersion = 1;
         new Server(N2, "home");

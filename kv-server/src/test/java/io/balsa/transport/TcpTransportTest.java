@@ -134,7 +134,7 @@ final class TcpTransportTest extends TransportFixture {
     }
 
     @Test
-    void aConnectionThatANewerOneReplacesIsNoLoss() throws Exception {
+    void replacedConnectionIsNotReportedAsLost() throws Exception {
         Server first = new Server(N1, "home");
         RawPeer older = RawPeer.dial(first.port);
         older.send(helloToFirst(N2));
@@ -150,7 +150,7 @@ final class TcpTransportTest extends TransportFixture {
     }
 
     @Test
-    void malformedBytesCloseTheConnectionWithAReasonAndAreNoLoss() throws Exception {
+    void malformedFrameClosesTheConnectionWithoutReportingAPeerLoss() throws Exception {
         Server first = new Server(N1, "home");
         RawPeer peer = RawPeer.dial(first.port);
         peer.send(helloToFirst(N2));
@@ -167,7 +167,7 @@ final class TcpTransportTest extends TransportFixture {
     }
 
     @Test
-    void aStrangersBytesCloseTheConnection() throws Exception {
+    void foreignProtocolBytesCloseTheConnection() throws Exception {
         Server first = new Server(N1, "home");
         RawPeer stranger = RawPeer.dial(first.port);
         stranger.send("GET / HTTP/1.1\r\n\r\n".getBytes(java.nio.charset.StandardCharsets.UTF_8));
@@ -233,7 +233,7 @@ final class TcpTransportTest extends TransportFixture {
     }
 
     @Test
-    void aPeerThatDoesNotReadHoldsBoundedMemoryAndIsGivenUp() throws Exception {
+    void peerThatDoesNotReadUsesBoundedMemoryAndIsDisconnected() throws Exception {
         try (ServerSocket slow = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
             addresses.put(N2, HostAndPort.create(LOOPBACK, slow.getLocalPort()));
             Server first = new Server(N1, "home");
@@ -263,7 +263,7 @@ final class TcpTransportTest extends TransportFixture {
     }
 
     @Test
-    void aQuietConnectionStays() throws Exception {
+    void idleConnectionIsKeptAliveByPings() throws Exception {
         Server first = new Server(N1, "home");
         Server second = new Server(N2, "home");
         first.awaitConnected(N2);
@@ -277,7 +277,7 @@ final class TcpTransportTest extends TransportFixture {
     }
 
     @Test
-    void aServerTellsWhatItIsShortOf() throws Exception {
+    void lowDiskSpaceIsReportedToPeers() throws Exception {
         Server first = new Server(N1, "home");
         Server second = new Server(N2, "home");
         first.awaitConnected(N2);
@@ -294,7 +294,7 @@ final class TcpTransportTest extends TransportFixture {
     }
 
     @Test
-    void whoSaysNoHelloIsClosed() throws Exception {
+    void closesPeerConnectionWithoutHandshake() throws Exception {
         Server first = new Server(N1, "home");
         RawPeer silent = RawPeer.dial(first.port);
         RawPeer slow = RawPeer.dial(first.port);
@@ -306,7 +306,7 @@ final class TcpTransportTest extends TransportFixture {
     }
 
     @Test
-    void strangersCannotKeepPeersOut() throws Exception {
+    void pendingHandshakesCannotLockOutRealPeers() throws Exception {
         Server first = new Server(N1, "home");
         List<RawPeer> strangers = new ArrayList<>();
         for (int i = 0; i < Acceptor.GREETING_MAX + 10; i++) {
@@ -324,7 +324,7 @@ final class TcpTransportTest extends TransportFixture {
     }
 
     @Test
-    void aPortInUseIsSaidClearly() throws Exception {
+    void portInUseIsNamedInTheError() throws Exception {
         try (ServerSocket other = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
             addresses.put(N1, HostAndPort.create(LOOPBACK, other.getLocalPort()));
             assertThatThrownBy(() -> new Server(N1, "home"))

@@ -126,7 +126,7 @@ final class TlsTransportTest extends TransportFixture {
     }
 
     @Test
-    void aServerOfAnotherAuthorityIsRefusedByBoth() throws Exception {
+    void serverWithAnotherCaIsRejectedByBothSides() throws Exception {
         serve(N1, tls(AUTHORITY.issue("n1"), false));
         Server n2 = serve(N2, tls(new TestAuthority("Another CA").issue("n2"), false));
         awaitLine("no connection to n1", "the certificate for n1 was not issued by a trusted CA");
@@ -148,7 +148,7 @@ final class TlsTransportTest extends TransportFixture {
     }
 
     @Test
-    void whoSaysNothingIsSentAway() throws Exception {
+    void connectionWithoutATlsHandshakeIsClosed() throws Exception {
         Server n1 = serve(N1, tls(AUTHORITY.issue("n1"), false));
         try (Socket silent = new Socket(InetAddress.getLoopbackAddress(), n1.port)) {
             silent.setSoTimeout(20_000);
@@ -157,7 +157,7 @@ final class TlsTransportTest extends TransportFixture {
     }
 
     @Test
-    void tlsTowardsAPlainPortIsLoggedThere() throws Exception {
+    void tlsHandshakeOnAPlainPortIsLogged() throws Exception {
         Server n1 = serve(N1, null);
         serve(N2, tls(AUTHORITY.issue("n2"), false));
         awaitLine("closed the connection from 127.0.0.1:", "received a TLS handshake");
@@ -165,7 +165,7 @@ final class TlsTransportTest extends TransportFixture {
     }
 
     @Test
-    void whereTlsIsOptionalEverybodyIsSpokenToAsHeCan() throws Exception {
+    void optionalTlsConnectsToBothPlainAndTlsPeers() throws Exception {
         Server plain = serve(N1, null);
         TlsPort optional = tls(AUTHORITY.issue("n2"), true);
         Server both = serve(N2, optional);
@@ -180,7 +180,7 @@ final class TlsTransportTest extends TransportFixture {
 
     /** Else one wrong certificate would cut a server off in the middle of the way, when the others have no majority to spare. */
     @Test
-    void whereTlsIsOptionalAWrongCertificateCutsNobodyOff() throws Exception {
+    void optionalTlsStillConnectsToAPeerWithAnUntrustedCertificate() throws Exception {
         Server right = serve(N1, tls(AUTHORITY.issue("n1"), true));
         Server wrong = serve(N2, tls(new TestAuthority("Another CA").issue("n2"), true));
         assertTheyTalk(right, wrong);
@@ -188,7 +188,7 @@ final class TlsTransportTest extends TransportFixture {
 
     /** A peer that shows a good certificate may still refuse the one that it is shown, and says so after the handshake. */
     @Test
-    void whereTlsIsOptionalARefusedCertificateCutsNobodyOff() throws Exception {
+    void optionalTlsStillConnectsWhenThePeerRejectsTheCertificate() throws Exception {
         Server right = serve(N1, tls(AUTHORITY.issue("n1"), true, "n1"));
         Server wrong = serve(N2, tls(AUTHORITY.issue("n2"), true));
         assertTheyTalk(right, wrong);

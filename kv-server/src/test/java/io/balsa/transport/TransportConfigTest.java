@@ -31,7 +31,7 @@ final class TransportConfigTest {
     }
 
     @Test
-    void aMemberThatNeverMovedIsWhereThisServerWasTold() {
+    void unmovedMemberIsDialledAtItsConfiguredAddress() {
         assertThat(places(Map.of(N2, TOLD), FIRST, FIRST)).containsExactly("told:1");
         assertThat(places(Map.of(), FIRST, FIRST)).containsExactly(FIRST);
     }
@@ -56,7 +56,7 @@ final class TransportConfigTest {
 
     /** It may know itself by an address that leads nowhere from here. */
     @Test
-    void whatAMemberSaysOfItselfComesLast() {
+    void selfReportedAddressIsTriedLast() {
         assertThat(places(Map.of(N2, TOLD), FIRST, "heard:1")).containsExactly("told:1", "heard:1");
         assertThat(places(Map.of(), FIRST, "heard:1")).containsExactly(FIRST, "heard:1");
         assertThat(places(Map.of(), FIRST, "0.0.0.0:9081")).containsExactly(FIRST);

@@ -214,7 +214,7 @@ class HistoryReplayTest {
     /** The Raft thread can overwrite the log while an event loop is in the middle of reading it. */
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
-    void aLogThatIsOverwrittenDuringAReadRepeatsNothing(boolean live) {
+    void changeLogOverwrittenDuringAReadCausesNoDuplicates(boolean live) {
         Client client = watch(-1, live ? Integer.MAX_VALUE : 0);
         client.afterChange = () -> {
             client.afterChange = () -> {};
@@ -289,7 +289,7 @@ class HistoryReplayTest {
     }
 
     @Test
-    void theLogStillServesWhatHistoryNeverHad() {
+    void changeLogServesRevisionsFromBeforeHistoryWasEnabled() {
         store.apply(new HistoryCommand.Disable());
         store.put("b/", 1, 10);
         store.put("b/", 1, 10);

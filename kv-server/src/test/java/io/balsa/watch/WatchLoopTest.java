@@ -101,7 +101,7 @@ class WatchLoopTest {
     }
 
     @Test
-    void itBeginsNowOrAtARevisionOrWithThePresentKeys() {
+    void watchStartsNowAtARevisionOrWithTheInitialKeys() {
         put("a/1", "x");
         put("a/2", "x");
         JudgedWatcher now = watch(prefix("a/"), -1, false);
@@ -118,7 +118,7 @@ class WatchLoopTest {
     }
 
     @Test
-    void whoBeginsWithNoKeysAtAllGoesOnFromNowhereUntilToldThatTheseAreAll() {
+    void watchWithAnEmptyInitialListingReceivesAConcurrentPut() {
         JudgedWatcher watcher = watcher(prefix(""), -1, true);
         watcher.credit(1);
         Watch watch = Objects.requireNonNull(loop.watch(prefix(""), -1, true, watcher));
@@ -132,7 +132,7 @@ class WatchLoopTest {
     }
 
     @Test
-    void aKeyThatSeveralSelectorsMatchIsToldOnce() {
+    void keyMatchedBySeveralSelectorsIsDeliveredOnce() {
         List<byte[]> keys = new ArrayList<>();
         for (int i = 0; i < 13; i++) {
             keys.add(utf8("a/" + i));
@@ -148,7 +148,7 @@ class WatchLoopTest {
     }
 
     @Test
-    void aClientThatTakesNothingKeepsNothingAndCatchesUp() {
+    void stalledClientBuffersNothingAndCatchesUpLater() {
         JudgedWatcher slow = watcher(prefix(""), -1, false);
         Watch watch = open(slow, prefix(""), -1, false);
         JudgedWatcher other = watch(prefix(""), -1, false);
@@ -177,7 +177,7 @@ class WatchLoopTest {
     }
 
     @Test
-    void whatTheLogHasForgottenIsSaid() {
+    void compactedChangesAreReportedAsLost() {
         put("a", "x");
         JudgedWatcher slow = watcher(prefix(""), -1, true);
         Watch watch = open(slow, prefix(""), -1, true);
@@ -197,7 +197,7 @@ class WatchLoopTest {
     }
 
     @Test
-    void aRevisionThatIsYetToComeIsOfAnotherStore() {
+    void futureStartRevisionIsReportedAsLost() {
         put("a", "x");
         assertThat(watch(prefix(""), 2, false).losses()).isZero();
         JudgedWatcher foreign = watch(prefix(""), 1_000, false);
@@ -206,7 +206,7 @@ class WatchLoopTest {
     }
 
     @Test
-    void aServerWithoutALeaderSaysSoAlsoToNewWatches() {
+    void missingLeaderIsReportedToExistingAndNewWatches() {
         JudgedWatcher before = watch(prefix(""), -1, false);
         node.hasLeader(false);
         tickFor(LEADERLESS_MILLIS - WatchLoop.TICK_MILLIS);
@@ -225,7 +225,7 @@ class WatchLoopTest {
     }
 
     @Test
-    void theFirstWatchOfAServerThatIsCutOffHearsOfItAtOnce() {
+    void firstWatchOnALeaderlessServerIsNotifiedImmediately() {
         node.hasLeader(false);
         tickFor(2 * LEADERLESS_MILLIS);
         JudgedWatcher first = watch(prefix(""), -1, false);
@@ -234,7 +234,7 @@ class WatchLoopTest {
     }
 
     @Test
-    void aWatchThatCannotBeginIsNotLeftInSilence() {
+    void watchThatCannotStartIsNotifiedOfTheMissingLeader() {
         node.isHeard(false);
         JudgedWatcher watcher = watch(prefix(""), -1, false);
         assertThat(watcher.isLeaderless()).isTrue();
@@ -245,7 +245,7 @@ class WatchLoopTest {
     }
 
     @Test
-    void thoseThatComeTogetherShareAQuestion() {
+    void concurrentWatchStartsShareOneRead() {
         List<JudgedWatcher> watchers = new ArrayList<>();
         for (int i = 0; i < 100; i++) {
             JudgedWatcher watcher = watcher(prefix(""), -1, false);
@@ -260,7 +260,7 @@ class WatchLoopTest {
     }
 
     @Test
-    void thereIsALimit() {
+    void numberOfWatchesIsLimited() {
         List<@Nullable Watch> all = new ArrayList<>();
         for (int i = 0; i <= Watches.WATCHES_MAX; i++) {
             all.add(loop.watch(prefix(""), -1, false, watcher(prefix(""), -1, false)));
@@ -277,7 +277,7 @@ class WatchLoopTest {
 
     /** Whatever comes in whatever order: each client is told what the log says, and in the end all of it. */
     @Test
-    void watchesTellTheLog() {
+    void randomWatchesDeliverExactlyTheLoggedChanges() {
         long seed = Long.getLong("balsa.seed", System.nanoTime());
         System.out.println("WatchLoopTest: -Dbalsa.seed=" + seed);
         Random random = new Random(seed);

@@ -16,7 +16,7 @@ final class RedisServersTest {
     }
 
     @Test
-    void aPrimarySendsItsWritesToAllOthers() {
+    void primaryIsInSyncOnlyWhenAllReplicasAreOnline() {
         String begin = "role:master\r\nconnected_slaves:2\r\n";
         assertThat(isInStep(PRIMARY, begin + SENT + SENT.replace("slave0", "slave1")))
                 .isTrue();
@@ -25,7 +25,7 @@ final class RedisServersTest {
     }
 
     @Test
-    void aReplicaFollowsThePrimaryThatTheSentinelsNamed() {
+    void replicaIsInSyncOnlyWhenLinkedToTheCurrentPrimary() {
         String follows = "role:slave\r\nmaster_host:127.0.0.1\r\nmaster_port:7001\r\nmaster_link_status:";
         assertThat(isInStep(REPLICA, follows + "up\r\n")).isTrue();
         assertThat(isInStep(REPLICA, follows + "down\r\n")).isFalse();
@@ -35,7 +35,7 @@ final class RedisServersTest {
 
     /** It was away, and does not know yet that another one took its place. */
     @Test
-    void aFormerPrimaryIsNotInStep() {
+    void formerPrimaryIsNotInSyncAsAReplica() {
         assertThat(isInStep(REPLICA, "role:master\r\nconnected_slaves:0\r\n")).isFalse();
     }
 }

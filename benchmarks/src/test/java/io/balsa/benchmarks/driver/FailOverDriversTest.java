@@ -38,17 +38,17 @@ final class FailOverDriversTest {
     Path work;
 
     @Test
-    void whatIsWrittenToRedisIsReadFromAnotherPrimary() throws Exception {
+    void redisWritesAreReadableAfterFailover() throws Exception {
         writesOutliveTheLeader(new RedisServers(), DriverKind.JEDIS);
     }
 
     @Test
-    void whatIsWrittenToKafkasControllersIsReadFromAnotherLeader() throws Exception {
+    void kafkaControllerWritesAreReadableAfterFailover() throws Exception {
         writesOutliveTheLeader(new KafkaServers(Path.of("target/kafka"), "java"), DriverKind.KAFKA_ADMIN);
     }
 
     @Test
-    void whatIsWrittenToMongoDbIsReadFromAnotherPrimary() throws Exception {
+    void mongoDbWritesAreReadableAfterFailover() throws Exception {
         writesOutliveTheLeader(new MongoServers(), DriverKind.MONGODB_SYNC);
     }
 

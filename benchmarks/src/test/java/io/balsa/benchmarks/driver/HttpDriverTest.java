@@ -76,7 +76,7 @@ final class HttpDriverTest {
     }
 
     @Test
-    void sendsWholeRequestsAndUnderstandsAnswersByLengthAndInChunks() throws InterruptedException {
+    void sendsCompleteRequestsAndParsesFixedLengthAndChunkedResponses() throws InterruptedException {
         LoadResult result = load(List.of(server.getAddress()), List.of(server.getAddress()));
         assertThat(result.done()).isPositive();
         assertThat(result.failures()).isEmpty();

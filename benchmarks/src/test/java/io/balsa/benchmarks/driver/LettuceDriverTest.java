@@ -24,7 +24,7 @@ class LettuceDriverTest {
     private Path work;
 
     @Test
-    void oneRedisHasWhatItAcknowledgedBeforeItWasKilled() throws Exception {
+    void singleRedisKeepsAcknowledgedWritesAfterAKill() throws Exception {
         RedisAlone redis = new RedisAlone();
         String missing = redis.missing();
         assumeTrue(missing == null, missing);

@@ -11,7 +11,7 @@ class BullyTest {
     private static final long SECOND = World.SECOND;
 
     @Test
-    void theGreatestNodeThatLivesHaltsTheOthersBeforeItLeads() {
+    void highestLiveNodeHaltsTheOthersBeforeBecomingCoordinator() {
         Recording recording = Worlds.record(Algorithm.BULLY, Scenario.CRASH, 5, 7);
         List<String> labels = Worlds.labels(recording);
         assertThat(labels.lastIndexOf("Halt")).isLessThan(labels.indexOf("NewCoordinator"));
@@ -23,7 +23,7 @@ class BullyTest {
     }
 
     @Test
-    void aNodeThatComesBackTakesOver() {
+    void restartedHighestNodeRetakesLeadership() {
         for (Algorithm bully : List.of(Algorithm.BULLY, Algorithm.BULLY_AS_TAUGHT)) {
             Recording recording = Worlds.record(bully, Scenario.FLAP, 5, 3);
             long reigns = recording.changes().stream()
@@ -43,14 +43,14 @@ class BullyTest {
     }
 
     @Test
-    void asPublishedTheTwoLeadersStayWhenTheNetworkIsWholeAgain() {
+    void publishedVariantKeepsTwoLeadersAfterPartitionHeals() {
         Tally published = Worlds.of(Algorithm.BULLY, Scenario.PARTITION);
         assertMedianAtLeast(published, Measure.WAIT_MICROS, World.WATCHED_MICROS);
         assertAtMost(Worlds.of(Algorithm.BULLY_AS_TAUGHT, Scenario.PARTITION), Measure.WAIT_MICROS, 6 * SECOND);
     }
 
     @Test
-    void itTakesNMessagesAsPublishedAndNSquaredAsTaught() {
+    void messageCountIsLinearInPublishedAndQuadraticInTextbookVariant() {
         assertThat(growth(Algorithm.BULLY)).isBetween(1.8, 2.3);
         assertThat(growth(Algorithm.BULLY_AS_TAUGHT)).isBetween(3.3, 4.5);
     }

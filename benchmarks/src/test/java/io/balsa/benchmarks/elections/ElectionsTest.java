@@ -38,7 +38,7 @@ class ElectionsTest {
     }
 
     @Test
-    void thePageExplainsAllAlgorithmsAndScenarios() throws Exception {
+    void documentationCoversAllAlgorithmsAndScenarios() throws Exception {
         String page = Files.readString(Path.of("../docs/ELECTION-ALGORITHMS.md"));
         for (Algorithm algorithm : Algorithm.values()) {
             assertThat(page).contains("| " + algorithm + " ");
@@ -63,7 +63,7 @@ class ElectionsTest {
                 "--svg x | --svg requires --seed",
                 "--colour | Unknown option: '--colour'"
             })
-    void aWrongCommandLineIsExplainedInALine(String arguments, String complaint) {
+    void invalidArgumentsExitWithTwoAndAOneLineError(String arguments, String complaint) {
         assertThat(run(arguments.split(" "))).isEqualTo(2);
         assertThat(err.toString())
                 .startsWith("benchmarks/elections: ")
@@ -93,7 +93,7 @@ class ElectionsTest {
     }
 
     @Test
-    void oneWorldIsToldAndDrawn(@TempDir Path directory) throws Exception {
+    void singleSeedPrintsATraceAndWritesAnSvg(@TempDir Path directory) throws Exception {
         Path svg = directory.resolve("out.svg");
         String[] world = {"--algorithm", "bully", "--scenario", "partition", "--seed", "7"};
         assertThat(run(world)).isZero();
@@ -110,7 +110,7 @@ class ElectionsTest {
     }
 
     @Test
-    void aFileThatCannotBeWrittenIsNamed(@TempDir Path directory) {
+    void unwritableOutputFileIsNamedInTheError(@TempDir Path directory) {
         Path svg = directory.resolve("missing/out.svg");
         assertThat(run("--algorithm", "ring", "--scenario", "crash", "--seed", "7", "--svg", "" + svg))
                 .isEqualTo(1);

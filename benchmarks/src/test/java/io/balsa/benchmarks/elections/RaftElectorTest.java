@@ -19,43 +19,43 @@ class RaftElectorTest {
             value = Scenario.class,
             names = {"CLOCK"},
             mode = EnumSource.Mode.EXCLUDE)
-    void thereAreNeverTwoLeadersForLongerThanAMessageTakes(Scenario scenario) {
+    void twoLeadersNeverOverlapLongerThanOneMessageDelay(Scenario scenario) {
         assertAtMost(Worlds.of(Algorithm.RAFT, scenario), Measure.TWO_LEADERS_MICROS, MOMENT);
     }
 
     @ParameterizedTest
     @EnumSource(Scenario.class)
-    void aTermTellsAnOldLeaderFromANewOne(Scenario scenario) {
+    void termAsFencingTokenRejectsCommandsOfAnOldLeader(Scenario scenario) {
         Tally tally = Worlds.of(Algorithm.RAFT_OF_FIGURE_2, scenario);
         assertAtMost(tally, Measure.OLD_ORDERS_DONE_IN_SPITE_OF_FENCE, 0);
     }
 
     @Test
-    void aFollowerThatHearsNobodyEndsNoReign() {
+    void followerThatReceivesNoMessagesDoesNotDeposeTheLeader() {
         assertAtMost(Worlds.of(Algorithm.RAFT, Scenario.DEAF), Measure.WITHOUT_LEADER_MICROS, 0);
     }
 
     @Test
-    void withoutPreVoteAFollowerThatHearsNobodyEndsReigns() {
+    void withoutPreVoteFollowerThatReceivesNoMessagesDeposesTheLeader() {
         assertMedianAtLeast(
                 Worlds.of(Algorithm.RAFT_WITHOUT_PRE_VOTE, Scenario.DEAF), Measure.WITHOUT_LEADER_MICROS, SECOND);
     }
 
     @Test
-    void withoutStickinessNodesThatCannotHearTheLeaderReplaceItAgainAndAgain() {
+    void withoutLeaderStickinessPartialPartitionCausesRepeatedElections() {
         assertAtMost(Worlds.of(Algorithm.RAFT, Scenario.BRIDGE), Measure.TWO_LEADERS_MICROS, 0);
         Tally tally = Worlds.of(Algorithm.RAFT_WITHOUT_STICKINESS, Scenario.BRIDGE);
         assertThat(tally.percentWith(Measure.TWO_LEADERS_MICROS)).isGreaterThan(50);
     }
 
     @Test
-    void withoutCheckQuorumALeaderWithoutAMajorityDoesNotNotice() {
+    void withoutCheckQuorumPartitionedLeaderDoesNotStepDown() {
         assertMedianAtLeast(
                 Worlds.of(Algorithm.RAFT_WITHOUT_CHECK_QUORUM, Scenario.PARTITION), Measure.TWO_LEADERS_MICROS, SECOND);
     }
 
     @Test
-    void preVotesAreAskedForWhereTheyAreNotTakenAway() {
+    void preVotesAreSentUnlessDisabled() {
         assertThat(Worlds.labels(Worlds.record(Algorithm.RAFT, Scenario.CRASH, 5, 7)))
                 .anyMatch(label -> label.startsWith("pre-vote"));
         assertThat(Worlds.labels(Worlds.record(Algorithm.RAFT_WITHOUT_PRE_VOTE, Scenario.CRASH, 5, 7)))

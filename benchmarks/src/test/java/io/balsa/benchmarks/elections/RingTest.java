@@ -11,7 +11,7 @@ class RingTest {
     private static final long SECOND = World.SECOND;
 
     @Test
-    void theGreatestNumberGoesRoundAndTheOthersDoNot() {
+    void onlyTheHighestCandidateIdCirclesTheRing() {
         Recording recording = Worlds.record(Algorithm.RING, Scenario.CRASH, 5, 7);
         List<Recording.Arrow> greatest = recording.arrows().stream()
                 .filter(arrow -> arrow.label().equals("candidate 4"))
@@ -22,12 +22,12 @@ class RingTest {
     }
 
     @Test
-    void itTakesAtMostSomeNodesMoreToPassOneThatIsDead() {
+    void electionSkipsADeadNodeWithinTwoSeconds() {
         assertAtMost(Worlds.of(Algorithm.RING, Scenario.CRASH, 9), Measure.WAIT_MICROS, 2 * SECOND);
     }
 
     @Test
-    void eachHalfOfARingElectsALeaderAndOneStaysAfterwards() {
+    void partitionedRingElectsTwoLeadersAndConvergesAfterHealing() {
         Tally tally = Worlds.of(Algorithm.RING, Scenario.PARTITION);
         assertMedianAtLeast(tally, Measure.TWO_LEADERS_MICROS, SECOND);
         assertAtMost(tally, Measure.WAIT_MICROS, 6 * SECOND);

@@ -13,7 +13,7 @@ class StoreRecipesTest {
     private static final long SECOND = World.SECOND;
 
     @Test
-    void theEndOfALeaderWakesOneOfAQueueAndAllOfAHerd() {
+    void leaderFailureWakesOneWaiterWithAQueueAndAllWithAHerd() {
         assertThat(woken(Algorithm.QUEUE, "lock granted")).isEqualTo(1);
         assertThat(woken(Algorithm.HERD, StoreClient.FREE)).isEqualTo(8);
     }
@@ -23,20 +23,20 @@ class StoreRecipesTest {
     }
 
     @Test
-    void aHolderThatIsCutOffStopsBeforeTheStoreGivesTheLockAway() {
+    void partitionedHolderStopsBeforeTheLockIsReassigned() {
         assertAtMost(Worlds.of(Algorithm.QUEUE, Scenario.PARTITION), Measure.TWO_LEADERS_MICROS, 0);
         assertAtMost(Worlds.of(Algorithm.LEASE, Scenario.PARTITION), Measure.TWO_LEADERS_MICROS, 0);
     }
 
     @Test
-    void aLeaseRestsOnClocks() {
+    void clockDriftLetsLeaseBasedLeadersOverlap() {
         assertMedianAtLeast(Worlds.of(Algorithm.LEASE, Scenario.CLOCK), Measure.TWO_LEADERS_MICROS, SECOND / 10);
         assertThat(Worlds.of(Algorithm.QUEUE, Scenario.CLOCK).percentWith(Measure.TWO_LEADERS_MICROS))
                 .isGreaterThan(30);
     }
 
     @Test
-    void aLeaderOfClientGoThatWakesUpGoesOnBesideTheNewOne() {
+    void pausedClientGoLeaderOverlapsWithItsSuccessor() {
         assertMedianAtLeast(Worlds.of(Algorithm.LEASE, Scenario.PAUSE), Measure.TWO_LEADERS_MICROS, SECOND / 2);
         assertAtMost(Worlds.of(Algorithm.QUEUE, Scenario.PAUSE), Measure.TWO_LEADERS_MICROS, 0);
     }
@@ -45,7 +45,7 @@ class StoreRecipesTest {
     @EnumSource(
             value = Algorithm.class,
             names = {"LEASE", "QUEUE", "HERD"})
-    void aFenceStopsWhatNoLeaseCan(Algorithm algorithm) {
+    void fencingTokenRejectsCommandsOfAPausedLeader(Algorithm algorithm) {
         Tally tally = Worlds.of(algorithm, Scenario.PAUSE);
         assertThat(tally.percentWith(Measure.OLD_ORDERS_DONE)).isGreaterThan(90);
         assertThat(tally.percentWith(Measure.OLD_ORDERS_REFUSED)).isGreaterThan(90);

@@ -11,7 +11,7 @@ class WorldTest {
 
     @ParameterizedTest
     @EnumSource(Algorithm.class)
-    void aNewLeaderFollowsOneThatDies(Algorithm algorithm) {
+    void newLeaderIsElectedAfterTheLeaderCrashes(Algorithm algorithm) {
         Tally tally = Worlds.of(algorithm, Scenario.CRASH);
         Worlds.assertAtMost(tally, Measure.WAIT_MICROS, 4 * World.SECOND);
         Worlds.assertAtMost(tally, Measure.TWO_LEADERS_MICROS, 0);
@@ -30,7 +30,7 @@ class WorldTest {
 
     /** Of the algorithms that are written here alone: a change of Balsa's Raft must not change this number. */
     @Test
-    void itIsTheSameRunOnEveryJdk() {
+    void simulationHashIsTheSameOnEveryJdk() {
         int hash = 0;
         for (Algorithm algorithm : new Algorithm[] {Algorithm.BULLY, Algorithm.BULLY_AS_TAUGHT, Algorithm.RING}) {
             for (Scenario scenario : Scenario.values()) {

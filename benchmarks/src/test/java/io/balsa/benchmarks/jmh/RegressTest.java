@@ -20,7 +20,7 @@ final class RegressTest {
     }
 
     @Test
-    void moreTimeBeyondBothIntervalsIsARegression() {
+    void slowdownBeyondBothErrorIntervalsIsARegression() {
         assertThat(compare(time(100, 2), time(120, 3))).startsWith("REGRESSED");
     }
 
@@ -35,7 +35,7 @@ final class RegressTest {
     }
 
     @Test
-    void aSmallDifferenceIsNoneHoweverSure() {
+    void smallDifferenceIsIgnoredEvenIfStatisticallySignificant() {
         assertThat(compare(time(100, 0.1), time(103, 0.1))).startsWith("same");
     }
 
@@ -46,7 +46,7 @@ final class RegressTest {
     }
 
     @Test
-    void aMissingBenchmarkIsSaid() {
+    void missingBenchmarkIsReported() {
         assertThat(Regress.compare(Map.of("b", time(1, 0)), Map.of())).startsWith("MISSING   b");
     }
 

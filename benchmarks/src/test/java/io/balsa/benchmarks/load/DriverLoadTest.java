@@ -58,7 +58,7 @@ final class DriverLoadTest {
     }
 
     @Test
-    void anOperationWithoutAnAnswerFailsAndItsClientGoesOn() throws InterruptedException {
+    void operationWithoutResponseTimesOutAndItsClientContinues() throws InterruptedException {
         Driver silent = new Driver() {
             @Override
             public boolean supports(Kind kind) {
@@ -79,7 +79,7 @@ final class DriverLoadTest {
     }
 
     @Test
-    void aFailureInsideOfStartDoesNotRecurse() throws InterruptedException {
+    void synchronousFailureInStartDoesNotRecurse() throws InterruptedException {
         Driver refusing = new Driver() {
             @Override
             public boolean supports(Kind kind) {
@@ -101,7 +101,7 @@ final class DriverLoadTest {
     }
 
     @Test
-    void aLateAnswerCountsAsOftenAsTheClientWouldHaveMetIt() {
+    void closedLoopLatenciesAreCorrectedForCoordinatedOmission() {
         Histogram recorded = new Histogram(3);
         recorded.recordValueWithCount(1_000_000, 99);
         recorded.recordValue(1_000_000_000);

@@ -62,7 +62,7 @@ final class ReportTest {
     }
 
     @Test
-    void theReportNamesItsCommandAndDrawsWhatHasTwoPoints(@TempDir Path directory) throws IOException {
+    void reportIncludesItsCommandAndChartsOnlySeriesWithTwoPoints(@TempDir Path directory) throws IOException {
         Results results = new Results();
         results.add(run("balsa", 1, 1, 100));
         results.add(run("balsa", 1, 256, 20_000));

@@ -72,7 +72,7 @@ class BalsaStarterIT {
     }
 
     @Test
-    void theClientIsABeanThatEndsWithTheApplication(TestCluster cluster) {
+    void clientBeanIsClosedWithTheApplicationContext(TestCluster cluster) {
         BalsaClient client;
         try (ConfigurableApplicationContext context = run(Application.class, cluster)) {
             client = context.getBean(BalsaClient.class);
@@ -97,7 +97,7 @@ class BalsaStarterIT {
     }
 
     @Test
-    void healthIsThatOfTheStore(TestCluster cluster) {
+    void healthIndicatorReflectsClusterAvailability(TestCluster cluster) {
         try (ConfigurableApplicationContext context = run(Application.class, cluster, "balsa.deadline=1s")) {
             Instance.eventually(() -> Health.of(context).status().equals("UP"));
             cluster.kill("n1");
@@ -168,7 +168,7 @@ class BalsaStarterIT {
 
     /** The leader's work ends before the client does, so that another one can lead at once. */
     @Test
-    void whoLeadsStopsWithTheApplication(TestCluster cluster) throws Exception {
+    void leaderTaskStopsAndReleasesItsLockOnShutdown(TestCluster cluster) throws Exception {
         try (ConfigurableApplicationContext context = run(Leading.class, cluster)) {
             assertThat(Leading.LEADS.await(30, TimeUnit.SECONDS)).isTrue();
             assertThat(context.getBean(LeaderElection.class).isLeader()).isTrue();
@@ -178,7 +178,7 @@ class BalsaStarterIT {
     }
 
     @Test
-    void propertiesAreDescribedForThoseWhoTypeThem() throws Exception {
+    void configurationMetadataDescribesTheProperties() throws Exception {
         try (var metadata = BalsaProperties.class.getResourceAsStream("/META-INF/spring-configuration-metadata.json")) {
             String text = new String(Objects.requireNonNull(metadata).readAllBytes(), StandardCharsets.UTF_8);
             assertThat(text)

@@ -53,7 +53,7 @@ class TermTest {
 
     /** As after a long pause, before any thread has noticed the loss. */
     @Test
-    void anExpiredLeaseAdmitsNothing() {
+    void expiredLeaseAdmitsNoNewRun() {
         held.close();
         assertThat(term.tryEnter()).isEmpty();
     }

@@ -57,7 +57,7 @@ final class ClientMetricsTest {
     }
 
     @Test
-    void unknownOutcomesAndCallsGivenUpAreTold() {
+    void unknownAndCancelledOutcomesAreRecorded() {
         ClientMetrics metrics = ClientMetrics.in(registry);
         CallObserver lost = metrics.called(new CallInfo("put", null, false));
         lost.ended(new UnknownOutcomeException("deadline", "why"));
@@ -76,7 +76,7 @@ final class ClientMetricsTest {
 
     /** A counter that appears with the first loss would hide it from whoever asks for an increase. */
     @Test
-    void lossesAreCountedFromZeroOn() {
+    void lossCountersAreRegisteredAtZero() {
         ClientMetrics metrics = ClientMetrics.in(registry);
         assertThat(counted("balsa.client.lost", "what", "leadership")).isZero();
         metrics.lost(new LeaseLoss(LeaseLoss.Kind.LEADERSHIP, "job", "why"));
@@ -86,7 +86,7 @@ final class ClientMetricsTest {
 
     /** Spring Boot binds late. */
     @Test
-    void connectionsThatWereOpenBeforeAreShown() {
+    void connectionGaugeIncludesConnectionsOpenedBeforeBinding() {
         ClientMetrics metrics = new ClientMetrics();
         metrics.connected("http://a:1");
         metrics.connected("http://a:1");

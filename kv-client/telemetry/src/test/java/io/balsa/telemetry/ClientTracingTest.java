@@ -42,7 +42,7 @@ final class ClientTracingTest {
     }
 
     @Test
-    void eachCallIsASpanOfItsCallersTraceAndPassesItOn() throws Exception {
+    void eachCallIsAChildSpanAndPropagatesTheTraceContext() throws Exception {
         Span parent = sdk.getTracer("test").spanBuilder("request").startSpan();
         try (OneKey server = new OneKey();
                 BalsaClient client = BalsaClient.builder()
@@ -78,7 +78,7 @@ final class ClientTracingTest {
     }
 
     @Test
-    void whatTheClientDoesByItselfHasNoTraceOfItsOwn() {
+    void backgroundCallsAreTracedOnlyWithinAnExistingTrace() {
         ClientTracing tracing = new ClientTracing(sdk);
         CallInfo renewal = new CallInfo("keepAlive", null, true);
         assertThat(tracing.called(renewal)).isSameAs(CallObserver.NONE);
@@ -88,7 +88,7 @@ final class ClientTracingTest {
     }
 
     @Test
-    void hostsThatNoUriKnowsAreNamed() {
+    void serverAddressAttributeAcceptsHostsWithUnderscores() {
         CallObserver call = new ClientTracing(sdk).called(new CallInfo("get", null, false));
         call.attempted("http://balsa_1:8081", null);
         call.ended(null);

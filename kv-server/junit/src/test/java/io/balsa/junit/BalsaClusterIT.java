@@ -24,7 +24,7 @@ final class BalsaClusterIT {
     }
 
     @Test
-    void anotherServerLeadsWhateverBecomesOfTheFirst(TestCluster cluster) {
+    void clusterSurvivesKillPauseAndPartitionOfTheLeader(TestCluster cluster) {
         BalsaClient client = cluster.client();
         Held held = client.lock("job").acquire(Duration.ofSeconds(10));
         String killed = cluster.leader();
@@ -67,7 +67,7 @@ final class BalsaClusterIT {
     }
 
     @Test
-    void oneMayStandBesideIt() {
+    void secondClusterRunsIndependentlyOfTheFirst() {
         try (TestCluster other = TestCluster.start(1)) {
             other.client().put("own", "x");
             assertThat(value(other.client(), "own")).isEqualTo("x");

@@ -20,7 +20,7 @@ class UiContractTest {
     private static final TestServer server = new TestServer();
 
     @Test
-    void everyFileOfTheDashboardIsServedAsWhatItIs() throws Exception {
+    void everyDashboardFileIsServedWithItsContentType() throws Exception {
         List<Path> files;
         try (Stream<Path> all = Files.list(FILES)) {
             files = all.toList();
@@ -44,7 +44,7 @@ class UiContractTest {
     }
 
     @Test
-    void thePageMayRunNothingButItsOwnScriptsAndIsShownInNoOther() {
+    void securityHeadersForbidForeignScriptsAndFraming() {
         for (int i = 0; i < 2; i++) { // Read, and remembered.
             Answer page = server.get("/ui/");
             assertThat(page.header("content-security-policy"))
@@ -62,7 +62,7 @@ class UiContractTest {
     }
 
     @Test
-    void aBrowserThatHasAFileIsToldSo() {
+    void matchingEtagReturns304() {
         Answer first = server.get("/ui/");
         Answer second = server.get("/ui/", "If-None-Match", first.header("etag"));
         assertThat(second.status()).isEqualTo(304);
@@ -72,7 +72,7 @@ class UiContractTest {
     }
 
     @Test
-    void nothingElseIsServedThere() {
+    void unknownAndTraversalPathsUnderUiAreNotServed() {
         assertThat(server.get("/ui").header("location")).isEqualTo("ui/");
         for (String none :
                 List.of("none.js", "../openapi.yaml", "%2e%2e/openapi.yaml", "index", "a/b.js", ".js", "A.js")) {
@@ -82,7 +82,7 @@ class UiContractTest {
     }
 
     @Test
-    void itNeedsNoToken() {
+    void dashboardRequiresNoToken() {
         assertThat(server.permissions)
                 .containsEntry("GET /ui/{file}", RoutePermission.NOTHING)
                 .containsEntry("GET /ui", RoutePermission.NOTHING);

@@ -116,7 +116,7 @@ class AccessContractTest {
     }
 
     @Test
-    void eachRouteLetsInWhomItsNeedsSay() {
+    void everyRouteEnforcesItsDeclaredPermission() {
         for (Map.Entry<String, Route.Permission> entry : new TreeMap<>(server.permissions).entrySet()) {
             String route = entry.getKey();
             boolean isOpen = entry.getValue() == RoutePermission.NOTHING;
@@ -148,7 +148,7 @@ class AccessContractTest {
     }
 
     @Test
-    void everyRouteOfTheDocumentIsInTheTable() {
+    void everyDocumentedRouteHasAPermission() {
         for (String template : server.document.templates()) {
             for (String method : server.document.methods(template)) {
                 String route = method + " " + template;
@@ -159,7 +159,7 @@ class AccessContractTest {
     }
 
     @Test
-    void aRefusalIsTheSameWhateverIsThere() {
+    void denialDoesNotRevealWhetherTheKeyExists() {
         as("app", "PUT", "/v1/kv/app/there", "secret");
         for (String method : List.of("GET", "DELETE")) {
             Answer there = as("nothing", method, "/v1/kv/app/there", null);
@@ -177,7 +177,7 @@ class AccessContractTest {
     }
 
     @Test
-    void whatAnAnswerWouldTellNeedsTheRightToReadIt() {
+    void writesThatRevealValuesRequireReadPermission() {
         as("app", "PUT", "/v1/kv/app/1", "secret");
         assertThat(as("writer", "PUT", "/v1/kv/app/1", "x").status()).isEqualTo(200);
         assertThat(as("writer", "PUT", "/v1/kv/app/1?prev", "x").status()).isEqualTo(403);
@@ -192,7 +192,7 @@ class AccessContractTest {
     }
 
     @Test
-    void aRangeThatReachesBeyondAPrefixIsRefusedAsAWhole() {
+    void rangeExceedingTheGrantedPrefixIsDeniedEntirely() {
         assertThat(as("reader", "GET", "/v1/kv?prefix=app/", null).status()).isEqualTo(200);
         assertThat(as("reader", "GET", "/v1/kv?prefix=app/1", null).status()).isEqualTo(200);
         for (String beyond : List.of("", "?prefix=app", "?prefix=b", "?start=app/&end=app0a", "?start=app/")) {
@@ -205,7 +205,7 @@ class AccessContractTest {
     }
 
     @Test
-    void oneOperationOfABatchIsRefusedByItself() {
+    void batchOperationsAreAuthorizedIndividually() {
         JsonNode results = as(
                         "app",
                         "POST",
@@ -218,7 +218,7 @@ class AccessContractTest {
     }
 
     @Test
-    void aTokenThatIsTakenAwayIsWorthNothing() {
+    void deletedTokenIsRejected() {
         JsonNode user = as("operator", "GET", "/v1/users/app", null).json();
         String id = user.at("/tokens/0").asText();
         assertThat(tokens.get("app")).doesNotContain(id);
@@ -231,7 +231,7 @@ class AccessContractTest {
     }
 
     @Test
-    void aWatchEndsWithTheRightToIt() throws Exception {
+    void watchClosesWhenItsPermissionIsRevoked() throws Exception {
         String bearer = "Bearer " + tokens.get("app");
         try (EventReader events = new EventReader(server, "/v1/watch?prefix=app/", "Authorization", bearer)) {
             assertThat(events.next(1).get(0)).startsWith("progress ");
@@ -250,7 +250,7 @@ class AccessContractTest {
     }
 
     @Test
-    void whoAmI() {
+    void accessEndpointReturnsTheCallersIdentityAndPermissions() {
         JsonNode app = as("app", "GET", "/v1/access", null).json();
         assertThat(app)
                 .hasToString("{\"enabled\":true,\"user\":\"app\",\"roles\":[\"app\"],\"grants\":[{\"prefix\":\"app/\","
@@ -270,7 +270,7 @@ class AccessContractTest {
     }
 
     @Test
-    void aRoleThatIsNotUnderstoodIsRefused() {
+    void malformedRoleIsRejected() {
         for (String bad : List.of(
                 "",
                 "[]",

@@ -18,7 +18,7 @@ class AuditTest {
     private static final String SECRET = "canary-7f3a";
 
     @Test
-    void changesOfTheClusterAndRefusalsAreKeptAndNothingElse() throws IOException {
+    void onlyAdministrativeChangesAndDenialsAreAudited() throws IOException {
         TestServer server = new TestServer();
         try (server) {
             server.put("/v1/kv/" + SECRET, SECRET);

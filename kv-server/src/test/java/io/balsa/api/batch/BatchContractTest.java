@@ -28,7 +28,7 @@ class BatchContractTest {
     private static final TestServer server = new TestServer();
 
     @Test
-    void everyOutcomeComesInTheOrderOfTheOperations() {
+    void resultsAreInTheOrderOfTheOperations() {
         long revision =
                 server.put("/v1/kv/b/old", "1").json().path("modRevision").asLong();
         List<JsonNode> results = results(
@@ -61,7 +61,7 @@ class BatchContractTest {
     }
 
     @Test
-    void leasesAndFencesAreKnownAsOnTheirOwnRoutes() {
+    void batchOperationsSupportLeasesAndFencingTokens() {
         long fence = server.send("POST", "/v1/locks/b", "{\"ttl\":\"9s\"}".getBytes(StandardCharsets.UTF_8))
                 .json()
                 .path("fence")
@@ -91,7 +91,7 @@ class BatchContractTest {
     }
 
     @Test
-    void theAnswerSaysHowNewItIs() {
+    void responseHeadersReportRevisionAndConsistency() {
         Answer write = batch("{'op':'put','key':'b/head','value':'x'}", "{'op':'put','key':'b/head','value':'y'}");
         assertThat(write.header("kv-revision"))
                 .isEqualTo(write.json().at("/results/1/modRevision").asText());
@@ -103,7 +103,7 @@ class BatchContractTest {
     }
 
     @Test
-    void operationsOnOneKeyTakePlaceInTheirOrder() {
+    void operationsOnOneKeyAreAppliedInOrder() {
         List<JsonNode> results = results(
                 "{'op':'put','key':'b/same','value':'1'}",
                 "{'op':'delete','key':'b/same'}",
@@ -130,7 +130,7 @@ class BatchContractTest {
     }
 
     @Test
-    void whatOneOperationMayNotHaveIsItsOwnError() {
+    void invalidOperationFailsWithoutAffectingTheOthers() {
         String long_ = "k".repeat(481);
         String huge = "v".repeat((1 << 20) + 1);
         long before = server.node.writes();
@@ -193,7 +193,7 @@ class BatchContractTest {
                 "{'operations':[{'op':'put','key':'m','value':'x'},{'op':'put','key':'m','value':'y'}",
                 "{'operations':[{'op':'put','key':'m','value':'x'},{'op':'put','key':'m','value':\u0001}]}"
             })
-    void whatIsNotABatchIsRefusedWhole(String body) {
+    void malformedBatchIsRejectedEntirely(String body) {
         long before = server.node.writes();
         Answer answer = server.send("POST", "/v1/batch", utf8(body.replace('\'', '"')));
         assertThat(answer.status()).isEqualTo(400);
@@ -212,7 +212,7 @@ class BatchContractTest {
     }
 
     @Test
-    void theLimitsRefuseTheWholeBatch() {
+    void exceedingABatchLimitRejectsTheEntireBatch() {
         JsonNode limits = server.get("/v1/limits").json();
         int operationsMax = limits.path("batchOperations").asInt();
         int bytesMax = limits.path("batchBytes").asInt();
@@ -246,7 +246,7 @@ class BatchContractTest {
     }
 
     @Test
-    void readsThatWouldMakeTheAnswerTooLongAreToBeAskedForAgain() {
+    void readsBeyondTheResponseSizeLimitGetRetryableBatchFull() {
         server.send("PUT", "/v1/kv/b/big", new byte[900 << 10]);
         String get = "{'op':'get','key':'b/big'}";
         List<JsonNode> results = results(get, "{'op':'get','key':'b/missing'}", get, get, get);
@@ -258,7 +258,7 @@ class BatchContractTest {
     }
 
     @Test
-    void aBatchSaysSinceWhenItsOperationsAreTried() {
+    void idempotencySinceAppliesToOperationsWithAnIdempotencyKey() {
         String body = "{'operations':[{'op':'put','key':'b/s','value':'x'%s}]}";
         server.send("POST", "/v1/batch", utf8(body.formatted("").replace('\'', '"')), "Idempotency-Since", "56");
         assertThat(server.node.lastSince()).as("it has no key").isEqualTo(-1);
@@ -270,7 +270,7 @@ class BatchContractTest {
     }
 
     @Test
-    void headersOfASingleWriteAreRefused() {
+    void singleWriteHeadersAreRejectedOnABatch() {
         for (String header : List.of("If-Match", "If-None-Match", "Idempotency-Key")) {
             Answer answer = server.send("POST", "/v1/batch", utf8("{\"operations\":[]}"), header, "*");
             assertThat(answer.status()).as(header).isEqualTo(400);
@@ -298,7 +298,7 @@ class BatchContractTest {
     }
 
     @Test
-    void aFollowerSendsABatchWithAnyWriteToTheLeaderAndServesReads() {
+    void followerRedirectsBatchesWithWritesAndServesReadOnlyOnes() {
         server.put("/v1/kv/b/f", "x");
         server.node.refuse(Refusal.NOT_LEADER, InProcessNode.OTHER);
         Answer elsewhere =
@@ -311,7 +311,7 @@ class BatchContractTest {
     }
 
     @Test
-    void whatTheNodeDoesNotServeIsSaidOfEachOperation() {
+    void nodeErrorsAreReportedPerOperation() {
         String put = "{'op':'put','key':'b/n','value':'x'}";
         String get = "{'op':'get','key':'b/n'}";
         server.node.refuse(Refusal.NO_LEADER, null);
@@ -342,7 +342,7 @@ class BatchContractTest {
     }
 
     @Test
-    void aBugIsA500WithEveryWriteUnknown() {
+    void internalErrorReturns500WithUnknownOutcome() {
         server.node.breakDown();
         Answer answer = batch("{'op':'put','key':'b/bug','value':'x'}");
         assertThat(answer.status()).isEqualTo(500);
@@ -377,7 +377,7 @@ class BatchContractTest {
     }
 
     @Test
-    void theMetricsKnowTheRoute() {
+    void batchRouteAppearsInMetrics() {
         batch("{'op':'get','key':'b/metrics'}");
         assertThat(server.get("/metrics").text()).contains("route=\"/v1/batch\",status=\"200\"");
     }

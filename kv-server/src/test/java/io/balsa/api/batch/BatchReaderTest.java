@@ -23,7 +23,7 @@ final class BatchReaderTest {
     }
 
     @Test
-    void aBodyOutsideTheHeapIsRead() {
+    void bodyInADirectBufferIsParsed() {
         ByteBuffer direct = ByteBuffer.allocateDirect(BODY.length + 4);
         direct.position(4).put(BODY).position(4);
         isRead(direct);

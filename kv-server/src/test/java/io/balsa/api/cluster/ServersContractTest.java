@@ -23,7 +23,7 @@ class ServersContractTest {
     }
 
     @Test
-    void eachServerTellsOfItselfAndWhoDoesNotIsNamed() {
+    void responseIncludesEachServersReportAndNamesUnreachableOnes() {
         String own = servers().at("/servers/0").toString();
         server.others.reports.put(new NodeId(3), own.replace("\"id\":\"n1\"", "\"id\":\"n3\""));
         JsonNode all = servers();
@@ -38,7 +38,7 @@ class ServersContractTest {
     }
 
     @Test
-    void operationsAreCountedByHowLongTheyTook() {
+    void operationsAreCountedInLatencyBuckets() {
         JsonNode before = servers().at("/servers/0/operations");
         server.metrics.requests().proposalCommitted(TimeUnit.MICROSECONDS.toNanos(700));
         server.metrics.requests().proposalCommitted(TimeUnit.SECONDS.toNanos(60));
@@ -59,7 +59,7 @@ class ServersContractTest {
     }
 
     @Test
-    void aWriteIsPassedOnToTheLeaderForWhoAsksForThat() {
+    void writeIsForwardedToTheLeaderOnRequest() {
         try (InProcessNode leader = new InProcessNode()) {
             server.others.leader = leader;
             server.node.refuse(Refusal.NOT_LEADER, InProcessNode.OTHER);
@@ -82,7 +82,7 @@ class ServersContractTest {
     }
 
     @Test
-    void itIsNotPassedOnTwiceAndALostAnswerIsUnknown() {
+    void writeIsNotForwardedTwiceAndALostResponseIsUnknown() {
         server.node.refuse(Refusal.NOT_LEADER, InProcessNode.OTHER);
         Answer lost = server.put("/v1/kv/passed?forward", "1");
         assertThat(lost.code()).isEqualTo("leader_changed");
@@ -137,7 +137,7 @@ class ServersContractTest {
     }
 
     @Test
-    void whoLeadsWritesByItself() {
+    void leaderAppliesWritesWithoutForwarding() {
         assertThat(server.put("/v1/kv/own?forward", "1").status()).isEqualTo(201);
         assertThat(server.others.asked).isNull();
     }

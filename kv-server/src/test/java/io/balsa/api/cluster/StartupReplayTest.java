@@ -12,14 +12,14 @@ class StartupReplayTest {
     private final InProcessNode node = new InProcessNode();
 
     @Test
-    void entriesReceivedAfterTheStartDoNotCount() {
+    void entriesReceivedAfterStartupAreNotPartOfTheReplay() {
         StartupReplay replay = new StartupReplay(status(20, 5));
         assertThat(replay.remaining(status(30, 19))).isEqualTo(1);
         assertThat(replay.remaining(status(30, 20))).isZero();
     }
 
     @Test
-    void aTruncatedLogEndsTheReplayForGood() {
+    void replayEndsPermanentlyAtTheEndOfATruncatedLog() {
         StartupReplay replay = new StartupReplay(status(20, 5));
         assertThat(replay.remaining(status(8, 5))).isEqualTo(3);
         assertThat(replay.remaining(status(8, 8))).isZero();

@@ -89,7 +89,7 @@ class HistoryContractTest {
     }
 
     @Test
-    void listsAndCountsTakeAllTheirParametersAtARevision() {
+    void listAndCountParametersWorkAtAPastRevision() {
         put("past/a/1", "x");
         put("past/b", "y");
         long then = put("past/c", "z");
@@ -107,7 +107,7 @@ class HistoryContractTest {
     }
 
     @Test
-    void allPagesOfAPinnedListShowOneMoment() {
+    void allPagesOfAPinnedListShowTheSameRevision() {
         List.of("a", "b", "c").forEach(name -> put("pin/" + name, "old"));
         Runnable changes = () -> {
             delete("/pin/b");
@@ -138,7 +138,7 @@ class HistoryContractTest {
     }
 
     @Test
-    void onlyAMajorityCanSayThatARevisionIsInTheFuture() {
+    void futureRevisionErrorRequiresALinearizableRead() {
         long now = put("future", "x");
         String stale = "/v1/kv/future?consistency=stale&revision=";
         Answer refused = server.get(stale + (now + 1));
@@ -152,7 +152,7 @@ class HistoryContractTest {
     }
 
     @Test
-    void requestsThatNeedHistorySayHowToTurnItOn() {
+    void requestsThatNeedHistoryExplainHowToEnableIt() {
         long revision = put("off", "x");
         assertThat(server.put("/v1/history", OFF).json().path("enabled").asBoolean(true))
                 .isFalse();

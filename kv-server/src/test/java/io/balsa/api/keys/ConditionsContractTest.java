@@ -42,7 +42,7 @@ class ConditionsContractTest {
     @ParameterizedTest
     @ValueSource(
             strings = {"\"1000000\"", "\"1-gzip\"", "\"abc\"", "\"\"", "\"01\"", "W/\"x\"", "\"9999999999999999999\""})
-    void aTagThatIsNotTheCurrentOneGetsTheValue(String tag) {
+    void mismatchedEtagReturnsTheValueOr412(String tag) {
         server.put("/v1/kv/other", "x");
         assertThat(server.get("/v1/kv/other", "If-None-Match", tag).status()).isEqualTo(200);
         assertThat(server.get("/v1/kv?prefix=other", "If-None-Match", tag).status())
@@ -51,7 +51,7 @@ class ConditionsContractTest {
     }
 
     @Test
-    void jsonAndBytesAtOneTargetHaveTagsOfTheirOwn() {
+    void jsonAndRawRepresentationsHaveDistinctEtags() {
         long revision = revision(server.put("/v1/kv/two", "x"));
         String json = server.get("/v1/kv/two").header("etag");
         String bytes = server.get("/v1/kv/two", "Accept", BYTES).header("etag");
@@ -68,7 +68,7 @@ class ConditionsContractTest {
 
     /** Whichever it got: a client that changes what it has read names what it has read. */
     @Test
-    void eitherTagIsGoodForACompareAndSet() {
+    void jsonAndRawEtagsBothWorkForCompareAndSet() {
         server.put("/v1/kv/either", "1");
         for (String accepted : List.of(BYTES, "application/json")) {
             String tag = server.get("/v1/kv/either", "Accept", accepted).header("etag");
@@ -85,7 +85,7 @@ class ConditionsContractTest {
     }
 
     @Test
-    void aWriteTakesPlaceWhenOneOfItsTagsIsCurrent() {
+    void writeSucceedsWhenAnyListedEtagMatches() {
         long first = revision(server.put("/v1/kv/list", "1"));
         String list = "\"" + (first + 1_000) + "\", \"x\", W/\"" + first + "\",\"" + first + "\"";
         Answer second = server.put("/v1/kv/list", "2", "If-Match", list);
@@ -107,7 +107,7 @@ class ConditionsContractTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"W/\"%d\"", "\"%d-gzip\"", "\"0%d\"", "\"a\"", "\"\"", "\"9999999999999999999\""})
-    void aWeakOrForeignTagAllowsForNoWrite(String pattern) {
+    void weakOrForeignEtagFailsAConditionalWrite(String pattern) {
         long revision = revision(server.put("/v1/kv/weak", "1"));
         String tag = pattern.replace("%d", Long.toString(revision));
         Answer refused = server.put("/v1/kv/weak", "2", "If-Match", tag);
@@ -122,7 +122,7 @@ class ConditionsContractTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"57", "\"1", "", ",", "\"1\" \"2\"", "*, \"1\"", "w/\"1\""})
-    void whatIsNoListOfTagsIsRefused(String header) {
+    void malformedEtagListIsRejected(String header) {
         server.put("/v1/kv/tag", "x");
         assertThat(server.put("/v1/kv/tag", "x", "If-Match", header).status()).isEqualTo(400);
         assertThat(server.delete("/v1/kv/tag", "If-Match", header).status()).isEqualTo(400);
@@ -132,7 +132,7 @@ class ConditionsContractTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"\"0\"", "0"})
-    void whoMeansAKeyThatIsNotThereIsToldHowToSayIt(String header) {
+    void ifMatchZeroIsRejectedWithAHintToUseIfNoneMatch(String header) {
         Answer answer = server.put("/v1/kv/zero", "x", "If-Match", header);
         assertThat(answer.status()).isEqualTo(400);
         assertThat(answer.json().path("detail").asText()).contains("If-None-Match: *");
@@ -141,7 +141,7 @@ class ConditionsContractTest {
     }
 
     @Test
-    void aMissingKeyIsMissingWhateverTheCondition() {
+    void missingKeyReturns404RegardlessOfPreconditions() {
         for (String condition : List.of("*", "\"1\"")) {
             assertThat(server.get("/v1/kv/none", "If-Match", condition).status())
                     .isEqualTo(404);
@@ -154,7 +154,7 @@ class ConditionsContractTest {
     }
 
     @Test
-    void ifMatchGoesBeforeIfNoneMatch() {
+    void ifMatchIsEvaluatedBeforeIfNoneMatch() {
         String tag = server.put("/v1/kv/order", "x").header("etag");
         assertThat(server.get("/v1/kv/order", "If-Match", "\"1000000\"", "If-None-Match", tag)
                         .status())
@@ -165,7 +165,7 @@ class ConditionsContractTest {
     }
 
     @Test
-    void aChangeOfMembersNamesOneOfSeveralRevisions() {
+    void membershipChangeAcceptsAListOfEtags() {
         String members = "/v1/cluster/members/n3";
         assertThat(server.delete(members, "If-Match", "\"56\", \"57\"").status())
                 .isEqualTo(200);
@@ -193,7 +193,7 @@ class ConditionsContractTest {
                 "text/html;x=\",application/octet-stream\" | false",
                 "*/* | false"
             })
-    void theWholeAcceptHeaderDecides(String accept, boolean bytes) {
+    void contentNegotiationUsesTheEntireAcceptHeader(String accept, boolean bytes) {
         server.put("/v1/kv/accept", "x");
         Answer answer = server.get("/v1/kv/accept", "Accept", accept);
         assertThat(answer.header("content-type")).isEqualTo(bytes ? BYTES : "application/json");
@@ -201,7 +201,7 @@ class ConditionsContractTest {
     }
 
     @Test
-    void metersComeInTheFormatThatIsPreferred() {
+    void metricsFormatFollowsAcceptQualityValues() {
         String open = "application/openmetrics-text;version=1.0.0;q=0.5,text/plain;version=0.0.4;q=";
         assertThat(server.get("/metrics", "Accept", open + "0.3").header("content-type"))
                 .startsWith("application/openmetrics-text");

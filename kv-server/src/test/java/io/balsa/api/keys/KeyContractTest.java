@@ -54,14 +54,14 @@ class KeyContractTest {
     }
 
     @Test
-    void anEmptyValueIsAValue() {
+    void emptyValueIsStoredAndReturned() {
         assertThat(server.put("/v1/kv/empty", "").status()).isEqualTo(201);
         assertThat(server.get("/v1/kv/empty").json().path("value").asText("absent"))
                 .isEmpty();
     }
 
     @Test
-    void theBytesComeWithRawOrByAccept() {
+    void rawParameterOrAcceptHeaderReturnsRawBytes() {
         byte[] value = new byte[300_000];
         new java.util.Random(7).nextBytes(value);
         server.send("PUT", "/v1/kv/raw", value);
@@ -104,7 +104,7 @@ class KeyContractTest {
                 "/v1/kv?key=esc/a+b%20c",
                 "/v1/kv?key=esc%2fa%2Bb%20c"
             })
-    void everySpellingOfAKeyNamesTheSameKey(String target) {
+    void everyUrlEncodingOfAKeyAddressesTheSameKey(String target) {
         server.put("/v1/kv/esc%2Fa+b%20c", "here");
         assertThat(server.get(target).json().path("key").asText()).isEqualTo("esc/a+b c");
         assertThat(server.put(target, "there").status()).isEqualTo(200);
@@ -113,7 +113,7 @@ class KeyContractTest {
     @ParameterizedTest
     @ValueSource(
             strings = {"/v1/kv/a%F0%9F%9B%B6", "/v1/kv/%00%01", "/v1/kv/%25", "/v1/kv/a%3Fb%23", "/v1/kv?key=%2E%2E/"})
-    void unusualKeysComeBackAsTheyWere(String target) {
+    void unusualKeysRoundTrip(String target) {
         assertThat(server.put(target, "x").status()).isBetween(200, 201);
         assertThat(server.get(target).json().path("value").asText()).isEqualTo("x");
     }
@@ -135,7 +135,7 @@ class KeyContractTest {
                 "/v1/kv/a?prefix=b",
                 "/v1/kv/a?prev=%FF"
             })
-    void aPutThatIsNotUnderstoodIsNotApplied(String target) {
+    void malformedPutIsRejectedAndNotApplied(String target) {
         long before = server.node.writes();
         Answer answer = server.put(target, "x");
         assertThat(answer.status()).isEqualTo(400);
@@ -145,7 +145,7 @@ class KeyContractTest {
     }
 
     @Test
-    void anUnknownParameterIsRefusedWithTheKnownOnes() {
+    void unknownParameterIsRejectedAndValidOnesAreListed() {
         assertThat(server.put("/v1/kv/a?expires=30s", "x").json().path("detail").asText())
                 .contains("unknown parameter 'expires'")
                 .contains("supported parameters: forward, key, lease, prev, timeout, ttl");
@@ -179,7 +179,7 @@ class KeyContractTest {
     }
 
     @Test
-    void conditionsCompareAndSetCreateOnlyAndUpdateOnly() {
+    void preconditionsSupportCompareAndSetCreateOnlyAndUpdateOnly() {
         assertThat(server.put("/v1/kv/cas", "x", "If-Match", "*").status()).isEqualTo(412);
         Answer created = server.put("/v1/kv/cas", "1", "If-None-Match", "*");
         assertThat(created.status()).isEqualTo(201);
@@ -215,7 +215,7 @@ class KeyContractTest {
     }
 
     @Test
-    void prevShowsWhatWasThereBefore() {
+    void prevParameterReturnsThePreviousValue() {
         assertThat(server.put("/v1/kv/prev?prev=true", "1").json().path("prev").isNull())
                 .isTrue();
         JsonNode prev = server.put("/v1/kv/prev?prev", "2").json().path("prev");
@@ -231,7 +231,7 @@ class KeyContractTest {
     }
 
     @Test
-    void aDeleteSaysHowManyItDeleted() {
+    void deleteReturnsTheNumberOfDeletedKeys() {
         server.put("/v1/kv/del", "x");
         assertThat(server.delete("/v1/kv/del").json().path("deleted").asInt()).isEqualTo(1);
         Answer absent = server.delete("/v1/kv/del");
@@ -261,7 +261,7 @@ class KeyContractTest {
     }
 
     @Test
-    void whoSaysSinceWhenItTriesIsToldWhenNobodyRemembers() {
+    void idempotencySinceReportsAForgottenKeyWith409() {
         Answer first = server.put("/v1/kv/since", "1", "Idempotency-Key", "since-1", "Idempotency-Since", "57");
         assertThat(first.status()).isEqualTo(201);
         assertThat(server.node.lastSince()).isEqualTo(57);
@@ -283,7 +283,7 @@ class KeyContractTest {
     }
 
     @Test
-    void aFollowerSendsAWriteToTheLeaderWithPathAndQueryAsTheyCame() {
+    void followerRedirectsWritesPreservingPathAndQuery() {
         server.node.refuse(Refusal.NOT_LEADER, InProcessNode.OTHER);
         Answer answer = server.put("/v1/kv/a%2Fb//c?prev=true&timeout=2s", "x");
         assertThat(answer.status()).isEqualTo(307);
@@ -299,7 +299,7 @@ class KeyContractTest {
     }
 
     @Test
-    void aServerThatWasRemovedSaysSoInsteadOfHopingForAnElection() {
+    void removedServerReportsItsRemovalInTheError() {
         server.node.refuse(Refusal.NO_LEADER, null);
         server.removedBy = InProcessNode.OTHER;
         Answer answer = server.put("/v1/kv/removed", "x");
@@ -315,7 +315,7 @@ class KeyContractTest {
             value = Refusal.class,
             mode = EnumSource.Mode.EXCLUDE,
             names = {"SPACE_QUOTA", "NOT_KNOWN_TO_ALL"})
-    void aRefusalSaysThatNothingWasApplied(Refusal refusal) {
+    void everyRejectionReportsNotAppliedWithTheRightStatus(Refusal refusal) {
         server.node.refuse(refusal, null);
         Answer answer = server.put("/v1/kv/refused", "x");
         assertThat(answer.json().path("outcome").asText()).isEqualTo("not_applied");
@@ -336,7 +336,7 @@ class KeyContractTest {
     }
 
     @Test
-    void theHeaderSaysWhatWasServedWhereNoLeaseHolds() {
+    void consistencyHeaderShowsLinearizableFallbackWithoutAReadLease() {
         server.put("/v1/kv/lease", "x");
         assertThat(server.get("/v1/kv/lease?consistency=lease").header("raft-consistency"))
                 .isEqualTo("linearizable");
@@ -381,7 +381,7 @@ class KeyContractTest {
     }
 
     @Test
-    void aBugIsA500WithoutAStackTraceAndTheWriteUnknown() {
+    void internalErrorReturns500WithUnknownOutcomeAndNoStackTrace() {
         server.node.breakDown();
         Answer write = server.put("/v1/kv/bug", "x");
         assertThat(write.status()).isEqualTo(500);

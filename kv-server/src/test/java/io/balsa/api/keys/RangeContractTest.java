@@ -66,7 +66,7 @@ class RangeContractTest {
     }
 
     @Test
-    void aCursorIsGoodForItsOwnQueryOnly() {
+    void cursorIsValidOnlyForItsOriginalQuery() {
         for (int i = 0; i < 3; i++) {
             server.put("/v1/kv/cursor/" + i, "x");
         }
@@ -102,12 +102,12 @@ class RangeContractTest {
                 "wait=1s",
                 "cursor=%FF"
             })
-    void aListingThatIsNotUnderstoodIsRefused(String query) {
+    void malformedListQueryIsRejected(String query) {
         assertThat(server.get("/v1/kv?" + query).status()).isEqualTo(400);
     }
 
     @Test
-    void aRangeIsDeletedAsAWholeOrNotAtAll() {
+    void rangeDeleteRemovesTheRangeAndRejectsInvalidQueries() {
         for (int i = 0; i < 3; i++) {
             server.put("/v1/kv/range/" + i, "x");
         }

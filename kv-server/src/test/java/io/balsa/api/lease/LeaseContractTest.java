@@ -20,7 +20,7 @@ class LeaseContractTest {
     }
 
     @Test
-    void keysEndWithTheirLease() {
+    void keysAreDeletedWithTheirLease() {
         Answer granted = grant("30s");
         assertThat(granted.status()).isEqualTo(201);
         assertThat(granted.json().path("ttlMillis").asLong()).isEqualTo(30_000);
@@ -46,7 +46,7 @@ class LeaseContractTest {
     }
 
     @Test
-    void aKeyWithATtlTellsItsLease() {
+    void putWithATtlReturnsItsLeaseId() {
         for (Answer written : new Answer[] {
             server.put("/v1/kv/l/t?ttl=24h", "x"), server.send("POST", "/v1/kv/l/q/?ttl=1500ms", utf8("x"))
         }) {
@@ -61,13 +61,13 @@ class LeaseContractTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"", "30", "1.5s", "999ms", "0s", "366d", "999999999d", "-1s", "30 s", "forever"})
-    void whatIsNoTtlIsRefused(String ttl) {
+    void invalidTtlIsRejected(String ttl) {
         assertThat(grant(ttl).text()).contains("the ttl must be a duration");
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"ttl=1s&lease=7", "lease=0", "lease=x", "lease=", "ttl="})
-    void aKeyHasOneLeaseOrNone(String query) {
+    void putWithInvalidLeaseOrTtlParametersIsRejected(String query) {
         Answer refused = server.put("/v1/kv/l/no?" + query, "x");
         assertThat(refused.status()).isEqualTo(400);
         assertThat(server.get("/v1/kv/l/no").status()).isEqualTo(404);

@@ -49,7 +49,7 @@ class LockContractTest {
     }
 
     @Test
-    void whoHoldsALockIsSeenByAll() {
+    void lockHolderIsVisibleToOtherClients() {
         long fence = fence(acquire("seen/a%20b"));
         JsonNode holder = server.get("/v1/locks/seen/a%20b").json();
         assertThat(holder.path("name").asText()).isEqualTo("seen/a b");
@@ -65,7 +65,7 @@ class LockContractTest {
     }
 
     @Test
-    void whoWaitsHoldsTheLockAsSoonAsItIsFree() throws Exception {
+    void waiterAcquiresTheLockAsSoonAsItIsReleased() throws Exception {
         long first = fence(acquire("wait"));
         CompletableFuture<Answer> second = waiting("wait?wait=20s");
         CompletableFuture<Answer> third = waiting("wait?wait=20s");
@@ -78,7 +78,7 @@ class LockContractTest {
     }
 
     @Test
-    void whoHasWaitedLongEnoughLeavesTheQueue() {
+    void waiterLeavesTheQueueWhenItsWaitTimesOut() {
         long first = fence(acquire("patience"));
         Answer late = acquire("patience?wait=50ms");
         assertThat(late.code()).isEqualTo("lock_held");
@@ -88,7 +88,7 @@ class LockContractTest {
     }
 
     @Test
-    void aRepetitionGoesOnWaitingWhereItWas() throws Exception {
+    void retriedAcquireKeepsItsQueuePosition() throws Exception {
         long first = fence(acquire("again"));
         Answer late = acquire("again?wait=100ms", "Idempotency-Key", "me");
         assertThat(late.code()).isEqualTo("lock_held");
@@ -105,7 +105,7 @@ class LockContractTest {
     }
 
     @Test
-    void whoWaitsIsSeenInTheOrderInWhichHeHoldsTheLock() {
+    void queueListsWaitersInAcquisitionOrder() {
         long first = fence(acquire("line/1"));
         long second = queued("line/1", "next");
         long third = queued("line/1", "last");
@@ -139,7 +139,7 @@ class LockContractTest {
     }
 
     @Test
-    void whoQueuesWaitsForHisPlaceAsOftenAsHeLikes() throws Exception {
+    void queuedClientCanPollItsQueueEntryRepeatedly() throws Exception {
         long first = fence(acquire("queue"));
         Answer queued = acquire("queue?queue");
         assertThat(queued.status()).isEqualTo(202);
@@ -159,13 +159,13 @@ class LockContractTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"?wait=1s", "?place=x", "?place=7&consistency=stale"})
-    void aWaitThatMeansNothingIsRefused(String query) {
+    void invalidWaitParametersAreRejected(String query) {
         assertThat(server.get("/v1/locks/no" + query).status()).isEqualTo(400);
         assertThat(acquire("no?queue&wait=1s").status()).isEqualTo(400);
     }
 
     @Test
-    void aLeaderThatHasLostLeadershipLetsNobodyWait() throws Exception {
+    void leadershipLossAbortsPendingLockWaits() throws Exception {
         long first = fence(acquire("leader"));
         CompletableFuture<Answer> unnamed = waiting("leader?wait=20s");
         CompletableFuture<Answer> named = waiting("leader?wait=20s", "Idempotency-Key", "named");
@@ -179,7 +179,7 @@ class LockContractTest {
     }
 
     @Test
-    void whoGoesAwayLeavesTheQueue() throws Exception {
+    void disconnectedWaiterLeavesTheQueue() throws Exception {
         long first = fence(acquire("gone"));
         try (Wire wire = new Wire(server.port)) {
             String body = "{\"ttl\":\"15s\"}";
@@ -195,7 +195,7 @@ class LockContractTest {
     }
 
     @Test
-    void aWriteWithALostFenceChangesNothing() {
+    void writeWithAStaleFencingTokenIsRejected() {
         long old = fence(acquire("fenced%3D"));
         String fence = "fenced%3D=" + old;
         assertThat(server.put("/v1/kv/f/a", "1", "If-Fence", fence).status()).isEqualTo(201);
@@ -220,7 +220,7 @@ class LockContractTest {
     }
 
     @Test
-    void whoWaitsMayWriteNothingYet() {
+    void waitersFencingTokenIsRejectedUntilItHoldsTheLock() {
         long first = fence(acquire("early"));
         long place = acquire("early?queue").json().path("lease").asLong();
         assertThat(server.put("/v1/kv/f/early", "x", "If-Fence", "early=" + place)
@@ -235,7 +235,7 @@ class LockContractTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"job", "=7", "job=", "job=0", "job=-1", "job=x", "job=1234567890123456789", "%zz=7"})
-    void whatIsNoFenceIsRefused(String fence) {
+    void malformedFenceHeaderIsRejected(String fence) {
         assertThat(server.put("/v1/kv/f/no", "x", "If-Fence", fence).status()).isEqualTo(400);
         assertThat(server.get("/v1/kv/f/no").status()).isEqualTo(404);
     }
@@ -248,7 +248,7 @@ class LockContractTest {
                 "{\"ttl\":\"15s\",\"value\":7}",
                 "{\"ttl\":\"15s\",\"value\":\"\\ud800\"}"
             })
-    void whatIsNoRequestForALockIsRefused(String body) {
+    void malformedLockRequestIsRejected(String body) {
         assertThat(server.send("POST", "/v1/locks/no", utf8(body)).status()).isEqualTo(400);
         assertThat(server.get("/v1/locks/no").status()).isEqualTo(404);
     }

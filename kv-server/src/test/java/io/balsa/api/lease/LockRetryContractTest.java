@@ -92,7 +92,7 @@ class LockRetryContractTest {
     }
 
     @Test
-    void aWaiterWhoseWaitUsedPartOfItsTtlGetsItBack() throws Exception {
+    void waiterGetsAFullTtlWhenItAcquiresTheLock() throws Exception {
         long first = hold("during");
         CompletableFuture<Answer> waiter =
                 CompletableFuture.supplyAsync(() -> post("/v1/locks/during?wait=40s", "during"));
@@ -103,7 +103,7 @@ class LockRetryContractTest {
     }
 
     @Test
-    void aPlaceCountsOnlyForItsOwnLock() {
+    void queueEntryIsValidOnlyForItsOwnLock() {
         long holder = hold("own");
         long waiter = leaseOf(post("/v1/locks/own?queue", "own"));
         assertThat(server.get("/v1/locks/other?place=" + holder).code()).isEqualTo("lease_not_found");
@@ -113,7 +113,7 @@ class LockRetryContractTest {
     }
 
     @Test
-    void aReleasedClientLearnsOfTheExpiryByPollingItsEntry() {
+    void olderClientLearnsOfExpiryByPollingItsQueueEntry() {
         byte[] body = "{\"ttl\":\"100s\"}".getBytes(StandardCharsets.UTF_8);
         String[] headers = {"Idempotency-Key", "old", "Idempotency-Since", "0"};
         long lease = leaseOf(server.send("POST", "/v1/locks/old?queue", body, headers));

@@ -15,7 +15,7 @@ class RenewalBatcherTest {
     });
 
     @Test
-    void renewalsGoTogetherAndInOrder() {
+    void renewalsAreFlushedTogetherInOrder() {
         renewals.add(() -> gone.add(1));
         renewals.add(() -> gone.add(2));
         assertThat(gone).isEmpty();
@@ -25,7 +25,7 @@ class RenewalBatcherTest {
     }
 
     @Test
-    void oneThatComesLaterWaitsForTheNextTime() {
+    void renewalAddedDuringAFlushWaitsForTheNextFlush() {
         renewals.add(() -> renewals.add(() -> gone.add(2)));
         timers.remove(0).run();
         assertThat(gone).isEmpty();

@@ -26,7 +26,7 @@ class TxnContractTest {
     }
 
     @Test
-    void eitherBranchAnswersAsTheSingleRoutesDo() {
+    void bothBranchesReturnTheSameResultsAsSingleKeyRoutes() {
         long revision =
                 server.put("/v1/kv/t/a", "old").json().path("modRevision").asLong();
         String body = "{'if':[{'key':'t/a','modRevision':" + revision + "},{'key':'t/b','exists':false}],"
@@ -116,7 +116,7 @@ class TxnContractTest {
     }
 
     @Test
-    void aCounterThatIsNoNumberChangesNothing() {
+    void incrementOfANonNumericValueAbortsTheTransaction() {
         server.put("/v1/kv/t/word", "one");
         Answer refused = txn("{'then':[{'put':{'key':'t/new','value':'x'}},{'incr':{'key':'t/word'}}]}");
         assertThat(refused.status()).isEqualTo(409);
@@ -160,7 +160,7 @@ class TxnContractTest {
                 "{'if':[{'key':'a','exists':true,'encoding':'utf8'}],'then':[]} | if[0]: 'encoding' is allowed only",
                 "{'then':[{'put':{'key':'a','value':'','lease':0}}]} | then[0]: 'lease' must be a lease ID",
             })
-    void whatIsWrongIsSaidWithItsPlace(String body, String detail) {
+    void validationErrorNamesTheOffendingElement(String body, String detail) {
         long before = server.node.writes();
         Answer answer = txn(body);
         assertThat(answer.status()).isEqualTo(400);
@@ -178,7 +178,7 @@ class TxnContractTest {
     }
 
     @Test
-    void theLimitsAreThoseThatAreTold() {
+    void enforcedLimitsMatchTheAdvertisedLimits() {
         JsonNode limits = server.get("/v1/limits").json();
         int entriesMax = limits.path("txnEntries").asInt();
         String get = "{'get':{'key':'t/limit'}}";
@@ -219,7 +219,7 @@ class TxnContractTest {
     }
 
     @Test
-    void theLeaderIsWhereAllOfItIsSent() {
+    void followerRedirectsTransactionsAndAppendsToTheLeader() {
         server.node.refuse(Refusal.NOT_LEADER, InProcessNode.OTHER);
         assertThat(txn("{'then':[]}").header("location")).isEqualTo(TestServer.OTHER_URL + "/v1/txn");
         assertThat(server.send("POST", "/v1/kv/t/", utf8("x")).header("location"))
@@ -230,7 +230,7 @@ class TxnContractTest {
 
     /** As curl sends a file that some editors on Windows have saved. */
     @Test
-    void aBodyInUtf16IsReadAndHeldToWhatItMeans() {
+    void utf16BodyIsAcceptedAndLimitedByItsUtf8Size() {
         String body =
                 "{\"then\":[{\"put\":{\"key\":\"t/1\",\"value\":\"%s\"}},{\"put\":{\"key\":\"t/2\",\"value\":\"%<s\"}}]}";
         assertThat(server.send("POST", "/v1/txn", body.formatted("字").getBytes(StandardCharsets.UTF_16LE))
@@ -243,7 +243,7 @@ class TxnContractTest {
     }
 
     @Test
-    void onAFullDiskOnlyWhatAddsNothingPasses() {
+    void exceededQuotaAllowsOnlyTransactionsThatAddNoData() {
         server.shortage = new SpaceShortage(SpaceShortage.Kind.QUOTA, 100, 101);
         assertThat(txn("{'then':[{'delete':{'key':'t/x'}}]}").status()).isEqualTo(200);
         assertThat(txn("{'then':[{'incr':{'key':'t/x'}}]}").status()).isEqualTo(507);
@@ -272,7 +272,7 @@ class TxnContractTest {
     }
 
     @Test
-    void aPrefixLeavesRoomForTheRevision() {
+    void appendPrefixLimitReservesSpaceForTheRevisionSuffix() {
         int most = server.get("/v1/limits").json().path("appendPrefixBytes").asInt();
         assertThat(most).isEqualTo(460);
         assertThat(server.send("POST", "/v1/kv/" + "p".repeat(most), utf8("x")).status())

@@ -58,7 +58,7 @@ class WatchContractTest {
     }
 
     @Test
-    void aLineHasTheSameObjectWhereThatIsWanted() {
+    void jsonLinesFormatDeliversTheSameEventsAsSse() {
         long revision = put("line", "x");
         try (EventReader events = new EventReader(server, "/v1/watch?key=line&from=" + revision, "Accept", LINES)) {
             assertThat(events.head().header("content-type")).isEqualTo(LINES);
@@ -87,7 +87,7 @@ class WatchContractTest {
 
     /** As a browser does it, with the query that it began with. */
     @Test
-    void whoWasCutOffGoesOnBehindTheLastId() {
+    void watchResumesAfterLastEventId() {
         long first = put("cut/a", "1");
         put("cut/a", "2");
         String target = "/v1/watch?prefix=cut/&initial&from=1";
@@ -101,7 +101,7 @@ class WatchContractTest {
     }
 
     @Test
-    void thePresentKeysComeFirstWhereTheyAreWanted() {
+    void initialParameterSendsExistingKeysFirst() {
         put("present/a", "1");
         put("present/b", "1");
         long last = put("present/a", "2");
@@ -114,7 +114,7 @@ class WatchContractTest {
     }
 
     @Test
-    void whoHoldsALockIsToldAsItChanges() {
+    void lockWatchReportsEachHolderChange() {
         byte[] body = utf8("{\"ttl\":\"2s\",\"value\":\"n7\"}");
         long first =
                 server.send("POST", "/v1/locks/told", body).json().path("fence").asLong();
@@ -145,7 +145,7 @@ class WatchContractTest {
     }
 
     @Test
-    void valuesThatAreNoTextAreBase64() {
+    void binaryValuesAreBase64Encoded() {
         server.send("PUT", "/v1/kv/bytes", new byte[] {(byte) 0xff, 0});
         server.send("PUT", "/v1/kv/%F0%9F%8C%B2", utf8("🌲"));
         try (EventReader events = new EventReader(server, "/v1/watch?key=bytes&key=%F0%9F%8C%B2&initial")) {
@@ -157,7 +157,7 @@ class WatchContractTest {
     }
 
     @Test
-    void changesThatAreNoLongerKnownAreSaid() {
+    void unavailableStartRevisionIsReportedAsCompacted() {
         put("lost", "x");
         try (EventReader events = new EventReader(server, "/v1/watch?key=lost&from=1000000&initial")) {
             assertThat(events.next(1)).containsExactly("compacted");
@@ -172,7 +172,7 @@ class WatchContractTest {
     }
 
     @Test
-    void aServerWithoutALeaderSaysSoAndStaysOpen() {
+    void leaderlessServerSendsNoLeaderAndKeepsTheStreamOpen() {
         try (EventReader before = new EventReader(server, "/v1/watch")) {
             before.next();
             server.node.refuse(Refusal.NO_LEADER, null);
@@ -188,7 +188,7 @@ class WatchContractTest {
     }
 
     @Test
-    void silenceIsBrokenByProgress() {
+    void idleWatchReceivesProgressEvents() {
         try (EventReader events = new EventReader(server, "/v1/watch?key=silent")) {
             String first = events.next(1).get(0);
             server.node.laterMillis.addAndGet(WatchLoop.SILENCE_MILLIS * 6 / 5);
@@ -197,7 +197,7 @@ class WatchContractTest {
     }
 
     @Test
-    void oneAnswerComesWhenSomethingHasMatchedAndForNothingElse() throws Exception {
+    void longPollReturnsOnlyOnAMatchingChangeOrTimeout() throws Exception {
         long last = put("poll/a", "1");
         try (Wire wire = new Wire(server.port)) {
             wire.send("GET /v1/watch?prefix=poll/&wait=20s HTTP/1.1\r\nHost: h\r\n\r\n");
@@ -222,7 +222,7 @@ class WatchContractTest {
     }
 
     @Test
-    void whatCannotBeWatchedIsRefused() {
+    void invalidWatchParametersAreRejected() {
         String seventeen = "/v1/watch?" + "key=a&".repeat(16) + "prefix=b";
         for (String target : List.of(
                 seventeen,
@@ -241,7 +241,7 @@ class WatchContractTest {
     }
 
     @Test
-    void aHeadIsAnsweredAtOnceAndWatchesNothing() {
+    void headRequestReturnsImmediatelyWithoutCreatingAWatch() {
         Answer head = server.send("HEAD", "/v1/watch", null);
         assertThat(head.status()).isEqualTo(200);
         assertThat(head.header("content-type")).isEqualTo("text/event-stream");
@@ -250,7 +250,7 @@ class WatchContractTest {
     }
 
     @Test
-    void moreWatchesThanThereMayBeAreRefused() {
+    void watchesAboveTheLimitGet429() {
         Selection none = new Selection(List.of(), List.of());
         WatchLoop loop = server.node.watches.on(task -> {}, server.node);
         List<Watch> all = new ArrayList<>();

@@ -47,7 +47,7 @@ class WatchSocketTest {
     }
 
     @Test
-    void whoReadsNothingDisturbsNobodyAndHearsWhatItHasLost() throws Exception {
+    void stalledClientDoesNotBlockOthersAndLaterReceivesCompacted() throws Exception {
         try (Socket slow = connect("/v1/watch?prefix=slow/");
                 EventReader other = new EventReader(server, "/v1/watch?prefix=slow/")) {
             other.next();
@@ -69,7 +69,7 @@ class WatchSocketTest {
     }
 
     @Test
-    void whoReadsSlowlyGetsEverything() throws Exception {
+    void slowClientReceivesEveryEvent() throws Exception {
         try (Socket slow = connect("/v1/watch?prefix=slow/")) {
             InputStream in = new BufferedInputStream(slow.getInputStream());
             readUntil(in, "\"progress\"");
@@ -96,7 +96,7 @@ class WatchSocketTest {
     }
 
     @Test
-    void aServerThatEndsSaysHowFarItIs() throws Exception {
+    void shutdownSendsAFinalProgressEvent() throws Exception {
         try (EventReader events = new EventReader(server, "/v1/watch?key=a");
                 Wire poll = new Wire(server.port)) {
             assertThat(events.next(1)).containsExactly("progress 0");
@@ -112,7 +112,7 @@ class WatchSocketTest {
     }
 
     @Test
-    void aPollWhoseClientIsGoneEnds() throws Exception {
+    void longPollIsClosedWhenItsClientDisconnects() throws Exception {
         try (Wire poll = new Wire(server.port)) {
             poll.send("GET /v1/watch?wait=60s HTTP/1.1\r\nHost: h\r\n\r\n");
             await().until(() -> server.node.watches.size() == 1);

@@ -68,7 +68,7 @@ final class BackupCommandTest {
     }
 
     @Test
-    void aWholeBackupIsReadableByItsOwnerAlone() throws IOException {
+    void backupIsVerifiedOwnerOnlyAndOverwrittenOnlyWithForce() throws IOException {
         Path file = directory.resolve("all.backup");
         terminal.answer(200, backup());
         assertThat(terminal.run("backup", file.toString())).as(terminal.err()).isZero();
@@ -93,7 +93,7 @@ final class BackupCommandTest {
     }
 
     @Test
-    void whatWasCutOffLeavesNothingBehind() throws IOException {
+    void truncatedBackupLeavesNoFile() throws IOException {
         byte[] whole = backup();
         for (int missing : new int[] {1, 4, 20, whole.length}) {
             terminal.answer(200, Arrays.copyOf(whole, whole.length - missing));
@@ -106,7 +106,7 @@ final class BackupCommandTest {
     }
 
     @Test
-    void aDirectoryKeepsTheLastOnes() throws IOException {
+    void keepOptionRetainsOnlyTheNewestBackups() throws IOException {
         for (String name : new String[] {
             "balsa-20200101T000000Z.backup",
             "balsa-20200102T000000Z.backup.part",
@@ -130,7 +130,7 @@ final class BackupCommandTest {
     }
 
     @Test
-    void whatFailsDeletesNoneOfTheOthers() throws IOException {
+    void failedBackupDeletesNoOlderBackups() throws IOException {
         Files.createFile(directory.resolve("balsa-20200101T000000Z.backup"));
         terminal.answer(200, new byte[0]);
         assertThat(terminal.run("backup", directory.toString(), "--keep", "1")).isNotZero();

@@ -88,7 +88,7 @@ final class ClusterCommandsTest {
     }
 
     @Test
-    void electionsAreExplainedAndWhoCouldNotBeAskedIsNamed() {
+    void electionsAreExplainedAndUnreachableServersAreNamed() {
         String told =
                 "n2 took over from n1 in term 8: n1's process was paused for 412 ms; n3 voted for it; 187 ms alone.";
         String election = "\"term\":8,\"at\":\"2026-01-02T03:04:05Z\",\"trigger\":\"pause\",\"leader\":\"n2\","

@@ -89,7 +89,7 @@ final class AccessCommandsTest {
     }
 
     @Test
-    void newTokenStandsAloneOnItsLine() {
+    void newTokenIsPrintedAloneOnOneLine() {
         terminal.answer(201, MADE);
         assertThat(terminal.run("token", "new", "app")).isZero();
         assertThat(terminal.out()).isEqualTo(TOKEN + "\n");
@@ -106,7 +106,7 @@ final class AccessCommandsTest {
     }
 
     @Test
-    void newTokenIsWrittenToAFileForItsOwnerAlone() throws Exception {
+    void newTokenIsWrittenToAnOwnerOnlyFile() throws Exception {
         String name = file("app.token");
         terminal.answer(201, MADE);
         assertThat(terminal.run("token", "new", "app", "--write", name)).isZero();
@@ -159,7 +159,7 @@ final class AccessCommandsTest {
 
     /** Else nobody could use the cluster any more. */
     @Test
-    void tokenThatNobodyGetsIsTakenBack() {
+    void tokenIsRevokedWhenPrintingItFails() {
         OutputStream full = new OutputStream() {
             @Override
             public void write(int b) throws IOException {
@@ -181,7 +181,7 @@ final class AccessCommandsTest {
     }
 
     @Test
-    void whoIsNotAllowedExitsWithFour() {
+    void authenticationAndPermissionErrorsExitWithFour() {
         terminal.problem(401, "unauthenticated", "not_applied");
         assertThat(terminal.run("get", "k")).isEqualTo(4);
         assertThat(terminal.err())
@@ -198,7 +198,7 @@ final class AccessCommandsTest {
     }
 
     @Test
-    void tokenInTheEnvironmentCountsWithoutAFile() throws Exception {
+    void environmentTokenIsUsedUnlessATokenFileIsGiven() throws Exception {
         Files.writeString(Path.of(file("other")), "balsa_other\r\n");
         terminal.answer(200, "{" + Terminal.GREETING + ",\"value\":\"hello\",\"encoding\":\"utf8\"}");
         for (String[] arguments : new String[][] {{}, {"--token-file", file("other")}}) {

@@ -176,7 +176,7 @@ final class RevocationTest {
     }
 
     @Test
-    void authClosesAClusterWithUsersUnlessItWasTurnedOff() throws Exception {
+    void authFlagEnablesAuthenticationUnlessItWasExplicitlyDisabled() throws Exception {
         restart(false);
         String app = user("app", "--grant write:app/");
         balsa("user set operator --role operator");

@@ -39,7 +39,7 @@ class LoadTest {
     }
 
     @Test
-    void aStallCountsForEveryOperationThatItDelays() throws InterruptedException {
+    void stallIsIncludedInTheLatencyOfEveryDelayedOperation() throws InterruptedException {
         Tally surplus = new Tally();
         long start = System.nanoTime();
         stopAfter(1_000, start(1, 1_000, client -> {
@@ -139,7 +139,7 @@ class LoadTest {
     }
 
     @Test
-    void whatLimitsIsToldFromWhatWasMeasured() {
+    void bottleneckIsInferredFromMeasurements() {
         Steps alone = new Steps(100_000, 200_000, 900_000);
         assertThat(Limit.of(Workload.PUTS, alone, 0.2, 1, 1_000_000)).isEqualTo(Limit.RATE);
         assertThat(Limit.of(Workload.PUTS, alone, 0.95, 0, 1_000_000)).isEqualTo(Limit.THIS_MACHINE);

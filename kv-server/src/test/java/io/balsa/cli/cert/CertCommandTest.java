@@ -76,7 +76,7 @@ final class CertCommandTest {
     }
 
     @Test
-    void oneCommandMakesAnAuthorityAndCertificatesForServersAndAClient() throws Exception {
+    void oneCommandCreatesCaServerAndClientCertificates() throws Exception {
         assertThat(cert("n1=10.0.0.1", "n2=10.0.0.2,db2.example.org,[fe80::1]"))
                 .as(terminal.err())
                 .isZero();
@@ -117,7 +117,7 @@ final class CertCommandTest {
     }
 
     @Test
-    void whatIsThereIsKeptUnlessItIsToBeRenewed() throws Exception {
+    void existingCertificatesAreKeptUnlessRenewalIsRequested() throws Exception {
         assertThat(cert("n1=10.0.0.1", "--ca-days", "20")).as(terminal.err()).isZero();
         X509Certificate authority = certificate("ca");
         X509Certificate first = certificate("n1");
@@ -161,7 +161,7 @@ final class CertCommandTest {
     }
 
     @Test
-    void whatMakesNoSenseIsRefusedBeforeAnythingIsWritten() {
+    void invalidArgumentsAreRejectedBeforeAnyFileIsWritten() {
         for (String wrong : List.of(
                 "ca=10.0.0.1",
                 "n1-key=10.0.0.1",

@@ -79,14 +79,14 @@ class ClusterCheckTest {
     }
 
     @Test
-    void aHealthyOne() {
+    void healthyClusterHasNoFindings() {
         assertThat(found()).isEmpty();
         says("https://db1.example.org:8081", "n1", Map.of("uptimeSeconds", "101"));
         assertThat(found()).as("one server by two addresses").isEmpty();
     }
 
     @Test
-    void versionsAndClustersThatDiffer() {
+    void reportsDifferentVersionsAndClusterIds() {
         says("https://10.0.0.2:8081", "n2", Map.of("version", "1.1"));
         says("https://10.0.0.3:8081", "n3", Map.of("clusterId", "other"));
         assertThat(found())
@@ -95,26 +95,26 @@ class ClusterCheckTest {
     }
 
     @Test
-    void twoServersOfOneName() {
+    void reportsTwoServersWithTheSameId() {
         says("https://10.0.0.4:8081", "n2", Map.of("uptimeSeconds", "7"));
         assertThat(found()).containsExactly("same-name: n2");
     }
 
     @Test
-    void twoCopiesOfOneStandaloneServer() {
+    void reportsTwoCopiesOfOneStandaloneServer() {
         says("https://10.0.0.4:8081", "n1", Map.of("leaderUrl", "https://10.0.0.4:8081"));
         assertThat(found()).containsExactly("same-name: n1");
     }
 
     @Test
-    void anAdvertisedUrlThatDoesNotWork() {
+    void reportsAnUnreachableAdvertisedUrl() {
         servers.put("https://10.0.0.3:8081", new Response(JsonObject.EMPTY, "connection refused", false, 0, 0, 0));
         says("https://db3.example.org:8081", "n3", Map.of());
         assertThat(found()).containsExactly("url-silent: n3");
     }
 
     @Test
-    void aClockThatIsAhead() {
+    void reportsClockSkew() {
         says("https://10.0.0.3:8081", "n3", Map.of(), 90_000);
         assertThat(found()).containsExactly("clocks-differ: n3 is 89 s ahead");
         says("https://10.0.0.3:8081", "n3", Map.of(), -90_000);
@@ -122,7 +122,7 @@ class ClusterCheckTest {
     }
 
     @Test
-    void openToOthers() {
+    void reportsUnauthenticatedAccessAndPlainHttp() {
         isLimited = false;
         assertThat(found()).hasSize(1).first().asString().startsWith("open-access: https://10.0.0.1:8081");
         says("http://10.0.0.2:8081", "n2", Map.of());
@@ -130,14 +130,14 @@ class ClusterCheckTest {
     }
 
     @Test
-    void aServerThatIsBehindOrCutOff() {
+    void reportsLaggingAndDisconnectedMembers() {
         members.set(1, member(2, 20_000, 10));
         members.set(2, member(3, 0, 9_000));
         assertThat(found()).containsExactly("member-behind: n2", "member-cut-off: n3");
     }
 
     @Test
-    void aFullDiskAndADamagedStore() {
+    void reportsAFullDiskAndAQuarantinedStore() {
         says("https://10.0.0.2:8081", "n2", Map.of("writable", "false"));
         says("https://10.0.0.3:8081", "n3", Map.of("setAsideStores", "1"));
         assertThat(found()).containsExactly("out-of-room: n2", "store-set-aside: n3");

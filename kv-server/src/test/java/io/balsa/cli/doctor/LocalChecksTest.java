@@ -40,20 +40,20 @@ class LocalChecksTest {
     }
 
     @Test
-    void aDirectoryThatIsStillMissingIsFineAndStaysMissing() throws IOException {
+    void missingDataDirectoryIsAcceptedAndNotCreated() throws IOException {
         disk(directory.resolve("a/b"), 0);
         assertThat(namesBesidesSlowness()).isEmpty();
         assertThat(directory).isEmptyDirectory();
     }
 
     @Test
-    void tooLittleRoom() throws IOException {
+    void reportsLowDiskSpace() throws IOException {
         disk(directory, Long.MAX_VALUE);
         assertThat(namesBesidesSlowness()).containsExactly("little-room");
     }
 
     @Test
-    void aDiskInMemory() throws IOException {
+    void reportsADataDirectoryOnTmpfs() throws IOException {
         Path shared = Path.of("/dev/shm");
         assumeTrue(
                 Files.isWritable(shared) && Files.getFileStore(shared).type().equals("tmpfs"),
@@ -63,7 +63,7 @@ class LocalChecksTest {
     }
 
     @Test
-    void aDirectoryThatEverybodyMayRead() throws IOException {
+    void reportsAWorldReadableDataDirectory() throws IOException {
         Path log = Files.createDirectory(directory.resolve("log"));
         Files.setPosixFilePermissions(directory, PosixFilePermissions.fromString("rwxr-xr-x"));
         Files.setPosixFilePermissions(log, PosixFilePermissions.fromString("rwxr-xr-x"));
@@ -76,7 +76,7 @@ class LocalChecksTest {
     }
 
     @Test
-    void aFileOfAnotherUser() throws IOException {
+    void reportsFilesOwnedByAnotherUser() throws IOException {
         Path file = Files.createFile(directory.resolve("identity"));
         try {
             Files.setOwner(
@@ -89,7 +89,7 @@ class LocalChecksTest {
     }
 
     @Test
-    void aDirectoryThatTakesNoFiles() throws IOException {
+    void reportsAnUnwritableDataDirectory() throws IOException {
         disk(Path.of("/proc/self/balsa"), 0);
         assertThat(names()).contains("data-not-writable");
         diagnosis.findings().clear();
@@ -98,7 +98,7 @@ class LocalChecksTest {
     }
 
     @Test
-    void memoryAndJava() {
+    void reportsLowMemoryAndUnsupportedJavaVersions() {
         HostCheck.memory(256L << 20, diagnosis);
         HostCheck.java(Runtime.Version.parse("22.0.1+8"), diagnosis);
         HostCheck.java(Runtime.Version.parse("26-ea+3"), diagnosis);
@@ -113,7 +113,7 @@ class LocalChecksTest {
     }
 
     @Test
-    void halfAProcessorAndFewFiles() throws IOException {
+    void reportsLowCpuQuotaAndLowOpenFileLimit() throws IOException {
         write("proc/4711/cgroup", "0::/system.slice/balsa.service");
         write(
                 "proc/4711/limits",
@@ -158,7 +158,7 @@ class LocalChecksTest {
     }
 
     @Test
-    void peersThatCannotBeFound() {
+    void reportsUnresolvableAndLoopbackPeers() {
         ServerPlan plan = plan("127.0.0.1", Map.of("n1", "db1", "n2", "db2", "n3", "db3"));
         new NetworkCheck(plan, LocalChecksTest::resolve).run(diagnosis);
         assertThat(diagnosis.findings())
@@ -171,7 +171,7 @@ class LocalChecksTest {
     }
 
     @Test
-    void nothingIsLeftWhereItHasMeasured() throws IOException {
+    void diskCheckLeavesNoFilesBehind() throws IOException {
         disk(directory, 0);
         try (Stream<Path> left = Files.walk(directory)) {
             assertThat(left.sorted(Comparator.naturalOrder())).containsExactly(directory);

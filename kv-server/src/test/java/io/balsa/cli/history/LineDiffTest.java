@@ -38,7 +38,7 @@ final class LineDiffTest {
     }
 
     @Test
-    void randomTexts() {
+    void diffIsCorrectForRandomTexts() {
         Random random = new Random(1);
         for (int i = 0; i < 1_000; i++) {
             check(

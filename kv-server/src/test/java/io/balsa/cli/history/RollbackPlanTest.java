@@ -33,7 +33,7 @@ final class RollbackPlanTest {
     }
 
     @Test
-    void eachLimitEndsATransaction() throws IOException {
+    void planIsSplitIntoTransactionsAtEachLimit() throws IOException {
         assertThat(transactionSizes("k", 257, 1, 1)).containsExactly(128, 128, 1);
         assertThat(transactionSizes("k", 3, 0, MIB / 2)).containsExactly(2, 1);
         assertThat(transactionSizes("k", 9, MIB, 0)).containsExactly(8, 1);

@@ -78,7 +78,7 @@ final class UndoTest {
     }
 
     @Test
-    void whileHistoryIsOffEveryCommandSaysHowToTurnItOn() {
+    void commandsExplainHowToEnableHistoryWhileItIsOff() {
         assertThat(ok("history off")).startsWith("history is off");
         for (String command : new String[] {
             "get a --revision 0",
@@ -215,7 +215,7 @@ final class UndoTest {
     }
 
     @Test
-    void aKeyReturnsOnlyWithItsLease() {
+    void rollbackRestoresALeasedKeyOnlyIfItsLeaseIsAlive() {
         try (Lease alive = client.lease(LONG);
                 Lease ended = client.lease(LONG)) {
             client.put("lease/alive", "good", CallOption.lease(alive));
@@ -236,7 +236,7 @@ final class UndoTest {
     }
 
     @Test
-    void beyondOneTransactionTheRollbackSaysSoFirstAndReportsHowFarItGot() {
+    void nonAtomicRollbackWarnsFirstAndReportsPartialProgress() {
         String rollback = "rollback --prefix many/ --keys-only --to " + putMany("many/", 129, "good");
         long revision = putMany("many/", 129, "bad");
         assertThat(server.run(rollback + " --yes --atomic").exit()).isEqualTo(4);
@@ -252,7 +252,7 @@ final class UndoTest {
 
     /** The largest request: the longest keys, and values that need base64. */
     @Test
-    void theStatedAtomicSizeFitsIntoOneRequest() {
+    void largestAtomicRollbackFitsIntoOneRequest() {
         String prefix = "full/" + "k".repeat(471);
         byte[] value = new byte[MIB / 128];
         Arrays.fill(value, (byte) -1);
@@ -326,7 +326,7 @@ final class UndoTest {
     }
 
     @Test
-    void theDoctorReportsAHistoryThatItsSizeLimitKeepsShort() {
+    void doctorReportsHistoryShortenedByItsSizeLimit() {
         assertThat(server.doctor()).contains("history").doesNotContain("short-history");
         ok("history on --max-mb 1");
         putMany("doctor/", 150, "x".repeat(10_000));

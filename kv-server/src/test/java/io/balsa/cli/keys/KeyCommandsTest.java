@@ -18,7 +18,7 @@ final class KeyCommandsTest {
     private final Terminal terminal = new Terminal();
 
     @Test
-    void getPrintsTheValueAndALinesEnd() {
+    void getPrintsTheValueAndANewline() {
         terminal.answer(200, "{" + GREETING + ",\"value\":\"h\\u00e9llo\",\"encoding\":\"utf8\"}");
         assertThat(terminal.run("get", "greeting")).isZero();
         assertThat(terminal.out()).isEqualTo("héllo\n");
@@ -32,7 +32,7 @@ final class KeyCommandsTest {
     }
 
     @Test
-    void getAsJsonHasValueAndHistory() {
+    void getAsJsonIncludesValueVersionAndRevisions() {
         terminal.answer(200, "{" + GREETING + ",\"value\":\"a\\\"b\",\"encoding\":\"utf8\"}");
         assertThat(terminal.run("get", "greeting", "-o", "json")).isZero();
         assertThat(terminal.out())
@@ -85,20 +85,20 @@ final class KeyCommandsTest {
     }
 
     @Test
-    void aValueThatLooksLikeAnOptionIsRefusedWithTheWayToGiveIt() {
+    void valueThatLooksLikeAnOptionIsRejectedWithAHint() {
         assertThat(terminal.run("put", "k", "--note")).isEqualTo(2);
         assertThat(terminal.err()).contains("'--note'").contains("put -- before");
     }
 
     @Test
-    void revisionZeroIsRefusedWithWhatItMayMean() {
+    void ifRevisionZeroIsRejectedWithAHintToUseCreateOnly() {
         assertThat(terminal.run("put", "k", "v", "--if-revision", "0")).isEqualTo(2);
         assertThat(terminal.err()).contains("--create-only");
         assertThat(terminal.run("del", "k", "--if-revision", "0")).isEqualTo(2);
     }
 
     @Test
-    void conditionsOfPutTravelAsHeaders() {
+    void putConditionsAreSentAsHeaders() {
         terminal.answer(201, "{" + GREETING + "}");
         assertThat(terminal.run("put", "k", "v", "--if-revision", "57")).isZero();
         assertThat(terminal.run("put", "k", "v", "--create-only")).isZero();
@@ -112,7 +112,7 @@ final class KeyCommandsTest {
     }
 
     @Test
-    void putAsJsonHasTheHistory() {
+    void putAsJsonIncludesVersionAndRevisions() {
         terminal.answer(201, "{" + GREETING + "}");
         assertThat(terminal.run("put", "greeting", "v", "-o", "json")).isZero();
         assertThat(terminal.out())
@@ -121,7 +121,7 @@ final class KeyCommandsTest {
     }
 
     @Test
-    void putWithATtlOrALeaseTellsTheLease() {
+    void putWithATtlOrLeasePrintsTheLeaseId() {
         terminal.answer(201, "{" + GREETING + "}");
         assertThat(terminal.run("put", "k", "v", "--ttl", "24h", "-o", "json")).isZero();
         assertThat(terminal.run("put", "k", "v", "--lease", "1233", "--create-only", "-o", "json"))
@@ -142,7 +142,7 @@ final class KeyCommandsTest {
     }
 
     @Test
-    void exactlyOnceSendsAnIdempotencyKeyAndNothingElseDoes() {
+    void idempotencyKeyIsSentOnlyWithExactlyOnce() {
         terminal.answer(200, "{" + GREETING + ",\"deleted\":1}");
         terminal.run("put", "k", "v", "--exactly-once");
         terminal.run("del", "k", "--exactly-once");
@@ -166,7 +166,7 @@ final class KeyCommandsTest {
     }
 
     @Test
-    void consistencyTravelsWithAReadAndBytesComeAsBase64InJson() {
+    void consistencyIsSentWithReadsAndBinaryValuesAreBase64InJson() {
         terminal.answer(200, "{" + GREETING + ",\"value\":\"/wAB\",\"encoding\":\"base64\"}");
         assertThat(terminal.run("get", "greeting", "--consistency", "stale", "-o", "json"))
                 .isZero();
@@ -175,7 +175,7 @@ final class KeyCommandsTest {
     }
 
     @Test
-    void delSaysHowManyAndExitsWithOneWhenTheKeyWasNotThere() {
+    void delPrintsTheCountAndExitsWithOneForAMissingKey() {
         terminal.answer(200, "{\"deleted\":1}");
         assertThat(terminal.run("del", "k")).isZero();
         assertThat(terminal.run("del", "k", "--if-revision", "57")).isZero();

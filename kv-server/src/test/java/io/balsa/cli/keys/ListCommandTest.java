@@ -53,7 +53,7 @@ final class ListCommandTest {
     }
 
     @Test
-    void cellsAreCutAndColumnsAreAsWideAsTheirWidest() {
+    void longCellsAreTruncatedAndColumnsFitTheWidestCell() {
         terminal.answer(
                 200,
                 "{\"items\":[{\"key\":\"long-key\",\"version\":1,\"createRevision\":1,\"modRevision\":1,\"value\":\""
@@ -69,7 +69,7 @@ final class ListCommandTest {
     }
 
     @Test
-    void aCutValueEndsWithAWholeCharacter() {
+    void truncatedValueEndsAtACharacterBoundary() {
         terminal.answer(
                 200,
                 page("c", "k").replace("\"v\"", "\"" + "x".repeat(79) + "😀y\"").replace("true", "false"));

@@ -89,7 +89,7 @@ final class TxnCommandTest {
     }
 
     @Test
-    void thenExitsWithZeroAndShowsEachResult() {
+    void thenBranchExitsWithZeroAndPrintsEachResult() {
         assertThat(run(FILE.getBytes(StandardCharsets.UTF_8))).isZero();
         assertThat(seen).containsExactly(SENT);
         assertThat(text(out)).isEqualTo("""
@@ -102,7 +102,7 @@ final class TxnCommandTest {
     }
 
     @Test
-    void elseExitsWithThreeAndKeepsAValueOnItsLine() {
+    void elseBranchExitsWithThreeAndPrintsEachValueOnOneLine() {
         answer = ELSE;
         assertThat(run(FILE.getBytes(StandardCharsets.UTF_8))).isEqualTo(3);
         assertThat(text(out)).isEqualTo("""
@@ -113,7 +113,7 @@ final class TxnCommandTest {
     }
 
     @Test
-    void jsonIsTheServersOwn() {
+    void jsonOutputIsTheServersResponseUnchanged() {
         assertThat(run(FILE.getBytes(StandardCharsets.UTF_8), "-o", "json")).isZero();
         assertThat(text(out)).isEqualTo(THEN + "\n");
         out.reset();
@@ -125,7 +125,8 @@ final class TxnCommandTest {
     @ParameterizedTest
     @CsvSource({"UTF-8, false", "UTF-8, true", "UTF-16LE, true", "UTF-16LE, false", "UTF-16BE, true", "UTF-16BE, false"
     })
-    void everyWayToSaveTheFileGivesTheSame(String encoding, boolean mark, @TempDir Path directory) throws IOException {
+    void fileEncodingAndLineEndingsDoNotAffectTheRequest(String encoding, boolean mark, @TempDir Path directory)
+            throws IOException {
         for (String lineEnd : List.of("\n", "\r\n")) {
             for (String end : List.of("", lineEnd, lineEnd + "  " + lineEnd + lineEnd)) {
                 String text = (mark ? "\uFEFF" : "") + FILE.strip().replace("\n", lineEnd) + end;
@@ -138,7 +139,7 @@ final class TxnCommandTest {
     }
 
     @Test
-    void mistakesAreNamedWithTheirLine() {
+    void validationErrorsIncludeTheLineNumber() {
         assertMistake("line 3: then[0]: missing field 'value'", "{", "'then': [", "{'put': {'key': 'a'", "}}", "]}");
         assertMistake("line 2: if[0]: unknown field 'modRevison'", "{'if': [", "{'key': 'a', 'modRevison': 57}]}");
         assertMistake(

@@ -60,7 +60,7 @@ final class WatchCommandTest {
     }
 
     @Test
-    void eachChangeIsALineForPeople() {
+    void textOutputPrintsOneLinePerChange() {
         assertThat(linesOf(3, "app/", "--initial"))
                 .containsExactly(
                         "40  put     app/a  1\uFFFD2\uFFFD[31m",
@@ -70,7 +70,7 @@ final class WatchCommandTest {
     }
 
     @Test
-    void eachChangeIsADocumentForPrograms() {
+    void jsonOutputPrintsOneDocumentPerEvent() {
         assertThat(linesOf(4, "app/", "--initial", "-o", "json"))
                 .containsExactly(
                         "{\"type\":\"put\",\"revision\":40,\"key\":\"app/a\",\"value\":\"1\\n2\\u001B[31m\",\"encoding\":\"utf8\","
@@ -93,7 +93,7 @@ final class WatchCommandTest {
     }
 
     @Test
-    void whatWasLostIsSaid() {
+    void compactedChangesAreReportedAsLost() {
         events = "{\"type\":\"compacted\",\"oldest\":50}\n"
                 + EVENTS.lines().skip(1).reduce("", (a, b) -> a + b + "\n");
         assertThat(linesOf(3, "--from", "12", "-o", "json"))
@@ -107,7 +107,7 @@ final class WatchCommandTest {
     }
 
     @Test
-    void withoutAServerItSaysSoAndGoesOn() {
+    void unreachableServerIsReportedAndTheWatchKeepsRetrying() {
         int port = server.getAddress().getPort();
         server.stop(0);
         CompletableFuture<Integer> exit = run(OutputStream.nullOutputStream(), port, "app/");
@@ -119,7 +119,7 @@ final class WatchCommandTest {
     }
 
     @Test
-    void mistakesAreRefused() {
+    void invalidArgumentsExitWithTwo() {
         assertThat(run(OutputStream.nullOutputStream(), 1, "a", "--from", "0").join())
                 .isEqualTo(2);
         assertThat(run(OutputStream.nullOutputStream(), 1, "a", "b").join()).isEqualTo(2);

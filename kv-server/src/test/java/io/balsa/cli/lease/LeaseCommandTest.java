@@ -15,7 +15,7 @@ final class LeaseCommandTest {
     private final Terminal terminal = new Terminal();
 
     @Test
-    void grantPrintsTheNumberForTheNextCommand() {
+    void grantPrintsTheLeaseId() {
         terminal.answer(201, "{\"lease\":1233,\"ttlMillis\":30000}");
         assertThat(terminal.run("lease", "grant", "30s")).isZero();
         assertThat(terminal.run("lease", "grant", "500m", "-o", "json")).isZero();
@@ -27,7 +27,7 @@ final class LeaseCommandTest {
     }
 
     @Test
-    void getTellsWhenTheLeaseEnds() {
+    void getPrintsTheRemainingTime() {
         terminal.answer(200, "{\"lease\":1233,\"ttlMillis\":30000,\"remainingMillis\":21999,\"keys\":1}");
         assertThat(terminal.run("lease", "get", "1233")).isZero();
         assertThat(terminal.run("lease", "get", "1233", "-o", "json")).isZero();
@@ -38,14 +38,14 @@ final class LeaseCommandTest {
     }
 
     @Test
-    void getShowsNoMoreThanTheWholeTime() {
+    void getCapsTheRemainingTimeAtTheTtl() {
         terminal.answer(200, "{\"lease\":1233,\"ttlMillis\":3000,\"remainingMillis\":3010,\"keys\":0}");
         assertThat(terminal.run("lease", "get", "1233")).isZero();
         assertThat(terminal.out()).isEqualTo("expires in 3s (TTL 3s), with 0 keys\n");
     }
 
     @Test
-    void revokeTellsHowManyKeysEnded() {
+    void revokePrintsTheNumberOfDeletedKeys() {
         terminal.answer(200, "{\"deleted\":2,\"revision\":60}");
         assertThat(terminal.run("lease", "revoke", "1233")).isZero();
         assertThat(terminal.run("lease", "revoke", "1233", "-o", "json")).isZero();
@@ -54,7 +54,7 @@ final class LeaseCommandTest {
     }
 
     @Test
-    void keepaliveOnceRenewsItOnceAndDoesNotEndIt() {
+    void keepaliveOnceRenewsOnceWithoutRevoking() {
         terminal.answer(200, "{\"lease\":1233,\"ttlMillis\":30000}");
         assertThat(terminal.run("lease", "keepalive", "1233", "--once")).isZero();
         assertThat(terminal.out()).isEqualTo("lease 1233 was renewed\n");
@@ -75,7 +75,7 @@ final class LeaseCommandTest {
     }
 
     @Test
-    void exitIsOneWhenTheLeaseIsOver() {
+    void expiredLeaseExitsWithOne() {
         terminal.problem(404, "lease_not_found", "not_applied");
         for (String command : List.of("get", "keepalive", "revoke")) {
             terminal.clear();
@@ -86,7 +86,7 @@ final class LeaseCommandTest {
     }
 
     @Test
-    void mistakesAreRefused() {
+    void invalidArgumentsExitWithTwo() {
         for (List<String> wrong : List.of(
                 List.of("grant", "30"),
                 List.of("grant", "0s"),

@@ -72,7 +72,7 @@ class SettingsTest {
     }
 
     @Test
-    void aFileIsReadHoweverItWasSaved() throws Exception {
+    void configFileIsReadInAnyEncodingAndLineEnding() throws Exception {
         String expected = "/var/lib/balsa|kon # tiki |12|true";
         assertThat(read(GOOD)).isEqualTo(expected);
         for (Charset charset : List.of(StandardCharsets.UTF_8, StandardCharsets.UTF_16LE, StandardCharsets.UTF_16BE)) {
@@ -85,7 +85,7 @@ class SettingsTest {
     }
 
     @Test
-    void aVariableCountsMoreThanTheFileAndAnOptionMore() throws Exception {
+    void optionsOverrideEnvironmentWhichOverridesTheConfigFile() throws Exception {
         Map<String, String> environment = Map.of("BALSA_SERVER_QUOTA_MB", "13", "BALSA_SERVER_AUTH", "no");
         assertThat(read(GOOD, StandardCharsets.UTF_8, environment)).endsWith("|13|false");
         assertThat(read(GOOD, StandardCharsets.UTF_8, environment, "--quota-mb", "14"))
@@ -105,7 +105,7 @@ class SettingsTest {
                 "config = other.conf    | line 2: unknown setting 'config'",
                 "[server]               | line 2: expected NAME = VALUE"
             })
-    void whatIsNotUnderstoodIsNamedWithItsLine(String line, String complaint) {
+    void malformedConfigLineIsReportedWithItsLineNumber(String line, String complaint) {
         assertThatThrownBy(() -> read("quota-mb = 1\n" + line))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining("balsa.conf: " + complaint);
@@ -113,7 +113,7 @@ class SettingsTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"quota-mb = many", "auth = maybe"})
-    void aWrongValueIsToldWithWhereItIsFrom(String line) throws Exception {
+    void invalidValueIsReportedWithItsFileAndLine(String line) throws Exception {
         Path file = Files.writeString(directory.resolve("balsa.conf"), "data-dir = x\n" + line);
         CommandLine command = new CommandLine(new Server());
         StringWriter err = new StringWriter();
@@ -149,7 +149,7 @@ class SettingsTest {
     }
 
     @Test
-    void aFileThatIsNotThereIsSaid() {
+    void missingConfigFileIsReported() {
         CommandLine command = new CommandLine(new Server());
         assertThatThrownBy(() -> Settings.apply(command, List.of("--config=" + directory + "/none"), Map.of()))
                 .hasMessageContaining("none does not exist");

@@ -27,18 +27,18 @@ final class RawArgumentsTest {
     }
 
     @Test
-    void theCLocaleHidesNothing() {
+    void nonAsciiArgumentsAreRecoveredInTheCLocale() {
         assertThat(typed(US_ASCII, "put".getBytes(UTF_8), "имя".getBytes(UTF_8), "год 😀".getBytes(UTF_8)))
                 .containsExactly("put", "имя", "год 😀");
     }
 
     @Test
-    void aReplacementCharacterMayHaveBeenTyped() {
+    void literalReplacementCharacterIsAccepted() {
         assertThat(typed(UTF_8, "a\uFFFDb".getBytes(UTF_8))).containsExactly("a\uFFFDb");
     }
 
     @Test
-    void bytesThatAreNoTextAreRefused() {
+    void nonUtf8ArgumentIsRejected() {
         for (Charset charset : List.of(US_ASCII, UTF_8)) {
             assertThatThrownBy(() -> typed(charset, new byte[] {'a', (byte) 0xe9}))
                     .isInstanceOf(IllegalArgumentException.class)
@@ -48,7 +48,7 @@ final class RawArgumentsTest {
     }
 
     @Test
-    void whatTheSystemDoesNotTellIsRefusedWithTheRemedy() {
+    void unrecoverableArgumentIsRejectedWithALocaleHint() {
         String[] hidden = decoded(US_ASCII, "имя".getBytes(UTF_8));
         for (List<byte[]> commandLine : List.of(
                 List.<byte[]>of(), // No /proc.

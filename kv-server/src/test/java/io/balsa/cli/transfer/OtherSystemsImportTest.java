@@ -47,7 +47,7 @@ final class OtherSystemsImportTest {
     }
 
     @Test
-    void etcd() throws Exception {
+    void importsOutputOfARealEtcd() throws Exception {
         assumeInstalled("etcd");
         assumeInstalled("etcdctl");
         String url = "http://127.0.0.1:" + Ports.free();
@@ -73,7 +73,7 @@ final class OtherSystemsImportTest {
     }
 
     @Test
-    void consul() throws Exception {
+    void importsOutputOfARealConsul() throws Exception {
         assumeInstalled("consul");
         int port = Ports.free();
         Files.writeString(directory.resolve("consul.json"), """

@@ -268,7 +268,7 @@ final class TransferTest {
     }
 
     @Test
-    void onlyWithHistoryIsAnExportOfSeveralPagesASnapshot() {
+    void multiPageExportIsConsistentOnlyWithHistory() {
         server.load(lines(1_010, "v".repeat(100))).succeeded();
         assertThat(exportDuring(() -> server.client.put("z", "first"))
                         .succeeded()

@@ -11,7 +11,7 @@ class LockCheckerTest {
     }
 
     @Test
-    void oneAfterTheOtherIsRight() {
+    void acceptsSequentialLockHolders() {
         assertThat(LockChecker.wrong(List.of(
                         hold(3, 0, 10, 20, 4L, 5L),
                         hold(6, 5, 21, 30, 7L),
@@ -21,7 +21,7 @@ class LockCheckerTest {
     }
 
     @Test
-    void twoAtATime() {
+    void detectsOverlappingLockHolders() {
         assertThat(LockChecker.wrong(List.of(hold(3, 0, 10, 50), hold(6, 5, 12, 15), hold(7, 5, 30, 60))))
                 .singleElement()
                 .asString()
@@ -29,7 +29,7 @@ class LockCheckerTest {
     }
 
     @Test
-    void aFenceThatGoesBack() {
+    void detectsDecreasingOrDuplicateFencingTokens() {
         assertThat(LockChecker.wrong(List.of(hold(9, 0, 10, 11), hold(10, 12, 13, 14), hold(4, 20, 21, 22))))
                 .singleElement()
                 .asString()
@@ -41,7 +41,7 @@ class LockCheckerTest {
     }
 
     @Test
-    void aLateWriteThatTookPlace() {
+    void detectsAWriteAppliedWithAStaleFencingToken() {
         assertThat(LockChecker.wrong(List.of(hold(3, 0, 10, 20, 4L, 12L), hold(6, 5, 21, 30, 11L))))
                 .singleElement()
                 .asString()

@@ -135,7 +135,7 @@ final class EtcdComparison {
     /** The control: the stores have equal keys and revisions, but different values. */
     @Test
     @Order(3)
-    void aDifferenceIsNoticed() throws InterruptedException {
+    void comparisonDetectsAPlantedDifference() throws InterruptedException {
         for (ByteString key : RandomRequests.KEYS) {
             etcd.call(
                     Methods.PUT,

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 /** Every command comes back as it was, and nothing but a command comes back from other bytes. */
 class CommandCodecTest {
     @Test
-    void theFormatIsTheOneThatIsDrawn() {
+    void encodingMatchesTheDocumentedByteLayout() {
         Command put = new Command.Put(Key.of("key"), buffer(new byte[] {9, 8}), new Precondition.ModRevision(57), true);
         assertThat(hex(CommandCodec.encode(put)))
                 .isEqualTo("0101" + "030000000000000039" + "01" + "00036b6579" + "000000020908");
@@ -35,7 +35,7 @@ class CommandCodecTest {
     }
 
     @Test
-    void everyCommandComesBackAsItWas() throws MalformedCommandException {
+    void everyCommandRoundTrips() throws MalformedCommandException {
         RandomCommands commands = new RandomCommands(new Random(RandomCommands.seed("CommandCodecTest.roundTrip")));
         for (int i = 0; i < 5_000; i++) {
             Command command = commands.next(i);
@@ -49,7 +49,7 @@ class CommandCodecTest {
     }
 
     @Test
-    void aBoundThatIsTooLongToMatterIsCutAndMeansTheSame() throws MalformedCommandException {
+    void overlongRangeBoundIsTruncatedWithoutChangingItsMeaning() throws MalformedCommandException {
         byte[] bound = new byte[100_000];
         Arrays.fill(bound, (byte) 'x');
         KeyRange range = new KeyRange(bound, null);
@@ -97,7 +97,7 @@ class CommandCodecTest {
     }
 
     @Test
-    void aFlippedBitGivesAnotherCommandOrARefusalAndNothingElse() {
+    void flippedBitIsRejectedOrDecodesToAnotherCommand() {
         RandomCommands commands = new RandomCommands(new Random(RandomCommands.seed("CommandCodecTest.flip")));
         for (int i = 0; i < 100; i++) {
             ByteBuffer bytes = CommandCodec.encode(commands.next(i));
@@ -111,7 +111,7 @@ class CommandCodecTest {
     }
 
     @Test
-    void garbageIsRefusedOrIsTheOneFormOfACommand() {
+    void randomBytesAreRejectedOrAreACanonicalEncoding() {
         Random random = new Random(RandomCommands.seed("CommandCodecTest.garbage"));
         for (int i = 0; i < 100_000; i++) {
             byte[] garbage = new byte[random.nextInt(40)];
@@ -128,7 +128,7 @@ class CommandCodecTest {
     }
 
     @Test
-    void lengthsThatTheBytesDoNotBearOutAllocateNothing() {
+    void lengthFieldsExceedingTheInputAreRejectedWithoutAllocating() {
         for (String hex : new String[] {
             "010100" + "00" + "00016b" + "7fffffff", // A value of 2 GiB.
             "010100" + "00" + "00016b" + "ffffffff", // A value of -1.
@@ -147,7 +147,7 @@ class CommandCodecTest {
     }
 
     @Test
-    void whatTheFirstReleaseDoesNotKnowHasTheNextVersion() {
+    void commandsAddedAfterTheFirstReleaseHaveAHigherVersion() {
         Key key = Key.of("k");
         Command append = new Command.Append(key, ByteBuffer.wrap(new byte[] {7}));
         assertThat(hex(CommandCodec.encode(append))).isEqualTo("0209" + "00016b" + "00000001" + "07");
@@ -175,7 +175,7 @@ class CommandCodecTest {
     }
 
     @Test
-    void whatNestsInAnotherWayThanAllowedIsNone() {
+    void invalidCommandNestingIsRejected() {
         String put = "01" + "0000" + "00016b" + "00000000";
         String fenced = "05" + "00016c" + "0000000000000007";
         String attached = "0a" + "0000000000000007" + "0000000000000000";
@@ -209,7 +209,7 @@ class CommandCodecTest {
     }
 
     @Test
-    void aTransactionThatWritesAKeyTwiceIsNone() {
+    void transactionThatWritesAKeyTwiceIsRejected() {
         String deleteTwice = "0206" + "00" + "02" + "00016b" + "02" + "00016b" + "02" + "00";
         assertThatThrownBy(
                         () -> CommandCodec.decode(ByteBuffer.wrap(HexFormat.of().parseHex(deleteTwice))))
@@ -231,7 +231,7 @@ class CommandCodecTest {
     }
 
     @Test
-    void whatIsTooLargeIsNeitherWrittenNorRead() {
+    void oversizedCommandIsRejectedByEncodeAndDecode() {
         ByteBuffer value = ByteBuffer.allocate(CommandCodec.COMMAND_BYTES_MAX);
         assertThatThrownBy(() -> CommandCodec.encode(new Command.Put(Key.of("k"), value, Precondition.NONE, false)))
                 .isInstanceOf(IllegalArgumentException.class);

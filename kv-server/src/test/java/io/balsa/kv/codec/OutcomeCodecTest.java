@@ -51,14 +51,14 @@ class OutcomeCodecTest {
                             new TxnResult.Incremented(-42, 3, 4))));
 
     @Test
-    void everyOutcomeComesBackAsItWas() {
+    void everyOutcomeRoundTrips() {
         for (Outcome outcome : OUTCOMES) {
             assertThat(OutcomeCodec.decode(encode(outcome))).isEqualTo(outcome);
         }
     }
 
     @Test
-    void aRecordThatIsCutShortOrOfAnotherFormatStopsTheServer() {
+    void truncatedOrUnknownFormatRecordFailsAnAssertion() {
         for (Outcome outcome : OUTCOMES.subList(0, 1)) {
             ByteBuffer bytes = encode(outcome);
             for (int length = 0; length < bytes.limit(); length++) {

@@ -71,7 +71,7 @@ class AccessTest {
     }
 
     @Test
-    void everybodyMayDoEverythingUntilItIsLimited() {
+    void permissionsAreEnforcedOnlyWhileAuthenticationIsEnabled() {
         assertThat(apply(put("a/1", true))).isInstanceOf(Outcome.Written.class);
         assertThat(apply(APP, put("a/1", true))).isInstanceOf(Outcome.Written.class);
         limit();
@@ -85,7 +85,7 @@ class AccessTest {
     }
 
     @Test
-    void aCommandMeetsTheRightsOfItsOwnPlaceInTheLog() {
+    void commandIsAuthorizedWithThePermissionsAtItsLogIndex() {
         limit();
         ByteBuffer command = CommandCodec.encode(new Command.By(APP, put("a/1", false)));
         changes(Result.REPLACED, new AccessCommand.PutUser("app", List.of()));
@@ -95,7 +95,7 @@ class AccessTest {
     }
 
     @Test
-    void nobodyIsToldWhatSomebodyElsesRequestHasDone() {
+    void idempotencyKeyDoesNotRevealAnotherUsersOutcome() {
         limit();
         Command.Once once = new Command.Once(new IdempotencyKey("id"), put("a/1", false));
         Outcome written = apply(APP, once);
@@ -108,7 +108,7 @@ class AccessTest {
     }
 
     @Test
-    void aLeaseIsOfWhoHasMadeIt() {
+    void leaseIsAccessibleOnlyToItsOwnerAndOperators() {
         limit();
         changes(Result.CREATED, new AccessCommand.PutUser("other", List.of("app")));
         changes(Result.CREATED, new AccessCommand.PutToken(OTHER, "other"));
@@ -124,7 +124,7 @@ class AccessTest {
     }
 
     @Test
-    void aUserHasFewTokensAndLosesAllWithHisName() {
+    void tokensPerUserAreLimitedAndDeletedWithTheUser() {
         limit();
         for (int number = 10; number < 10 + AccessCommand.TOKENS_OF_USER_MAX - 1; number++) {
             changes(Result.CREATED, new AccessCommand.PutToken(token(number), "app"));
@@ -139,7 +139,7 @@ class AccessTest {
     }
 
     @Test
-    void aCredentialTellsNothingOfItself() {
+    void credentialToStringHidesItsContent() {
         assertThat(APP).hasToString("TOKEN");
         assertThat(Credential.ofCertificate("no name")).isEqualTo(Credential.NOBODY);
     }

@@ -49,7 +49,7 @@ class ChangeLogTest {
 
     /** Whatever it has not forgotten is read as it was written, from any revision on. */
     @Test
-    void itTellsWhatAListWould() {
+    void retainedChangesMatchAListModel() {
         long seed = RandomCommands.seed("ChangeLogTest");
         Random random = new Random(seed);
         for (int round = 0; round < 60; round++) {
@@ -101,7 +101,7 @@ class ChangeLogTest {
     }
 
     @Test
-    void theLastRevisionIsThereHoweverLargeItIs() {
+    void latestRevisionIsRetainedEvenAboveTheSizeLimit() {
         ChangeLog log = new ChangeLog(BYTES_MAX);
         put(log, 1, "small", new byte[3]);
         for (int i = 0; i < 1_000; i++) {
@@ -121,7 +121,7 @@ class ChangeLogTest {
     }
 
     @Test
-    void whatIsNotPublishedIsNotSeen() {
+    void unpublishedChangesAreInvisibleToReaders() {
         ChangeLog log = new ChangeLog(BYTES_MAX);
         ChangeReader reader = new ChangeReader(log);
         put(log, 1, "a", new byte[1]);
@@ -134,7 +134,7 @@ class ChangeLogTest {
 
     /** Its place looks like the end of the new log. */
     @Test
-    void whoHadReadEverythingIsLostWhenTheStateIsAnotherOne() {
+    void caughtUpReaderLosesItsPositionWhenTheStateIsReplaced() {
         ChangeLog log = new ChangeLog(BYTES_MAX);
         ChangeReader reader = new ChangeReader(log);
         put(log, 1, "a", new byte[1]);
@@ -149,7 +149,7 @@ class ChangeLogTest {
     }
 
     @Test
-    void theSameStateAgainLosesNobody() {
+    void replacingTheStateAtTheSameRevisionKeepsReaderPositions() {
         ChangeLog log = new ChangeLog(BYTES_MAX);
         ChangeReader reader = new ChangeReader(log);
         put(log, 1, "a", new byte[1]);
@@ -160,7 +160,7 @@ class ChangeLogTest {
 
     /** A reader on another thread sees whole changes, in order, or is told that it was too slow. */
     @Test
-    void aReaderNeedsNoLock() throws InterruptedException {
+    void concurrentReaderSeesCompleteChangesInOrderWithoutLocking() throws InterruptedException {
         ChangeLog log = new ChangeLog(64 << 10);
         AtomicBoolean done = new AtomicBoolean();
         AtomicLong read = new AtomicLong();

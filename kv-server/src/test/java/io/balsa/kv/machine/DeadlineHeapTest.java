@@ -13,7 +13,7 @@ class DeadlineHeapTest {
     private record Pair(long deadline, long lease) {}
 
     @Test
-    void theLeastPairIsFirstWhateverWasDone() {
+    void heapMatchesAPriorityQueueUnderRandomOperations() {
         Random random = new Random(RandomCommands.seed("DeadlineHeapTest"));
         DeadlineHeap deadlines = new DeadlineHeap();
         PriorityQueue<Pair> expected =

@@ -27,7 +27,7 @@ class FirstCommandsTest {
     private final Random random = new Random(1);
 
     @Test
-    void theirBytesAndTheStateBehindThemAreThoseOfTheFirstRelease() throws Exception {
+    void version1CommandBytesAndStateHashMatchTheFirstRelease() throws Exception {
         KvStateMachine machine = new KvStateMachine(new MemoryState(), 100, 20_000);
         MessageDigest bytes = MessageDigest.getInstance("SHA-256");
         for (int index = 1; index <= COMMANDS; index++) {

@@ -119,7 +119,7 @@ class HistoryLimitsTest {
     }
 
     @Test
-    void theOpenBlockSurvivesAReload() {
+    void partlyFilledHistoryBlockSurvivesAReload() {
         apply(ENABLE);
         long first = put("a", 1);
         put("a", 2);
@@ -205,7 +205,7 @@ class HistoryLimitsTest {
     }
 
     @Test
-    void listingWhatOneRevisionDeletedTakesLinearWork() {
+    void listingKeysDeletedInOneRevisionTakesLinearWork() {
         int keys = Command.DeleteRange.KEYS_MAX;
         for (int i = 0; i < keys; i++) {
             put("k" + i, 100);
@@ -219,7 +219,7 @@ class HistoryLimitsTest {
     }
 
     @Test
-    void aPageOfBusyKeysEndsEarlyAndContinues() {
+    void pastListingOfOftenChangedKeysIsSplitIntoPages() {
         apply(ENABLE);
         for (int i = 0; i < 10_000; i++) {
             put("k" + i % 200, 256);

@@ -29,7 +29,7 @@ class KvModelTest {
     private static final int ATTEMPTS_MAX = 5;
 
     @Test
-    void outcomesRevisionsAndAnswersAreThoseOfTheModel() {
+    void outcomesRevisionsAndQueryResultsMatchTheModel() {
         long seed = RandomCommands.seed("KvModelTest.outcomes");
         Set<Class<?>> seen = new HashSet<>();
         for (int round = 0; round < 20; round++) {
@@ -69,7 +69,7 @@ class KvModelTest {
     }
 
     @Test
-    void whoMayDoWhatIsWhatTheModelSays() {
+    void authorizationDecisionsMatchTheModel() {
         long seed = RandomCommands.seed("KvModelTest.access");
         Set<Object> seen = new HashSet<>();
         for (int round = 0; round < 40; round++) {
@@ -111,7 +111,7 @@ class KvModelTest {
     }
 
     @Test
-    void leaseLimitsAreThoseOfTheModelBeforeAndAfterVersion5() {
+    void leaseLimitsMatchTheModelBeforeAndAfterVersion5() {
         long seed = RandomCommands.seed("KvModelTest.limits");
         LeaseLimits limits = new LeaseLimits(4, 2);
         Set<Integer> reached = new HashSet<>();
@@ -139,7 +139,7 @@ class KvModelTest {
     }
 
     @Test
-    void version5ChangesNoCommandThatIsSaidNotToNeedIt() {
+    void commandsThatDoNotRequireVersion5HaveTheSameOutcomeUnderItsRules() {
         long seed = RandomCommands.seed("KvModelTest.needs");
         LeaseLimits limits = new LeaseLimits(4, 2);
         for (int round = 0; round < 40; round++) {
@@ -180,7 +180,7 @@ class KvModelTest {
     }
 
     @Test
-    void pagesThatFollowEachOtherAreTheWholeListing() {
+    void consecutivePagesAddUpToTheFullListing() {
         long seed = RandomCommands.seed("KvModelTest.pages");
         Random random = new Random(seed);
         RandomCommands commands = new RandomCommands(random);
@@ -222,7 +222,7 @@ class KvModelTest {
     }
 
     @Test
-    void serversWithTheSameLogHoldTheSameStateWhateverCrashedOnTheWay() {
+    void serversWithTheSameLogReachTheSameStateDespiteCrashes() {
         long seed = RandomCommands.seed("KvModelTest.crash");
         for (int round = 0; round < 20; round++) {
             Random random = new Random(seed + round);

@@ -56,7 +56,7 @@ class KvStateMachineTest {
     }
 
     @Test
-    void aFailedPreconditionTellsTheRevisionOfTheKeyAndMovesNothing() {
+    void failedPreconditionReturnsTheKeysRevisionAndChangesNothing() {
         apply(put("x", "1"));
         apply(put("a", "1"));
         apply(put("x", "1"));
@@ -71,7 +71,7 @@ class KvStateMachineTest {
     }
 
     @Test
-    void deleteEndsTheVersionAndADeleteOfNothingMovesNothing() {
+    void deleteResetsTheVersionAndDeletingAMissingKeyKeepsTheRevision() {
         apply(put("a", "1"));
         apply(put("a", "2"));
         assertThat(apply(new Command.Delete(Key.of("a"), Precondition.NONE, true)))
@@ -83,7 +83,7 @@ class KvStateMachineTest {
     }
 
     @Test
-    void deleteRangeTakesOneRevisionOrRefusesAll() {
+    void deleteRangeUsesOneRevisionOrIsRejectedEntirely() {
         for (String key : new String[] {"a", "a/1", "a/2", "a/3", "b"}) {
             apply(put(key, "v"));
         }
@@ -97,7 +97,7 @@ class KvStateMachineTest {
     }
 
     @Test
-    void aRetryGetsTheFirstOutcomeAndAnotherCommandUnderItsIdIsRefused() {
+    void retryReturnsTheFirstOutcomeAndKeyReuseIsRejected() {
         IdempotencyKey id = new IdempotencyKey("order-7");
         apply(put("a", "1"));
         Command once = new Command.Once(id, new Command.Put(Key.of("a"), bytes("2"), Precondition.NONE, true));
@@ -112,7 +112,7 @@ class KvStateMachineTest {
     }
 
     @Test
-    void aRetryOfAFailedConditionGetsNoSecondChance() {
+    void retryOfAFailedPreconditionIsNotReevaluated() {
         Command once = new Command.Once(new IdempotencyKey("i"), put("a", "1", Precondition.PRESENT));
         assertThat(apply(once)).isEqualTo(new Outcome.PreconditionFailed(0, 0));
         apply(put("a", "0"));
@@ -135,7 +135,7 @@ class KvStateMachineTest {
     }
 
     @Test
-    void whatTheStateKnowsOfAnAttemptIsItsOutcomeOrNothingOrThatItMayBeForgotten() {
+    void idempotencyLookupReturnsTheOutcomeNoneOrPossiblyForgotten() {
         KvStateMachine small = new KvStateMachine(new MemoryState(), 3, Long.MAX_VALUE);
         ByteBuffer[] once = new ByteBuffer[6];
         for (int i = 1; i < once.length; i++) {
@@ -161,7 +161,7 @@ class KvStateMachineTest {
 
     /** Like those of clients that try again and again to create the key of a lock. */
     @Test
-    void manyAttemptsThatChangedNothingDoNotMakeANewOneLookForgotten() {
+    void evictedNoOpAttemptsDoNotMakeANewIdempotencyKeyLookForgotten() {
         KvStateMachine small = new KvStateMachine(new MemoryState(), 3, Long.MAX_VALUE);
         small.apply(1, CommandCodec.encode(put("lock", "held")));
         Command create = new Command.Put(Key.of("lock"), bytes("mine"), Precondition.ABSENT, false);
@@ -193,7 +193,7 @@ class KvStateMachineTest {
     }
 
     @Test
-    void bytesThatAreNoCommandChangeNothingButTheIndex() {
+    void malformedCommandOnlyAdvancesTheAppliedIndex() {
         apply(put("a", "1"));
         assertThat(machine.apply(2, bytes("garbage"))).isInstanceOf(Outcome.Invalid.class);
         assertThat(machine.apply(3, ByteBuffer.allocate(0))).isInstanceOf(Outcome.Invalid.class);

@@ -27,7 +27,7 @@ class LeasesTest {
     private final KvStateMachine machine = new KvStateMachine(state);
 
     @Test
-    void keysEndWithTheirLease() {
+    void keysAreDeletedWhenTheirLeaseExpires() {
         long lease = grant(10_000);
         put("a", lease);
         put("b", lease);
@@ -41,7 +41,7 @@ class LeasesTest {
     }
 
     @Test
-    void aLeaseThatIsKeptAliveHasItsWholeTtlAgain() {
+    void keepAliveRestoresTheFullTtl() {
         long lease = grant(2_000);
         for (int i = 0; i < 10; i++) {
             pass(1_900);
@@ -52,7 +52,7 @@ class LeasesTest {
     }
 
     @Test
-    void timeIsAsOldAsTheStateSoNobodyGetsAWholeTtlByARestart() {
+    void restartDoesNotResetTheRemainingTtl() {
         long lease = grant(10_000);
         put("a", lease);
         pass(6_000);
@@ -63,7 +63,7 @@ class LeasesTest {
     }
 
     @Test
-    void aKeyThatIsPutWithoutItsLeaseStays() {
+    void putWithoutALeaseDetachesTheKey() {
         long lease = grant(1_000);
         put("k", lease);
         put("k", 0);
@@ -72,7 +72,7 @@ class LeasesTest {
     }
 
     @Test
-    void aKeyWithATtlHasALeaseOfItsOwn() {
+    void putWithATtlCreatesADedicatedLease() {
         Outcome written = apply(new Command.Attached(0, 1_000, put(KEY)));
         assertThat(leaseOf("k")).isEqualTo(written.revision());
         apply(new LeaseCommand.KeepAlive(written.revision(), 500));
@@ -83,7 +83,7 @@ class LeasesTest {
     }
 
     @Test
-    void theLeaseOfAKeyWithATtlGoesWithTheKey() {
+    void deletingAKeyWithATtlRevokesItsLease() {
         long lease = apply(new Command.Attached(0, 1_000, put(KEY))).revision();
         apply(new Command.Delete(KEY, Precondition.NONE, false));
         assertThat(apply(new LeaseCommand.KeepAlive(lease, 0))).isInstanceOf(Outcome.LeaseNotFound.class);
@@ -93,7 +93,7 @@ class LeasesTest {
     }
 
     @Test
-    void aLeasePassesFromKeyToKeyInATransaction() {
+    void transactionMovesALeaseFromOneKeyToAnother() {
         long lease = apply(new Command.Attached(0, 1_000, put(KEY))).revision();
         ByteBuffer value = ByteBuffer.allocate(0);
         for (String next : new String[] {"a", "z"}) {
@@ -110,7 +110,7 @@ class LeasesTest {
     }
 
     @Test
-    void whatIsOverEndsInBoundedStepsInTheOrderOfTime() {
+    void expiredLeasesAreRemovedInBoundedBatchesInDeadlineOrder() {
         for (int i = 0; i < 1_500; i++) {
             apply(new Command.Attached(0, 60_000 - i, put(Key.of("key" + i))));
         }
@@ -125,7 +125,7 @@ class LeasesTest {
 
     /** Who takes a lock and frees it all day long leaves nothing behind. */
     @Test
-    void leasesThatEndedEarlyAreForgotten() {
+    void revokedLeasesDoNotAffectLaterExpiry() {
         grant(60_000);
         for (int i = 0; i < 50_000; i++) {
             apply(new LeaseCommand.End(grant(LeaseCommand.TTL_MILLIS_MAX)));

@@ -21,7 +21,7 @@ class LocksTest {
     private final KvStateMachine machine = new KvStateMachine(state);
 
     @Test
-    void theFirstHoldsAndTheOthersWaitInTheirOrder() {
+    void lockIsGrantedInFifoOrder() {
         long first = acquire(0);
         long second = acquire(5_000);
         long third = acquire(5_000);
@@ -35,14 +35,14 @@ class LocksTest {
     }
 
     @Test
-    void whoDoesNotWaitHearsWhoHolds() {
+    void acquireWithoutWaitingReturnsTheCurrentHolder() {
         long holder = acquire(0);
         assertThat(apply(new LeaseCommand.Acquire(JOB, 1_000, 0, text("n2"))))
                 .isEqualTo(new Outcome.LockHeld(holder, holder, text("n1")));
     }
 
     @Test
-    void whoLeavesTheQueueClosesTheGap() {
+    void departedWaitersAreRemovedFromTheQueue() {
         long holder = acquire(0);
         long leaving = acquire(5_000);
         long last = acquire(5_000);
@@ -54,7 +54,7 @@ class LocksTest {
     }
 
     @Test
-    void whoeverHasLostTheLockChangesNothing() {
+    void fencedWriteOfAFormerHolderIsRejected() {
         long old = acquire(0);
         long next = acquire(5_000);
         assertThat(apply(fencedPut(old))).isInstanceOf(Outcome.Written.class);
@@ -67,7 +67,7 @@ class LocksTest {
     }
 
     @Test
-    void aLateReleaseFreesNoNewerLock() {
+    void lateReleaseDoesNotFreeANewerHoldersLock() {
         long old = acquire(0);
         pass(1_010);
         long next = acquire(0);
@@ -77,7 +77,7 @@ class LocksTest {
     }
 
     @Test
-    void whoIsGrantedTheLockHasAWholeTtlAndNoMore() {
+    void promotedWaiterGetsExactlyOneFullTtl() {
         long first = acquire(0);
         long second = acquire(60_000);
         pass(900);
@@ -89,7 +89,7 @@ class LocksTest {
     }
 
     @Test
-    void whoIsGoneDoesNotHoldTheLockForLongerThanHisOwnTime() {
+    void crashedWaiterHoldsTheLockOnlyUntilItsOwnDeadline() {
         long first = acquire(0);
         long gone = acquire(1); // Its place was to be kept alive.
         long next = acquire(60_000);
@@ -101,7 +101,7 @@ class LocksTest {
     }
 
     @Test
-    void aWaiterWhoseTimeIsOverIsNotRevived() {
+    void expiredWaiterIsNeverGrantedTheLock() {
         long holder = acquire(0);
         apply(new LeaseCommand.KeepAlive(holder, 60_000));
         long gone = acquire(100);
@@ -114,7 +114,7 @@ class LocksTest {
     }
 
     @Test
-    void aLockThatNobodyHoldsLeavesNothingBehind() {
+    void freeLockLeavesNoRecords() {
         long holder = acquire(0);
         long waiting = acquire(100);
         assertThat(rowsOfLeasesAndLocks()).isEqualTo(3);

@@ -27,7 +27,7 @@ class PageReaderTest {
     private final KvStateMachine machine = new KvStateMachine(state);
 
     @Test
-    void foldersAreListedOnceAndContinueBehindAllThatIsInThem() {
+    void foldersAreListedOnceAndPagingSkipsTheirContents() {
         put("a", "b/1", "b/2", "b/c/3", "c", "d/4");
         QueryResult.Page first = page("", null, 2, false, "/");
         assertThat(names(first)).containsExactly("a", "b/");
@@ -39,7 +39,7 @@ class PageReaderTest {
     }
 
     @Test
-    void backwardsItIsTheSameListingFromItsEnd() {
+    void reverseListingReturnsTheSameItemsFromTheEnd() {
         put("a", "b/1", "b/2", "c", "d/4");
         QueryResult.Page first = page("", null, 3, true, "/");
         assertThat(names(first)).containsExactly("c", "d/", "b/");
@@ -61,7 +61,7 @@ class PageReaderTest {
     }
 
     @Test
-    void theFirstItemFitsHoweverLargeItIs() {
+    void firstItemIsReturnedEvenAboveTheByteLimit() {
         put("a", "b");
         Query.Page query = new Query.Page(KeyRange.ofPrefix(new byte[0]), null, 10, 1, false, false, null, 0);
         QueryResult.Page page = (QueryResult.Page) machine.query(query);
@@ -70,7 +70,7 @@ class PageReaderTest {
     }
 
     @Test
-    void aPageThatEndsWithTheRangeHasNoMore() {
+    void moreIsFalseWhenThePageReachesTheEndOfTheRange() {
         put("a", "b", "c");
         assertThat(page("", null, 3, false, null).more()).isFalse();
         assertThat(page("", null, 2, false, null).more()).isTrue();
@@ -78,7 +78,7 @@ class PageReaderTest {
     }
 
     @Test
-    void prefixesOfTheHighestByteReachTheLastKey() {
+    void prefixOfOnlyFfBytesIncludesTheLastKey() {
         byte[] highest = new byte[Key.BYTES_MAX];
         Arrays.fill(highest, (byte) 0xff);
         apply(new Command.Put(Key.of(highest), ByteBuffer.allocate(0), Precondition.NONE, false));
@@ -94,7 +94,7 @@ class PageReaderTest {
     }
 
     @Test
-    void aCountStopsAtItsBoundAndSaysSo() {
+    void countStopsAtItsLimitAndIsMarkedCapped() {
         put("a", "b", "c");
         KeyRange all = KeyRange.ofPrefix(new byte[0]);
         assertThat(machine.query(new Query.Count(all, 2))).isEqualTo(new QueryResult.Count(3, 2, true));

@@ -21,7 +21,7 @@ class StateHashTest {
     private static final int ATTEMPTS_MAX = 40;
 
     @Test
-    void whatIsKeptUpToDateIsWhatReadingAllOfItGives() {
+    void incrementalHashEqualsAFullRecomputation() {
         long seed = RandomCommands.seed("StateHashTest");
         for (int round = 0; round < 20; round++) {
             Random random = new Random(seed + round);
@@ -51,7 +51,7 @@ class StateHashTest {
     }
 
     @Test
-    void equalLogsGiveEqualHashesAndOneEntryMoreAnother() {
+    void equalLogsGiveEqualHashesAndDifferentEntriesDoNot() {
         KvStateMachine one = machine(new MemoryState());
         KvStateMachine other = machine(new MemoryState());
         long before = one.stateHash();
@@ -64,7 +64,7 @@ class StateHashTest {
     }
 
     @Test
-    void aStateFromBeforeThereWereHashesIsReadOnce() {
+    void stateWithoutAStoredHashGetsItComputedOnOpen() {
         MemoryState state = new MemoryState();
         KvStateMachine machine = machine(state);
         machine.apply(1, put("a", "1"));
@@ -78,7 +78,7 @@ class StateHashTest {
     }
 
     @Test
-    void aHashThatAnOlderVersionLeftBehindDoesNotCount() {
+    void staleHashLeftByAnOlderVersionIsIgnored() {
         MemoryState state = new MemoryState();
         machine(state).apply(1, put("a", "1"));
         byte[] left = state.get(Tables.STATE_HASH);
@@ -90,7 +90,7 @@ class StateHashTest {
     }
 
     @Test
-    void aRecordThatChangesByItselfShowsAtOnceToWhoReadsAllAndWithItsNextChangeToWhoCompares() {
+    void corruptRecordShowsInTheFullHashAndLaterInTheIncrementalHash() {
         MemoryState whole = new MemoryState();
         MemoryState broken = new MemoryState();
         KvStateMachine sound = machine(whole);
@@ -116,7 +116,7 @@ class StateHashTest {
     }
 
     @Test
-    void everyByteCountsAndWhereItIs() {
+    void hashDependsOnEveryByteAndItsPosition() {
         List<Long> hashes = new ArrayList<>(List.of(
                 hashOf(new byte[] {9, 1}, new byte[] {2}),
                 hashOf(new byte[] {9}, new byte[] {1, 2}),
@@ -134,7 +134,7 @@ class StateHashTest {
 
     /** Servers of two versions compare them, and states on disk hold them. */
     @Test
-    void theFormulaIsAFormat() {
+    void hashFunctionMatchesItsPinnedValue() {
         assertThat(hashOf(new byte[] {1, 'k'}, "a value of some length".getBytes(StandardCharsets.US_ASCII)))
                 .isEqualTo(8566624583636951810L);
     }

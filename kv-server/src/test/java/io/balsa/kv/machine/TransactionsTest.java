@@ -62,7 +62,7 @@ class TransactionsTest {
     }
 
     @Test
-    void allChangesHaveOneRevisionAndAreToldSo() {
+    void allChangesOfATransactionShareOneRevision() {
         then(put(A, "1"), put(B, "2"));
         assertThat(then(new TxnOperation.Delete(A), new TxnOperation.Increment(B, 5), new TxnOperation.Get(B)))
                 .isEqualTo(new Outcome.Transacted(
@@ -76,7 +76,7 @@ class TransactionsTest {
     }
 
     @Test
-    void whatOnlyReadsLeavesTheRevision() {
+    void transactionWithoutChangesKeepsTheRevision() {
         then(put(A, "1"));
         assertThat(then(new TxnOperation.Get(B), new TxnOperation.Delete(B)).revision())
                 .isEqualTo(1);
@@ -84,7 +84,7 @@ class TransactionsTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"", "-", "one", "1 ", "+1", "1.0", "9223372036854775808", "\u0661"})
-    void anIncrementOfWhatIsNoNumberUndoesTheWholeTransaction(String value) {
+    void incrementOfANonNumericValueRollsBackTheTransaction(String value) {
         then(put(A, value));
         long hash = machine.stateHash();
         assertThat(then(put(B, "x"), new TxnOperation.Increment(A, 1))).isEqualTo(new Outcome.NotANumber(1, A, false));
@@ -102,7 +102,7 @@ class TransactionsTest {
     }
 
     @Test
-    void anAnswerThatIsTooLargeChangesNothing() {
+    void oversizedResultRollsBackTheTransaction() {
         then(new TxnOperation.Put(A, ByteBuffer.allocate(1 << 20)));
         TxnOperation get = new TxnOperation.Get(A);
         assertThat(then(put(B, "x"), get)).isInstanceOf(Outcome.Transacted.class);
@@ -111,7 +111,7 @@ class TransactionsTest {
     }
 
     @Test
-    void aRepetitionGetsTheFirstOutcomeWhole() {
+    void retryReturnsTheCompleteFirstOutcome() {
         Command once = new Command.Once(
                 new IdempotencyKey("i"),
                 new Command.Txn(
@@ -125,7 +125,7 @@ class TransactionsTest {
     }
 
     @Test
-    void onlyWhatMayAddDataGrows() {
+    void growsIsTrueOnlyIfEitherBranchCanAddData() {
         TxnOperation get = new TxnOperation.Get(A);
         TxnOperation delete = new TxnOperation.Delete(A);
         assertThat(new Command.Txn(List.of(), List.of(get, delete), List.of(get)).grows())
@@ -148,7 +148,7 @@ class TransactionsTest {
     }
 
     @Test
-    void anAppendReplacesNothing() {
+    void appendNeverOverwritesAnExistingKey() {
         Key inTheWay = Key.of("q/00000000000000000002");
         then(put(inTheWay, "mine"));
         assertThat(apply(new Command.Append(Key.of("q/"), text("x")))).isEqualTo(new Outcome.PreconditionFailed(1, 1));

@@ -52,7 +52,7 @@ final class AuthenticationGuardTest {
     }
 
     @Test
-    void itNeitherServesNorForwardsAnonymousRequests() throws Exception {
+    void followerWithAuthFlagNeitherServesNorForwardsAnonymousRequests() throws Exception {
         String raft = "127.0.0.1:" + Ports.free();
         try (Server leader = start("n1", "127.0.0.1:" + Ports.free());
                 Server follower = start("n2", raft, "--join", "--auth");

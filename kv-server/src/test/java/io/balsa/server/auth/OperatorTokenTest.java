@@ -58,7 +58,7 @@ class OperatorTokenTest {
     }
 
     @Test
-    void theFirstLeaderPrintsTheTokenThatTheStateHas() throws Exception {
+    void firstLeaderPrintsTheStoredOperatorTokenOnce() throws Exception {
         OperatorToken token = token(null, true);
         token.proceed();
         assertThat(printed()).isEmpty(); // This server does not lead.
@@ -72,7 +72,7 @@ class OperatorTokenTest {
     }
 
     @Test
-    void whoCameTooLateWithHisTokenPrintsNothing() throws Exception {
+    void serverThatLosesTheRaceToCreateTheTokenPrintsNothing() throws Exception {
         node.lead();
         token(null, true).proceed();
         OperatorToken late = token(null, true);
@@ -83,7 +83,7 @@ class OperatorTokenTest {
     }
 
     @Test
-    void accessThatWasOpenedStaysOpen() throws Exception {
+    void explicitlyDisabledAuthenticationStaysDisabled() throws Exception {
         node.lead();
         token(null, true).proceed();
         node.write(
@@ -97,7 +97,7 @@ class OperatorTokenTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"UTF-8", "UTF-16LE", "UTF-16BE"})
-    void aTokenFromAFileIsTheOperatorsHoweverItWasSaved(String charset) throws Exception {
+    void operatorTokenFileIsReadInAnyEncodingAndLineEnding(String charset) throws Exception {
         node.lead();
         token(null, true).proceed();
         token(file("\uFEFF" + GIVEN + "\r\n", Charset.forName(charset)), false).proceed();
@@ -106,7 +106,7 @@ class OperatorTokenTest {
     }
 
     @Test
-    void aFileThatCannotBeUsedIsRefusedWithoutShowingWhatIsInIt() throws Exception {
+    void unusableTokenFileIsRejectedWithoutLeakingItsContent() throws Exception {
         for (String bad : new String[] {"", "too short", "two words that are long enough to be a token"}) {
             assertThatThrownBy(() -> token(file(bad, StandardCharsets.UTF_8), false))
                     .isInstanceOf(IOException.class)

@@ -65,7 +65,7 @@ final class ListenersTest {
     }
 
     @Test
-    void aFreePortIsKnownBeforeAnybodyIsTold() throws IOException {
+    void ephemeralPortIsResolvedBeforeItIsAdvertised() throws IOException {
         try (Listeners doors = doors("127.0.0.1:0", null, "127.0.0.1:0", "127.0.0.1:0")) {
             assertThat(doors.http().port()).isPositive();
             assertThat(doors.httpUrl())
@@ -77,7 +77,7 @@ final class ListenersTest {
     }
 
     @Test
-    void aServerThatListensOnEveryAddressIsToldByTheOneThatOthersReach() throws IOException {
+    void wildcardListenerIsAdvertisedWithAReachableAddress() throws IOException {
         assertThat(doors("0.0.0.0:8081", null, "0.0.0.0:9081", "10.0.0.4:9081").httpUrl())
                 .isEqualTo("http://10.0.0.4:8081");
         assertThat(doors("[::]:8081", null, "[fd00::4]:9081", "[fd00::4]:9081").httpUrl())
@@ -90,7 +90,7 @@ final class ListenersTest {
 
     /** It is accepted, since a server alone works. */
     @Test
-    void whereNobodyElseCanReachItTheStartAsksForTheAddress() throws IOException {
+    void unreachableAdvertisedAddressCausesAStartupWarning() throws IOException {
         assertThat(doors("0.0.0.0:8081", null, "127.0.0.1:9081", "127.0.0.1:9081")
                         .httpUrl())
                 .isEqualTo("http://127.0.0.1:8081");
@@ -102,7 +102,7 @@ final class ListenersTest {
     }
 
     @Test
-    void clientsAreSentToHttpsOnceNothingElseIsSpoken() throws IOException {
+    void httpsIsAdvertisedOnlyWhenTlsIsRequired() throws IOException {
         assertThat(httpUrl(null, true)).isEqualTo("http://10.0.0.4:8081");
         assertThat(httpUrl(null, false)).isEqualTo("https://10.0.0.4:8081");
         assertThat(warnings()).isEmpty();

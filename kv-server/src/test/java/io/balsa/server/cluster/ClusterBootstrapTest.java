@@ -27,7 +27,7 @@ class ClusterBootstrapTest {
     }
 
     @Test
-    void aClusterBeginsOnceAServerHasMetAllOthersAndKnowsTheirDirectories() {
+    void clusterFormsOnceAllPeersHaveReportedTheirDirectoryIds() {
         ClusterBootstrap formation = formation(N1, N2, N3);
         formation.formIfComplete();
         formation.met(greeting(N2, "d2", ""));
@@ -47,13 +47,13 @@ class ClusterBootstrapTest {
     }
 
     @Test
-    void aServerAloneNeedsNobody() {
+    void singleServerFormsAClusterImmediately() {
         formation(N1).formIfComplete();
         assertThat(formed).hasSize(1);
     }
 
     @Test
-    void aServerThatAnotherOneKnowsByAnotherDirectoryWaits() {
+    void serverWaitsIfAPeerRecordsADifferentDirectoryIdForIt() {
         ClusterBootstrap formation = formation(N1, N2, N3);
         formation.met(greeting(N2, "d2", "the one before it was wiped"));
         formation.met(greeting(N3, "d3", ""));
@@ -61,7 +61,7 @@ class ClusterBootstrapTest {
     }
 
     @Test
-    void aServerBeginsNoSecondClusterBesideOneThatHasData() {
+    void serverDoesNotFormASecondClusterIfAPeerHasData() {
         ClusterBootstrap formation = formation(N1, N2, N3);
         formation.met(new Greeting(N2, "home", "d2", "host2:1", "", "", 7));
         formation.met(greeting(N3, "d3", "d1"));
@@ -73,7 +73,7 @@ class ClusterBootstrapTest {
     }
 
     @Test
-    void aPeerThatWasWipedBeforeAllHadMetCountsByItsNewDirectory() {
+    void peerWipedDuringBootstrapIsRecordedWithItsNewDirectoryId() {
         ClusterBootstrap formation = formation(N1, N2, N3);
         formation.met(greeting(N2, "d2", ""));
         formation.met(greeting(N2, "d2 again", ""));

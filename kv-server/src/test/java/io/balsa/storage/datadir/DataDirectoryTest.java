@@ -47,7 +47,7 @@ final class DataDirectoryTest {
     }
 
     @Test
-    void onlyItsOwnerSeesWhatIsStored() throws IOException {
+    void storeDirectoriesAreOwnerOnly() throws IOException {
         Files.createDirectories(parent.resolve("log"));
         Files.setPosixFilePermissions(parent.resolve("log"), PosixFilePermissions.fromString("rwxr-xr-x"));
         try (DataDirectory opened = DataDirectory.open(parent, "kon-tiki", N1)) {
@@ -60,7 +60,7 @@ final class DataDirectoryTest {
     }
 
     @Test
-    void aDirectoryKeepsTheFirstMembershipUntilItBeginsAnotherCluster() {
+    void firstMembershipIsKeptUntilTheDirectoryStartsAnotherCluster() {
         Membership first = new Membership(
                 0,
                 "kon-tiki",
@@ -87,7 +87,7 @@ final class DataDirectoryTest {
     }
 
     @Test
-    void anotherNodeIsRefused() {
+    void differentNodeIdIsRejected() {
         DataDirectory.open(parent, "kon-tiki", N1).close();
         assertThatThrownBy(() -> DataDirectory.open(parent, "kon-tiki", new NodeId(2)))
                 .isInstanceOf(StorageException.class)
@@ -97,7 +97,7 @@ final class DataDirectoryTest {
     }
 
     @Test
-    void anotherClusterIsRefused() {
+    void differentClusterIdIsRejected() {
         DataDirectory.open(parent, "kon-tiki", N1).close();
         assertThatThrownBy(() -> DataDirectory.open(parent, "ra \"II\"", N1))
                 .isInstanceOf(StorageException.class)
@@ -121,7 +121,7 @@ final class DataDirectoryTest {
     }
 
     @Test
-    void aSecondOpenInAnotherProcessIsRefusedEvenAfterOneInThisProcessWas() throws Exception {
+    void directoryLockExcludesOtherProcessesEvenAfterARejectedLocalOpen() throws Exception {
         try (DataDirectory opened = DataDirectory.open(parent, "kon-tiki", N1)) {
             assertThatThrownBy(() -> DataDirectory.open(opened.path(), "kon-tiki", N1))
                     .isInstanceOf(StorageException.class);
@@ -153,7 +153,7 @@ final class DataDirectoryTest {
     }
 
     @Test
-    void anIdentityThatCannotBeUnderstoodIsRefused() throws IOException {
+    void malformedIdentityFileIsRejected() throws IOException {
         DataDirectory.open(parent, "kon-tiki", N1).close();
         Path identity = parent.resolve("identity");
         String good = Files.readString(identity);
@@ -178,7 +178,7 @@ final class DataDirectoryTest {
     }
 
     @Test
-    void aMissingIdentityBesideDataIsRefusedInsteadOfBecomingAnotherServer() throws IOException {
+    void dataWithoutAnIdentityFileIsRejected() throws IOException {
         try (DataDirectory opened = DataDirectory.open(parent, "kon-tiki", N1);
                 LmdbLog log = LmdbLog.open(opened, 1L << 30, CommitObserver.NONE)) {
             log.write(null, List.of(StorageContract.entry(1, 1, "a")));

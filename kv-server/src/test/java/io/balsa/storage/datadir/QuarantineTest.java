@@ -71,7 +71,7 @@ final class QuarantineTest {
     }
 
     @Test
-    void theServerBeginsAnewBesideItsOldStore() throws IOException {
+    void quarantineKeepsTheOldStoreAndStartsAnEmptyOne() throws IOException {
         String id = write(3);
         try (DataDirectory directory = DataDirectory.open(parent, "kon-tiki", N1)) {
             directory.setAside("entry 17 is corrupt", NOW);
@@ -106,7 +106,7 @@ final class QuarantineTest {
     }
 
     @Test
-    void aCrashAnywhereOnTheWayLeavesTheOldStoreOrTheNew() throws IOException {
+    void crashAtAnyStepLeavesEitherTheOldOrTheNewStore() throws IOException {
         int olds = 0;
         int step = 1;
         boolean crashed = true;
@@ -151,7 +151,7 @@ final class QuarantineTest {
     }
 
     @Test
-    void whatMayBeTheOnlyCopyStays() {
+    void possiblyOnlyCopyIsNeverQuarantined() {
         for (int voters : new int[] {1, 2}) {
             try (DataDirectory directory = DataDirectory.open(parent.resolve("voters" + voters), "kon-tiki", N1)) {
                 directory.form(membership(voters));
@@ -174,14 +174,14 @@ final class QuarantineTest {
     }
 
     @Test
-    void aServerThatWasNeverToldWhoVotesKeepsItsStore() {
+    void storeIsNotQuarantinedWhileTheVotersAreUnknown() {
         try (DataDirectory directory = DataDirectory.open(parent, "kon-tiki", N1)) {
             assertThatThrownBy(() -> directory.setAside("damage", NOW)).hasMessageContaining("only copy");
         }
     }
 
     @Test
-    void aLearnersStoreIsNobodysOnlyCopy() {
+    void learnersStoreCanBeQuarantined() {
         try (DataDirectory directory = DataDirectory.open(parent, "kon-tiki", new NodeId(5))) {
             directory.noteVoters(Membership.of(N1));
             directory.setAside("damage", NOW);
@@ -190,7 +190,7 @@ final class QuarantineTest {
     }
 
     @Test
-    void aRecoveredClusterOfOneKeepsItsStore() {
+    void storeOfARecoveredSingleNodeClusterIsNotQuarantined() {
         write(3);
         try (DataDirectory directory = DataDirectory.openExisting(parent)) {
             directory.rename("phoenix");
@@ -199,7 +199,7 @@ final class QuarantineTest {
     }
 
     @Test
-    void aDiskThatDamagesTooMuchIsLeftToAPerson() {
+    void quarantineIsRejectedAfterTooManyCorruptStores() {
         write(3);
         try (DataDirectory directory = DataDirectory.open(parent, "kon-tiki", N1)) {
             for (int i = 0; i < Quarantine.STORES_MAX; i++) {

@@ -101,7 +101,7 @@ final class MetaPagesTest {
 
     /** A reader keeps every freed page from being used again: so many are free that their tree has branches. */
     @Test
-    void aTreeOfFreePagesWithBranchesIsRead() throws IOException {
+    void multiLevelFreePageTreeIsVerified() throws IOException {
         Path path = Files.createDirectory(directory.resolve("reader"));
         try (Env<ByteBuffer> env = Environments.open(path, MAP_BYTES, MAP_BYTES, EnvFlags.MDB_NOTLS)) {
             Dbi<ByteBuffer> dbi = env.openDbi((byte[]) null);
@@ -119,7 +119,7 @@ final class MetaPagesTest {
     }
 
     @Test
-    void aLogIsOpenedAsOfTheCommitBeforeWhenACrashCameBeforeTheMetaPage() throws IOException {
+    void logOpensAtThePreviousCommitAfterACrashBeforeTheMetaPageWrite() throws IOException {
         byte[][] before = {null};
         int[] opened = {0};
         writeALog(700, (commit, content) -> {
@@ -142,7 +142,7 @@ final class MetaPagesTest {
     }
 
     @Test
-    void aStateIsOpenedAsOfTheCheckpointBeforeWhenACrashCameBeforeTheMetaPage() throws IOException {
+    void stateOpensAtThePreviousCheckpointAfterACrashBeforeTheMetaPageWrite() throws IOException {
         byte[][] before = {null};
         writeAState(60, (commit, content) -> {
             if (before[0] != null) {

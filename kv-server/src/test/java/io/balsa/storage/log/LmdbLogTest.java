@@ -74,7 +74,7 @@ final class LmdbLogTest implements StorageContract {
     }
 
     @Test
-    void whatWasReadStaysReadableAfterTheLogIsClosed() {
+    void readEntriesStayValidAfterTheLogIsClosed() {
         LmdbLog opened = reopen(SMALL, CommitObserver.NONE);
         opened.write(null, List.of(entry(1, 1, "a"), entry(2, 1, "b")));
         List<LogEntry> read = opened.read(1, 2, 1000);
@@ -98,7 +98,7 @@ final class LmdbLogTest implements StorageContract {
     }
 
     @Test
-    void theFileIsFilledAheadWithoutTouchingWhatIsWritten() throws IOException {
+    void preallocationDoesNotOverwriteEntries() throws IOException {
         LmdbLog opened = reopen(new LmdbLog.Options(4 << 10, 2 << 20, 1 << 20, 64 << 10), CommitObserver.NONE);
         Path file = directory.resolve("data.mdb");
         List<LogEntry> written = new ArrayList<>();
@@ -115,7 +115,7 @@ final class LmdbLogTest implements StorageContract {
     }
 
     @Test
-    void aTruncatedPrefixGoesInStepsAndLeavesItsLastTermBehind() {
+    void prefixIsTruncatedInStepsAndItsLastTermIsKept() {
         LmdbLog opened = reopen(SMALL, CommitObserver.NONE);
         long index = 0;
         for (int turn = 0; turn < 300; turn++) {
@@ -135,7 +135,7 @@ final class LmdbLogTest implements StorageContract {
 
     /** Many at once would hold up a turn; and the first must not wait for the tail to be full. */
     @Test
-    void theNextWriteTruncatesSomeAndTheOnesAfterItTheRest() {
+    void prefixTruncationIsSpreadOverSubsequentWrites() {
         LmdbLog opened = reopen(new LmdbLog.Options(64 << 10, 0, 64 << 10, 256 << 10), CommitObserver.NONE);
         for (int index = 1; index <= 1_000; index++) {
             opened.write(null, List.of(new LogEntry(index, 1, ByteBuffer.wrap(new byte[20_000]))));
@@ -161,7 +161,7 @@ final class LmdbLogTest implements StorageContract {
 
     /** What stands in one block with an entry that is still needed stays, whole. */
     @Test
-    void aBlockThatIsNeededInPartIsNotTruncated() {
+    void partlyNeededBlockIsNotTruncated() {
         LmdbLog opened = reopen(new LmdbLog.Options(64 << 10, 0, 64 << 10, 256 << 10), CommitObserver.NONE);
         for (long first = 1; first <= 6_000; first += 10) { // Blocks of ten: 1 to 10, 11 to 20, …
             List<LogEntry> entries = new ArrayList<>();
@@ -178,7 +178,7 @@ final class LmdbLogTest implements StorageContract {
     }
 
     @Test
-    void aLogThatIsTruncatedAsFastAsItGrowsStopsTakingDisk() {
+    void diskUsageLevelsOffWhenTruncationKeepsPace() {
         LmdbLog opened = reopen(new LmdbLog.Options(64 << 10, 0, 64 << 10, 256 << 10), CommitObserver.NONE);
         long usedAfterWarmUp = 0;
         for (int index = 1; index <= 600; index++) {
@@ -191,7 +191,7 @@ final class LmdbLogTest implements StorageContract {
 
     /** LMDB reads through its map; what a trim has read is read no more, and would count as this process's memory. */
     @Test
-    void whatWasTrimmedAndReadDoesNotStayMapped() throws IOException {
+    void truncatedAndReadPagesDoNotStayResident() throws IOException {
         Path maps = Path.of("/proc/self/smaps");
         assumeTrue(Files.exists(maps), "there is no " + maps + ": WHETHER THE LOG GIVES MEMORY BACK IS NOT CHECKED");
         LmdbLog opened = reopen(new LmdbLog.Options(64 << 10, 0, 64 << 10, 256 << 10), CommitObserver.NONE);

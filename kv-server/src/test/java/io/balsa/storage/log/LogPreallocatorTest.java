@@ -19,7 +19,7 @@ class LogPreallocatorTest {
     Path directory;
 
     @Test
-    void itFillsTheWantedDistanceAheadAndNoMore() throws IOException {
+    void preallocatesOnlyTheConfiguredDistanceAhead() throws IOException {
         Path path = directory.resolve("log");
         try (LogPreallocator fill = new LogPreallocator(path, file(path), AHEAD_BYTES, () -> 0)) {
             fill.fillFirst(USED_BYTES);
@@ -31,7 +31,7 @@ class LogPreallocatorTest {
     }
 
     @Test
-    void aStartWaitsForTheFirstPartOnly() throws IOException {
+    void startupPreallocatesOnlyTheFirstPart() throws IOException {
         Path path = directory.resolve("log");
         try (LogPreallocator fill = new LogPreallocator(path, file(path), 16 << 20, () -> 0)) {
             fill.fillFirst(USED_BYTES);
@@ -45,7 +45,7 @@ class LogPreallocatorTest {
 
     /** A disk that was full is not full for ever, and the next time the deletes need what was filled again. */
     @Test
-    void afterAFullDiskItFillsAgain() throws IOException {
+    void preallocationResumesAfterAFullDisk() throws IOException {
         AtomicLong nanos = new AtomicLong();
         Path path = directory.resolve("log");
         FullAtTimes file = new FullAtTimes(file(path));

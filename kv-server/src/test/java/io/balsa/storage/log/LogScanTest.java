@@ -30,7 +30,7 @@ final class LogScanTest {
     Path directory;
 
     @Test
-    void aLogInOrderIsOpened() {
+    void validLogIsOpened() {
         write(List.of(entry(1, 1), entry(2, 1)), List.of(entry(3, 2)));
         try (LmdbLog log = open()) {
             assertThat(log.last()).isEqualTo(new EntryId(3, 2));
@@ -38,13 +38,13 @@ final class LogScanTest {
     }
 
     @Test
-    void aTermThatGoesBackWithinABlockIsRefused() {
+    void decreasingTermWithinABlockIsRejected() {
         write(List.of(entry(1, 2), entry(2, 1)));
         isRefused("entry 2 is corrupt: its term 1 follows 2");
     }
 
     @Test
-    void aTermThatGoesBackBetweenBlocksIsRefused() {
+    void decreasingTermBetweenBlocksIsRejected() {
         write(List.of(entry(1, 2)), List.of(entry(2, 1)));
         isRefused("entry 1 is corrupt: its term 2 is followed by 1");
     }
@@ -64,7 +64,7 @@ final class LogScanTest {
     /** Not damage: that would set the store aside. */
     @ParameterizedTest
     @CsvSource({"1, 40, 24", "2, 48, 52", "3, 48, 44"})
-    void aLogOfAnEarlierFormatIsRefusedByName(byte format, int headBytes, int headerBytes) {
+    void olderLogFormatIsRejectedAndNamed(byte format, int headBytes, int headerBytes) {
         EntryCodec codec = new EntryCodec(directory);
         ByteBuffer head = ByteBuffer.allocateDirect(headBytes).order(ByteOrder.LITTLE_ENDIAN);
         head.put(0, format).putInt(headBytes - 4, codec.checksum(head, 0, headBytes - 4));

@@ -74,20 +74,20 @@ final class PowerCutTest {
     }
 
     @Test
-    void nothingAcknowledgedIsLostAndNothingElseComesBack() throws IOException {
+    void randomPowerCutsLoseNoAcknowledgedEntryAndResurrectNone() throws IOException {
         long seed = System.nanoTime();
-        System.out.println("nothingAcknowledgedIsLostAndNothingElseComesBack: seed " + seed);
+        System.out.println("randomPowerCutsLoseNoAcknowledgedEntryAndResurrectNone: seed " + seed);
         run(seed);
     }
 
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3, FEW_CUTS})
-    void norInTheseHistories(long seed) throws IOException {
+    void pinnedSeedsLoseNoAcknowledgedEntryAndResurrectNone(long seed) throws IOException {
         run(seed);
     }
 
     @Test
-    void whatAConflictReplacedStaysAway() throws IOException {
+    void entriesReplacedByAConflictDoNotReappear() throws IOException {
         start();
         for (int index = 1; index <= 4; index++) {
             log().write(null, List.of(entry(index, 0, "old " + index)));
@@ -104,7 +104,7 @@ final class PowerCutTest {
 
     /** Behind a commit of the tree old blocks lie in the tail, whole, in order, and of the right indexes. */
     @Test
-    void whatTheTreeHasAlreadyIsNotTakenTwice() throws IOException {
+    void walEntriesAlreadyInLmdbAreNotReplayed() throws IOException {
         start();
         log().write(null, List.of(entry(1, 0, "a")));
         log().write(new HardState(1, null), List.of(entry(1, 1, "b")));
@@ -120,7 +120,7 @@ final class PowerCutTest {
 
     /** Without each of its pages in turn: it was not flushed, so it was not acknowledged. */
     @Test
-    void anAppendWithoutAPageIsNoneAtAll() throws IOException {
+    void appendWithAMissingPageIsDiscardedEntirely() throws IOException {
         start();
         log().write(null, List.of(entry(1, 0, "first")));
         Disk before = content();
@@ -141,7 +141,7 @@ final class PowerCutTest {
 
     /** An append follows only what was flushed, so it is no cut-short one that is not whole there. */
     @Test
-    void anAppendThatIsNotWholeThoughOneFollowsIsRefused() throws IOException {
+    void corruptAppendFollowedByAValidOneIsRejected() throws IOException {
         start();
         for (int index = 1; index <= 3; index++) {
             log().write(null, List.of(entry(index, 0, "x".repeat(4_900)))); // 4,961 bytes on two pages.
@@ -175,7 +175,7 @@ final class PowerCutTest {
 
     /** Nor may anything that was flushed be overwritten: a write that is cut off may spoil all of its pages. */
     @Test
-    void anAppendTouchesNoPageOfAnother() throws IOException {
+    void appendNeverRewritesAPageOfAnEarlierAppend() throws IOException {
         start();
         int appends = 0;
         Disk before = content();
@@ -194,7 +194,7 @@ final class PowerCutTest {
 
     /** They have a page each, and no more of them than pages. */
     @Test
-    void smallAppendsEndAtTheEndOfTheFile() throws IOException {
+    void smallAppendsDoNotGrowTheWalFile() throws IOException {
         start();
         Disk before = content();
         while (Arrays.equals(content().tree, before.tree)) {
@@ -207,7 +207,7 @@ final class PowerCutTest {
     }
 
     @Test
-    void whatFollowsAResetIsFound() throws IOException {
+    void entriesAppendedAfterAResetAreRecovered() throws IOException {
         start();
         log().write(null, List.of(entry(1, 0, "a")));
         log().reset(new EntryId(10, 0));
@@ -218,7 +218,7 @@ final class PowerCutTest {
     }
 
     @Test
-    void aTailThatIsMissingOrCutIsRefused() throws IOException {
+    void missingOrTruncatedWalFileIsRejected() throws IOException {
         start();
         log().write(null, List.of(entry(1, 0, "a")));
         Disk before = content();
@@ -237,7 +237,7 @@ final class PowerCutTest {
 
     /** Before LMDB's first commit; after it the file is there. */
     @Test
-    void aFirstStartThatEndsHalfWayIsStartedAgain() throws IOException {
+    void interruptedFirstStartCanBeRepeated() throws IOException {
         WriteAheadLog.create(directory.resolve("tail"), OPTIONS.tailBytes()).close();
         start();
         log().write(null, List.of(entry(1, 0, "a")));
@@ -247,7 +247,7 @@ final class PowerCutTest {
 
     /** They would be written twice. */
     @Test
-    void largeAppendsGoToTheTreeAtOnce() throws IOException {
+    void largeAppendsBypassTheWal() throws IOException {
         start();
         Disk before = content();
         int quarter = OPTIONS.tailBytes() / 4 - EntryCodec.BLOCK_HEADER_BYTES - EntryCodec.ENTRY_HEADER_BYTES;
@@ -259,7 +259,7 @@ final class PowerCutTest {
     }
 
     @Test
-    void anAbandonedLogIsLeftAsItIs() throws IOException {
+    void abandoningTheLogWritesNothing() throws IOException {
         start();
         log().write(null, List.of(entry(1, 0, "a")));
         Disk before = content();
@@ -269,7 +269,7 @@ final class PowerCutTest {
     }
 
     @Test
-    void anOrdinaryEndLeavesAllToTheTree() throws IOException {
+    void cleanCloseMovesAllWalEntriesToLmdb() throws IOException {
         start();
         log().write(null, List.of(entry(1, 0, "a"), entry(2, 0, "b")));
         log().close();
@@ -278,7 +278,7 @@ final class PowerCutTest {
     }
 
     @Test
-    void anotherOpeningsTailIsNotTaken() throws IOException {
+    void walOfAnotherLogInstanceIsIgnored() throws IOException {
         start();
         log().write(null, List.of(entry(1, 0, "a")));
         byte[] tail = content().tail;
@@ -293,7 +293,7 @@ final class PowerCutTest {
 
     /** Two attempts at one index, of the same size, in the same pages: of the second a part reached the disk. */
     @Test
-    void aBlockWithEntriesOfAnotherOneIsNotWhole() {
+    void tornBlockMixingTwoWritesIsDetectedAsCorrupt() {
         EntryCodec codec = new EntryCodec(directory);
         ByteBuffer first = block(codec, 1, "first");
         ByteBuffer second = block(codec, 2, "other");

@@ -28,7 +28,7 @@ public interface StorageContract {
     }
 
     @Test
-    default void aWriteOfNothingChangesNothing() {
+    default void emptyWriteChangesNothing() {
         reopen().write(null, List.of());
         Storage storage = reopen();
         assertThat(storage.last()).isEqualTo(EntryId.NONE);
@@ -82,7 +82,7 @@ public interface StorageContract {
     }
 
     @Test
-    default void aReadReturnsAtLeastOneEntryAndThenWhatFits() {
+    default void readReturnsAtLeastOneEntryAndRespectsTheByteLimit() {
         Storage storage = reopen();
         List<LogEntry> entries = List.of(entry(1, 1, "aaaa"), entry(2, 1, "bbbb"), entry(3, 1, "cccc"));
         storage.write(null, entries);
@@ -95,7 +95,7 @@ public interface StorageContract {
     }
 
     @Test
-    default void aResetBeginsTheLogAnewBehindItsAnchor() {
+    default void resetRestartsTheLogAfterTheGivenEntry() {
         Storage storage = reopen();
         storage.write(new HardState(5, new NodeId(2)), List.of(entry(1, 1, "a"), entry(2, 1, "b"), entry(3, 5, "c")));
         storage.reset(new EntryId(10, 4));
@@ -115,7 +115,7 @@ public interface StorageContract {
     }
 
     @Test
-    default void anInstallationThatACrashCutShortIsFinished() {
+    default void snapshotInstallInterruptedByACrashIsCompleted() {
         Storage storage = reopen();
         storage.write(null, List.of(entry(1, 1, "a"), entry(2, 1, "b")));
         storage.finishInstall(EntryId.NONE);
@@ -128,7 +128,7 @@ public interface StorageContract {
     }
 
     @Test
-    default void aHoleIsRefused() {
+    default void writeThatLeavesAnIndexGapIsRejected() {
         Storage storage = reopen();
         storage.write(null, List.of(entry(1, 1, "a")));
         assertThatThrownBy(() -> storage.write(null, List.of(entry(3, 1, "c")))).isInstanceOf(AssertionError.class);
@@ -138,7 +138,7 @@ public interface StorageContract {
     }
 
     @Test
-    default void whatIsNotInTheLogCannotBeRead() {
+    default void readingBeyondTheLogFails() {
         Storage storage = reopen();
         storage.write(null, List.of(entry(1, 1, "a")));
         assertThatThrownBy(() -> storage.termAt(2)).isInstanceOf(AssertionError.class);
@@ -146,9 +146,9 @@ public interface StorageContract {
     }
 
     @Test
-    default void anyMixOfWritesAndRestartsReadsAsAListWould() {
+    default void logMatchesAListUnderRandomWritesAndRestarts() {
         long seed = System.nanoTime();
-        System.out.println("anyMixOfWritesAndRestartsReadsAsAListWould: seed " + seed);
+        System.out.println("logMatchesAListUnderRandomWritesAndRestarts: seed " + seed);
         Random random = new Random(seed);
         List<LogEntry> model = new ArrayList<>();
         HardState hardState = HardState.INITIAL;

@@ -42,7 +42,7 @@ final class CleaningTest {
 
     /** Whether all keys change alike, or a few of them most of the time: then the oldest segments are full of what still counts. */
     @Test
-    void changesOfTheSameKeysDoNotMakeTheFileGrowForEver() throws IOException {
+    void repeatedOverwritesDoNotGrowTheFileWithoutBound() throws IOException {
         for (int hot : new int[] {2_000, 100}) {
             Path own = Files.createDirectory(directory.resolve("hot" + hot));
             Random random = new Random(hot);
@@ -101,7 +101,7 @@ final class CleaningTest {
     }
 
     @Test
-    void whatManyRemovalsLeaveIsCleanedThoughNothingFollows() {
+    void spaceOfMassDeletesIsReclaimedWithoutFurtherWrites() {
         try (LmdbState state = open(directory)) {
             for (int index = 1; index <= 4_000; index++) {
                 state.put(bytes("key " + index), new byte[1_000]);

@@ -21,7 +21,7 @@ final class KeyIndexTest {
     private final KeyIndex index = new KeyIndex(KeyIndex.WHOLE_HASHES);
 
     @Test
-    void anyMixOfChangesFindsWhatAMapWould() {
+    void indexMatchesAMapUnderRandomChanges() {
         long seed = Long.getLong("balsa.seed", System.nanoTime());
         System.out.println("KeyIndexTest: -Dbalsa.seed=" + seed);
         Random random = new Random(seed);
@@ -92,7 +92,7 @@ final class KeyIndexTest {
     }
 
     @Test
-    void whoLacksMemoryIsToldWhatToDo() throws Exception {
+    void outOfMemoryErrorNamesTheJvmOptionToRaise() throws Exception {
         Process child =
                 ChildJvm.start(List.of("env", "JDK_JAVA_OPTIONS=-XX:MaxDirectMemorySize=4m"), Filler.class, List.of());
         try (BufferedReader lines = ChildJvm.lines(child)) {
@@ -120,7 +120,7 @@ final class KeyIndexTest {
     }
 
     @Test
-    void noTwoProcessesHashAlike() {
+    void eachIndexUsesADifferentHashSeed() {
         assertThat(index.hash(new byte[] {1}, 1))
                 .isNotEqualTo(new KeyIndex(KeyIndex.WHOLE_HASHES).hash(new byte[] {1}, 1));
     }

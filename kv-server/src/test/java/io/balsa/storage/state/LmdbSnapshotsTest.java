@@ -160,7 +160,7 @@ final class LmdbSnapshotsTest {
     }
 
     @Test
-    void aStateArrivesAsItWasAtItsCheckpointAndSurvivesARestart() throws Exception {
+    void installedSnapshotMatchesItsCheckpointAndSurvivesARestart() throws Exception {
         Path to = directory.resolve("to");
         List<String> expected;
         try (Store from = new Store(directory.resolve("from"), FAST);
@@ -191,7 +191,7 @@ final class LmdbSnapshotsTest {
     }
 
     @Test
-    void aSnapshotOfOneThatWasInstalledIsOne() throws Exception {
+    void installedSnapshotCanBeSentOnToAThirdServer() throws Exception {
         try (Store from = new Store(directory.resolve("from"), FAST);
                 Store second = new Store(directory.resolve("second"), FAST);
                 Store third = new Store(directory.resolve("third"), FAST)) {
@@ -205,7 +205,7 @@ final class LmdbSnapshotsTest {
     }
 
     @Test
-    void damageAndChunksThatDoNotFollowAreRefused() throws Exception {
+    void corruptAndOutOfOrderChunksAreRejected() throws Exception {
         try (Store from = new Store(directory.resolve("from"), FAST);
                 Store target = new Store(directory.resolve("to"), FAST)) {
             fill(from, 3_000, 20);
@@ -251,9 +251,9 @@ final class LmdbSnapshotsTest {
     }
 
     @Test
-    void aKillDuringAnInstallLeavesTheOldOrTheNew() throws Exception {
+    void killDuringAnInstallLeavesEitherTheOldOrTheNewState() throws Exception {
         long seed = System.nanoTime();
-        System.out.println("aKillDuringAnInstallLeavesTheOldOrTheNew: seed " + seed);
+        System.out.println("killDuringAnInstallLeavesEitherTheOldOrTheNewState: seed " + seed);
         Random random = new Random(seed);
         long installed = 0;
         for (int kill = 0; kill < 4; kill++) {

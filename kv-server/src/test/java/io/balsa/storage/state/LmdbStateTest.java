@@ -66,7 +66,7 @@ final class LmdbStateTest {
     }
 
     @Test
-    void whatABitHasMadeAnotherTablesIsNotPassedOver() throws IOException {
+    void flippedBitInAKeysTablePrefixIsDetected() throws IOException {
         LmdbState state = open(LARGE);
         state.put(bytes("a"), bytes("1"));
         state.put(bytes("the last"), bytes("2"));
@@ -81,7 +81,7 @@ final class LmdbStateTest {
     }
 
     @Test
-    void anOrderlyCloseIsACheckpoint() {
+    void cleanCloseWritesACheckpoint() {
         LmdbState state = open(LARGE);
         state.put(bytes("a"), bytes("1"));
         state.put(bytes("b"), new byte[0]);
@@ -121,7 +121,7 @@ final class LmdbStateTest {
 
     /** Or they would all be busy with it at once. */
     @Test
-    void serversThatApplyTheSameDoNotMakeTheirCheckpointsAtTheSameEntries() {
+    void serversCheckpointAtDifferentIndexes() {
         List<List<Long>> checkpoints = new ArrayList<>();
         for (int server = 0; server < 2; server++) {
             List<Long> indexes = new ArrayList<>();
@@ -167,7 +167,7 @@ final class LmdbStateTest {
     }
 
     @Test
-    void theTimeOfEachCheckpointIsToldOnce() {
+    void checkpointDurationIsReportedOnce() {
         LmdbState state = open(LARGE);
         state.put(bytes("a"), bytes("1"));
         state.applied(1);
@@ -186,7 +186,7 @@ final class LmdbStateTest {
     }
 
     @Test
-    void anAppliedIndexWithoutChangesIsCheckpointedTooSoThatTheLogCanBeCut() {
+    void appliedIndexIsCheckpointedEvenWithoutChanges() {
         LmdbState state = open(LARGE);
         state.applied(1);
         nanos.addAndGet(TimeUnit.SECONDS.toNanos(5));
@@ -206,7 +206,7 @@ final class LmdbStateTest {
     }
 
     @Test
-    void aValueThatIsReplacedNoLongerCounts() {
+    void overwrittenValueNoLongerCountsTowardsMemoryUsage() {
         LmdbState state = open(LARGE);
         for (int index = 1; index <= 50; index++) {
             state.put(bytes("a"), new byte[10_000]);
@@ -223,7 +223,7 @@ final class LmdbStateTest {
     }
 
     @Test
-    void thereIsNoRoomWhileBothTablesAreFull() {
+    void backpressureAppliesWhileBothMemTablesAreFull() {
         LmdbState state = open(1000);
         boolean full = false;
         int index = 0;
@@ -321,7 +321,7 @@ final class LmdbStateTest {
 
     /** The index holds no keys: that one is in it must be known from elsewhere, and still be so. */
     @Test
-    void aKeyThatWasFoundAndIsGoneIsNotTakenForTheOtherOneOfItsHash() {
+    void deletedKeyIsNotConfusedWithAnotherKeyOfTheSameHash() {
         LmdbState state = open(LARGE, 0);
         state.put(bytes("a"), bytes("1"));
         state.put(bytes("b"), bytes("2"));
@@ -343,7 +343,7 @@ final class LmdbStateTest {
     }
 
     @Test
-    void aKeyThatTheDiskHasChangedIsNotAbsent() throws IOException {
+    void corruptKeyOnDiskFailsInsteadOfReadingAsAbsent() throws IOException {
         LmdbState state = open(LARGE);
         state.put(bytes("a key of its own"), bytes("its value".repeat(300))); // Enough for pages of its own.
         checkpoint(state, 1);
@@ -357,7 +357,7 @@ final class LmdbStateTest {
     }
 
     @Test
-    void aStateWithoutTheRecordOfAKeyIsRefused() {
+    void indexedKeyWithoutARecordIsRejectedAsCorrupt() {
         LmdbState state = open(LARGE);
         state.put(bytes("a"), bytes("1"));
         state.applied(1);
@@ -373,13 +373,13 @@ final class LmdbStateTest {
     }
 
     @Test
-    void anyMixOfChangesCheckpointsAndRestartsReadsAsAMapWould() {
+    void stateMatchesAMapUnderRandomChangesCheckpointsAndRestarts() {
         readsAsAMapWould(KeyIndex.WHOLE_HASHES);
     }
 
     /** As chance makes of ten million keys, but rarely of a hundred. */
     @Test
-    void soItDoesWhereManyKeysHaveOneHash() {
+    void stateMatchesAMapWithManyHashCollisions() {
         readsAsAMapWould(7L << 61);
     }
 

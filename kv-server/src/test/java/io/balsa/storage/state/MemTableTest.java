@@ -18,7 +18,7 @@ final class MemTableTest {
     private final MemTable table = new MemTable();
 
     @Test
-    void whatWasHandedOutStaysAsItWas() {
+    void overwriteDoesNotModifyPreviouslyReturnedArrays() {
         byte[] given = {1, 1};
         table.put(key("a"), given);
         byte[] read = table.get(key("a"));
@@ -33,7 +33,7 @@ final class MemTableTest {
     }
 
     @Test
-    void whatWasGivenLaterStaysAsItWasToo() {
+    void overwriteDoesNotModifyTheCallersArrays() {
         byte[] first = {1, 1};
         byte[] longer = {2, 2, 2};
         table.put(key("a"), first);
@@ -44,7 +44,7 @@ final class MemTableTest {
     }
 
     @Test
-    void aRemovedKeyIsToldFromAnEmptyValue() {
+    void removedKeyIsDistinguishedFromAnEmptyValue() {
         byte[] key = key("a");
         table.put(key, new byte[0]);
         assertThat(table.get(key)).hasSize(0).isNotSameAs(MemTable.REMOVED);
@@ -57,7 +57,7 @@ final class MemTableTest {
 
     /** What the random test below found: nothing was known of the second one, and that was remembered. */
     @Test
-    void twoArraysOfOneKeyAreOneKey() {
+    void keysAreComparedByContent() {
         byte[] one = key("a");
         byte[] other = key("a");
         assertThat(table.get(other)).isNull();
@@ -71,9 +71,9 @@ final class MemTableTest {
 
     /** The same arrays again and again, and others of the same content, in any order. */
     @Test
-    void anyOrderOfReadsAndChangesIsThatOfAMap() {
+    void tableMatchesAMapUnderRandomReadsAndWrites() {
         long seed = System.nanoTime();
-        System.out.println("anyOrderOfReadsAndChangesIsThatOfAMap: seed " + seed);
+        System.out.println("tableMatchesAMapUnderRandomReadsAndWrites: seed " + seed);
         Random random = new Random(seed);
         TreeMap<byte[], byte[]> model = new TreeMap<>(Arrays::compareUnsigned);
         List<byte[]> keys = new ArrayList<>();

@@ -25,7 +25,7 @@ class PagePreallocatorTest {
     }
 
     @Test
-    void itFillsAsMuchAsTheTransactionBeforeLengthenedTheFile() throws IOException {
+    void preallocatesAsMuchAsThePreviousTransactionGrewTheFile() throws IOException {
         try (PagePreallocator fill = PagePreallocator.open(path, pages(2))) {
             fill.beforeTransaction(pages(2));
             assertThat(path.toFile()).as("nothing is known yet").hasSize(pages(2));
@@ -38,7 +38,7 @@ class PagePreallocatorTest {
     }
 
     @Test
-    void itNeverTouchesAPageThatIsUsed() throws IOException {
+    void neverOverwritesAUsedPage() throws IOException {
         try (PagePreallocator fill = PagePreallocator.open(path, pages(2))) {
             write(5);
             fill.beforeTransaction(pages(5));

@@ -41,7 +41,7 @@ final class SegmentTest {
     }
 
     @Test
-    void recordsComeAsTheyWereWritten() {
+    void recordsRoundTrip() {
         ByteBuffer bytes = segmentOfThree();
         segment.open(NUMBER, bytes);
         List<String> records = new ArrayList<>();
@@ -59,7 +59,7 @@ final class SegmentTest {
     }
 
     @Test
-    void eachBitCounts() {
+    void everyFlippedBitIsDetected() {
         byte[] whole = segmentOfThree().array();
         int size = segmentOfThree().limit();
         segment.verify(NUMBER, ByteBuffer.wrap(whole, 0, size).slice());
@@ -74,7 +74,7 @@ final class SegmentTest {
     }
 
     @Test
-    void aSegmentInAnothersPlaceOrCutShortIsRefused() {
+    void misplacedOrTruncatedSegmentIsRejected() {
         ByteBuffer bytes = segmentOfThree();
         assertThatThrownBy(() -> segment.verify(NUMBER + 1, bytes)).isInstanceOf(CorruptStoreException.class);
         for (int size = 0; size < bytes.limit(); size++) {

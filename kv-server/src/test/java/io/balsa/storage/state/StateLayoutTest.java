@@ -14,7 +14,7 @@ final class StateLayoutTest {
     private final StateLayout tables = new StateLayout(Path.of("data.mdb"));
 
     @Test
-    void aKeyThatWasChangedIsRefused() {
+    void corruptKeyIsRejected() {
         byte[] key = "key 1".getBytes(StandardCharsets.UTF_8);
         ByteBuffer stored = ByteBuffer.allocate(StateLayout.CHECKSUM_BYTES);
         tables.writeKey(stored, key);
@@ -30,7 +30,7 @@ final class StateLayoutTest {
     }
 
     @Test
-    void whatAnOlderFormatWroteIsNotCalledDamaged() {
+    void olderFormatIsNotReportedAsCorruption() {
         ByteBuffer own = ByteBuffer.allocate(StateLayout.appliedSize());
         tables.writeApplied(own, 17);
         own.flip();

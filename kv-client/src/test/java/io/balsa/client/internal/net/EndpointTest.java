@@ -46,7 +46,7 @@ final class EndpointTest {
                 "http://[127.0.0.1]:81 | not a valid IPv6 address",
                 "http://[::1%25nosuch0]:81 | nosuch0",
             })
-    void whatIsWrongIsSaidAtOnce(String written, String reason) {
+    void malformedEndpointIsRejectedWithTheReason(String written, String reason) {
         assertThatThrownBy(() -> Endpoint.parse(written))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining("endpoint '" + written + "'")
@@ -55,7 +55,7 @@ final class EndpointTest {
     }
 
     @Test
-    void redirectMayLeadToAnyNameThatTheServersHave() {
+    void redirectLocationAcceptsHostNamesWithUnderscores() {
         assertThat(Endpoint.ofLocation("http://balsa_n1:8081/v1/kv/a?timeout=1s"))
                 .hasToString("http://balsa_n1:8081");
         assertThat(Endpoint.ofLocation("https://balsa:8081/v1/kv/a")).hasToString("https://balsa:8081");
@@ -63,7 +63,7 @@ final class EndpointTest {
     }
 
     @Test
-    void interfaceOfAnAddressIsForThisMachineAlone() {
+    void ipv6ZoneIdIsOmittedFromTheAuthority() {
         Endpoint endpoint = Objects.requireNonNull(Endpoint.ofLocation("http://[::1%25lo]:8081"));
         assertThat(endpoint.authority()).isEqualTo("[::1]:8081");
     }
@@ -75,7 +75,7 @@ final class EndpointTest {
         "https://[::1%25lo]:1, ::1",
         "https://10.0.0.1, 10.0.0.1",
     })
-    void certificatesNameHostsWithoutWhatUrlsAdd(String url, String host) {
+    void certifiedHostOmitsUrlOnlySyntax(String url, String host) {
         assertThat(Endpoint.parse(url).certifiedHost()).isEqualTo(host);
     }
 }

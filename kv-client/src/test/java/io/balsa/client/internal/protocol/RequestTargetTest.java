@@ -38,7 +38,7 @@ final class RequestTargetTest {
     }
 
     @Test
-    void everyByteOfAKeyComesBackFromItsTarget() {
+    void arbitraryKeyBytesRoundTripThroughTheRequestTarget() {
         long seed = System.nanoTime();
         System.out.println("seed " + seed);
         Random random = new Random(seed);
@@ -53,7 +53,7 @@ final class RequestTargetTest {
     }
 
     @Test
-    void parametersFollowEachOther() {
+    void queryParametersAreAppendedInOrder() {
         RequestTarget target = RequestTarget.path("/v1/kv")
                 .with("prefix", Key.of("a/"))
                 .with("cursor", (Object) null)

@@ -19,7 +19,7 @@ final class AttemptsTest {
     }
 
     @Test
-    void reasonStaysWhenLaterAttemptsAreGivenUp() {
+    void earlierErrorIsKeptWhenLaterAttemptsAreAbandoned() {
         attempts.add(endpoint, "connection refused");
         attempts.addGivenUp(endpoint, "no connection yet");
         attempts.addGivenUp(endpoint, "no response yet");
@@ -28,7 +28,7 @@ final class AttemptsTest {
     }
 
     @Test
-    void givingUpTwiceForTheSameReasonIsSaidOnce() {
+    void repeatedAbandonReasonIsReportedOnce() {
         attempts.addGivenUp(endpoint, "no response yet");
         attempts.addGivenUp(endpoint, "no response yet");
         assertThat(attempts).hasToString("; tried http://a:1 (2 tries, last: no response yet)");
