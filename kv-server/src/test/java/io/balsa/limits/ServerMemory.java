@@ -30,6 +30,7 @@ final class ServerMemory {
     private final String token;
     private final MemoryMXBean heap;
 
+    @SuppressWarnings("BanJNDI") // The address is the local agent of a server that this suite has started.
     ServerMemory(LocalCluster cluster, int server, String token) throws IOException, AttachNotSupportedException {
         this.cluster = cluster;
         this.server = server;
