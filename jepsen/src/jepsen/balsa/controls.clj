@@ -26,14 +26,16 @@
   "Which bug of io.balsa.bugs.BugZoo or io.balsa.faults.Plant each workload must find, against which faults. Where
   one is only seen together with another, because the server is safe in two ways, their names are joined by a plus."
   [["a retry is applied again" "idempotency" []]
-   ["a deposed leader serves reads without a quorum + a leader without a majority does not step down" "register" [:partition]]
+   ["a deposed leader serves reads without a quorum + a leader without a majority does not step down"
+    "register" [:partition]]
    ["reads skip the quorum check" "register" [:pause]]
    ["half of the servers are a majority" "register" [:partition]]
    ["the leader counts sent entries as replicated" "register" [:partition]]
    ;; If a checkpoint has the missed writes, the bug halts the other servers instead. Short runs allow several attempts.
    ["a vote ignores the voter's log" "set" [:lag] {:time-limit 10}]
    ["an unknown outcome is reported as not applied" "set" [:partition]]
-   ["a write gets the result of another entry at its index + a leader without a majority does not step down" "register" [:partition]]
+   ["a write gets the result of another entry at its index + a leader without a majority does not step down"
+    "register" [:partition]]
    ["a read does not wait until its index is applied" "register" [:pause :slow]]
    ["a restart forgets the revision" "register" [:restart]]
    ["a pause counts as one tick" "lease-read" [:pause]]
