@@ -90,7 +90,7 @@ final class EtcdCases {
                         .withBody("{" + prefix("leased/")
                                 + ",\"limit\":1,\"sort_order\":\"DESCEND\",\"sort_target\":\"CREATE\"}"),
                 of("kv/range", "response too large")
-                        .withBody("{" + prefix("large/") + "}")
+                        .withBody("{" + prefix("large/") + ",\"sort_target\":\"MOD\"}")
                         .expecting(PAST_A_LIMIT + "|" + BY_A_BUDGET));
     }
 
