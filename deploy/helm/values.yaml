@@ -7,11 +7,11 @@ imagePullSecrets: []
 # value changes. Change it with `helm upgrade --reuse-values --set replicas=5`: a later upgrade undoes or rejects kubectl scale.
 replicas: 3
 
-# Runs the pods without servers, for a restore or recovery: see docs/RUNBOOKS-HELM.md.
+# Runs the pods without servers, for a restore or recovery: see docs/operating/runbooks/helm.md.
 maintenance: false
 
 # Options of `balsa server`, without the leading hyphens. Example: {quota-mb: 8192}
-# With {etcd-port: 2379}, the Services and the NetworkPolicy include that port: see docs/ETCD.md.
+# With {etcd-port: 2379}, the Services and the NetworkPolicy include that port: see docs/using/etcd.md.
 settings: {}
 
 storage:

@@ -1,4 +1,4 @@
-# Example alerts for applications that use the Spring Boot starter. See docs/SPRING.md#metrics.
+# Example alerts for applications that use the Spring Boot starter. See docs/using/spring.md#metrics.
 groups:
   - name: balsa-jobs
     rules:

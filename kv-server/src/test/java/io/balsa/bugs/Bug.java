@@ -5,7 +5,7 @@ import java.util.List;
 /**
  * A planted bug: a patch of the production sources, and what must catch it.
  *
- * @param rows of the list of failures in {@code docs/PLANTED-BUGS.md}, or a section of the paper or thesis
+ * @param rows of the list of failures in {@code docs/internals/planted-bugs.md}, or a section of the paper or thesis
  * @param detector what runs against the patched server
  * @param properties by any of which it may be caught
  * @param firstSeed where a simulation begins

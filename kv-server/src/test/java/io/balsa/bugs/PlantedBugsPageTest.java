@@ -8,9 +8,9 @@ import java.nio.file.Path;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
-/** Keeps the table in {@code docs/PLANTED-BUGS.md} equal to {@link BugZoo}; {@code -Drewrite} updates it. */
+/** Keeps the table in {@code docs/internals/planted-bugs.md} equal to {@link BugZoo}; {@code -Drewrite} updates it. */
 class PlantedBugsPageTest {
-    private static final Path PAGE = Path.of("../docs/PLANTED-BUGS.md");
+    private static final Path PAGE = Path.of("../docs/internals/planted-bugs.md");
     private static final String BEGIN = "<!-- Written by PlantedBugsPageTest: do not edit. -->\n\n";
     private static final String END = "\n<!-- End of the table. -->";
 

@@ -27,7 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.OptionSpec;
 
-/** Executes the table in {@code docs/SETTINGS.md}: every server setting against a real directory in every state. */
+/** Executes the table in {@code docs/operating/configure.md}: every server setting against a real directory in every state. */
 final class SettingsTableTest {
     private static final Set<String> NOT_SETTINGS = Set.of("--help", "--version", "--check", "--config");
     private static final String TOKEN = "0123456789abcdef".repeat(4);
@@ -47,7 +47,7 @@ final class SettingsTableTest {
     /** Returns the first word of each cell, by setting. */
     private static Map<String, List<String>> table() throws IOException {
         Map<String, List<String>> table = new LinkedHashMap<>();
-        for (String line : Files.readAllLines(Path.of("../docs/SETTINGS.md"))) {
+        for (String line : Files.readAllLines(Path.of("../docs/operating/configure.md"))) {
             String[] cells = line.split(" \\| ", -1);
             if (cells.length == 1 + State.values().length) {
                 List<String> effects = Stream.of(cells)
@@ -70,7 +70,9 @@ final class SettingsTableTest {
                         .map(OptionSpec::longestName)
                         .filter(name -> !NOT_SETTINGS.contains(name))
                         .toList();
-        assertThat(table().keySet()).as("rows of docs/SETTINGS.md").containsExactlyInAnyOrderElementsOf(settings);
+        assertThat(table().keySet())
+                .as("rows of docs/operating/configure.md")
+                .containsExactlyInAnyOrderElementsOf(settings);
         LocalNode node = new LocalNode(directory, "n1");
         for (String setting : settings) {
             assertThat(sample(setting, node)).isNotEmpty();

@@ -17,11 +17,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Compiles the Java calls and runs the commands in {@code docs/MIGRATING.md}. */
+/** Compiles the Java calls and runs the commands in {@code docs/using/migrating.md}. */
 @Timeout(300)
 @Tag("slow")
 final class MigrationGuideTest {
-    private static final Path PAGE = Path.of("..", "docs", "MIGRATING.md");
+    private static final Path PAGE = Path.of("..", "docs", "using", "migrating.md");
     /** A row of a table, with code in its second column. */
     private static final Pattern ROW = Pattern.compile("(?m)^\\|[^|]*\\| `([^|]*)` \\|.*\\|$");
 

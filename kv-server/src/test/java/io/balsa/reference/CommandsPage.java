@@ -19,7 +19,7 @@ final class CommandsPage {
             # Commands
 
             This page lists every `balsa` command with its arguments and options. Run `balsa COMMAND --help` to see the same
-            text in a terminal. For an introduction, see the [command-line guide](../CLI.md).
+            text in a terminal. For an introduction, see the [command-line guide](../using/cli.md).
 
             """;
 

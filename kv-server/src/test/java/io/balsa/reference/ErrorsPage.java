@@ -29,7 +29,7 @@ final class ErrorsPage {
     private static final String INTRODUCTION = """
             # Error codes
 
-            The [HTTP API](../HTTP.md) reports errors as RFC 9457 problem details (`application/problem+json`).
+            The [HTTP API](../using/http.md) reports errors as RFC 9457 problem details (`application/problem+json`).
             Programs should check the `code` field, because the text in `title` and `detail` may change between releases.
 
             The `outcome` field is `not_applied` if the write has not taken effect and never will. It is `unknown` if the write

@@ -17,7 +17,7 @@ final class SettingsPage {
 
             The file has one `key = value` pair per line, and `#` starts a comment. An unknown key is an error.
             In the file and in environment variables, Boolean settings accept `true`, `yes`, `on`, `false`, `no` and `off`.
-            [Changing settings](../SETTINGS.md) describes the effect of each setting on an existing data directory.
+            [Changing settings](../operating/configure.md) describes the effect of each setting on an existing data directory.
 
             The log level has no flag or file key. Set it with the `BALSA_LOG_LEVEL` environment variable (default: `INFO`).
 

@@ -23,7 +23,7 @@ import java.util.function.LongConsumer;
 
 /**
  * Five servers over three regions, with the round trips between them: what clients in each region wait for, and how long nobody
- * leads. {@code kv-server/simulate --regions} prints it, as docs/SCALE.md has it.
+ * leads. {@code kv-server/simulate --regions} prints it, as docs/operating/requirements.md has it.
  */
 final class Regions {
     /** Where the servers n1 to n5 are. */

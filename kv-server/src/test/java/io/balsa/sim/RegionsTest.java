@@ -6,7 +6,7 @@ import io.balsa.node.Consistency;
 import io.balsa.node.Timeouts;
 import org.junit.jupiter.api.Test;
 
-/** What docs/SCALE.md says of distance follows from the round trips, and from nothing else. */
+/** What docs/operating/requirements.md says of distance follows from the round trips, and from nothing else. */
 final class RegionsTest {
     private static final int FRANKFURT = 0;
     private static final int DUBLIN = 1;

@@ -24,7 +24,7 @@ import picocli.CommandLine.TypeConversionException;
         sortOptions = false,
         description = {
             "Compares leader election algorithms under identical faults in a deterministic network" + " simulation.",
-            "Without options, prints the tables in docs/ELECTION-ALGORITHMS.md."
+            "Without options, prints the tables in docs/internals/election-algorithms.md."
         },
         footer = {
             "",

@@ -1,5 +1,5 @@
 /**
- * Compares leader election algorithms in a simulation. This is the code behind {@code docs/ELECTION-ALGORITHMS.md} and
+ * Compares leader election algorithms in a simulation. This is the code behind {@code docs/internals/election-algorithms.md} and
  * {@code benchmarks/elections}.
  *
  * <h2>The simulation</h2>

@@ -39,7 +39,7 @@ class ElectionsTest {
 
     @Test
     void documentationCoversAllAlgorithmsAndScenarios() throws Exception {
-        String page = Files.readString(Path.of("../docs/ELECTION-ALGORITHMS.md"));
+        String page = Files.readString(Path.of("../docs/internals/election-algorithms.md"));
         for (Algorithm algorithm : Algorithm.values()) {
             assertThat(page).contains("| " + algorithm + " ");
         }

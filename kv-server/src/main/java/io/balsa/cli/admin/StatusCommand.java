@@ -101,7 +101,7 @@ public final class StatusCommand implements Callable<Integer> {
         if (!plain.isEmpty()) {
             out.println();
             out.println("Not encrypted: anyone on the network can read the"
-                    + " traffic to these endpoints (see docs/SECURITY.md): " + String.join(", ", plain));
+                    + " traffic to these endpoints (see docs/operating/security.md): " + String.join(", ", plain));
         }
     }
 

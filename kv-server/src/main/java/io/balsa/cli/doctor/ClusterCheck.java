@@ -102,7 +102,7 @@ final class ClusterCheck {
                     "plain-text",
                     String.join(", ", plain),
                     "traffic is not encrypted, so anyone on the network path can read data and tokens",
-                    "Create certificates with 'balsa cert', and enable TLS as described in docs/SECURITY.md.");
+                    "Create certificates with 'balsa cert', and enable TLS as described in docs/operating/security.md.");
         }
         if (exposed.isEmpty()) {
             return;
@@ -119,7 +119,7 @@ final class ClusterCheck {
                     "open-access",
                     String.join(", ", exposed),
                     "authentication is off, so anyone who can reach these addresses can read and write all data",
-                    "Enable authentication with 'balsa access on'; see docs/SECURITY.md.");
+                    "Enable authentication with 'balsa access on'; see docs/operating/security.md.");
         }
     }
 

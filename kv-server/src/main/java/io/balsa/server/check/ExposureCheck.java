@@ -40,14 +40,14 @@ public final class ExposureCheck {
         if (http && !config.access().authEnabled()) {
             LOG.warn(
                     "{} has no authentication: anyone who can reach {} can read and write all data."
-                            + " Restrict access to that port, or use --auth; see docs/SECURITY.md",
+                            + " Restrict access to that port, or use --auth; see docs/operating/security.md",
                     config.id(),
                     config.addresses().http() + (etcd == null ? "" : " or the etcd port " + etcd));
         }
         if (raft) {
             LOG.warn(
                     "{} does not authenticate peers: anyone who can reach {} can act as a cluster member."
-                            + " Restrict access to that port, or use --tls-ca; see docs/SECURITY.md",
+                            + " Restrict access to that port, or use --tls-ca; see docs/operating/security.md",
                     config.id(),
                     config.addresses().raft());
         }
