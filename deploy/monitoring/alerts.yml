@@ -1,5 +1,5 @@
 # Prometheus alert rules. Scrape each cluster as a separate job, because the rules identify clusters by the `job` label.
-# docs/operating/install.md describes how to respond to each alert.
+# docs/operating/troubleshooting.md#alerts describes how to respond to each alert.
 groups:
   - name: balsa
     rules:

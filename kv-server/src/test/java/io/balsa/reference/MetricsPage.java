@@ -31,7 +31,8 @@ final class MetricsPage {
 
             Each server exposes these metrics at `/metrics`, in the Prometheus or OpenMetrics text format.
             When authentication is enabled, scraping requires the `view` cluster permission.
-            See [Operating](../operating/install.md) for alerts and the [Java guide](../using/java.md) for client metrics.
+            See [Troubleshooting](../operating/troubleshooting.md#alerts) for alerts
+            and the [Java guide](../using/java.md) for client metrics.
 
             - Each histogram has `_bucket`, `_count` and `_sum` series, and a `_max` gauge with the recent maximum.
             - Metrics for requests, failures, elections and backups may be absent until the first such event.
