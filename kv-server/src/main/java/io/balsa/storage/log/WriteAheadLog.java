@@ -15,6 +15,7 @@ import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.concurrent.ThreadLocalRandom;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -60,6 +61,10 @@ public final class WriteAheadLog implements AutoCloseable {
     private final List<LogEntry> entries = new ArrayList<>();
     private ByteBuffer block;
     private int end;
+
+    /** The offset at which the file counts as full; see {@link #pickEndMax}. */
+    private int endMax;
+
     private long blockBytes;
 
     private WriteAheadLog(Path path, FileChannel file, int bytesMax) {
@@ -68,6 +73,15 @@ public final class WriteAheadLog implements AutoCloseable {
         this.bytesMax = bytesMax;
         this.codec = new EntryCodec(path);
         this.block = ByteBuffer.allocateDirect(PAGE_BYTES);
+        pickEndMax();
+    }
+
+    /**
+     * Picks how much of the file to use before its entries move to LMDB: at least half. Servers that append the same
+     * entries thus move them at different times, and the others can form a majority meanwhile.
+     */
+    private void pickEndMax() {
+        endMax = ThreadLocalRandom.current().nextInt(fileBytes(bytesMax) / 2, fileBytes(bytesMax) + 1);
     }
 
     /**
@@ -212,7 +226,7 @@ public final class WriteAheadLog implements AutoCloseable {
         long bytes = EntryCodec.sizeOf(more);
         return bytes <= bytesMax / APPEND_DIVISOR
                 && blockBytes + bytes <= bytesMax
-                && end + roundUpToPages((int) bytes) <= fileBytes(bytesMax);
+                && end + roundUpToPages((int) bytes) <= endMax;
     }
 
     /**
@@ -254,6 +268,7 @@ public final class WriteAheadLog implements AutoCloseable {
         entries.clear();
         end = 0;
         blockBytes = 0;
+        pickEndMax();
     }
 
     @Override

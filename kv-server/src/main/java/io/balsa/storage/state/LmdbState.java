@@ -45,19 +45,6 @@ public final class LmdbState implements State, AutoCloseable {
     /** The default capacity of each of the two memtables. */
     public static final long TABLE_BYTES_DEFAULT = 8 << 20;
 
-    private static final long AGE_NANOS_MAX = TimeUnit.SECONDS.toNanos(5);
-    /**
-     * A checkpoint is due once the bytes written reach this multiple of the memtable size. Overwriting a few keys never
-     * fills a memtable, but the Raft log must retain those writes until a checkpoint.
-     */
-    private static final int CHANGED_TABLES = 8;
-
-    /**
-     * The lower bound of a random factor for the checkpoint thresholds. All servers apply the same entries, so without
-     * this jitter they would checkpoint simultaneously, and all of their disks would be busy at once.
-     */
-    private static final double THRESHOLD_FACTOR_MIN = 0.75;
-
     /**
      * How long the free disk space measured by the last checkpoint remains valid. Only a checkpoint measures it. After
      * this time, one memtable's worth of writes is therefore allowed even if the disk was full, so that a new
@@ -87,8 +74,7 @@ public final class LmdbState implements State, AutoCloseable {
     private MemTable spare = new MemTable();
 
     private @Nullable Future<Checkpointer.Result> flush;
-    private final SplittableRandom random = new SplittableRandom();
-    private double thresholdFactor = random.nextDouble(THRESHOLD_FACTOR_MIN, 1);
+    private final CheckpointSchedule schedule;
     private long changedBytes;
     private long lastApplied;
     private long flushedIndex;
@@ -103,6 +89,7 @@ public final class LmdbState implements State, AutoCloseable {
     private LmdbState(Path directory, LongSupplier nanoClock, StoredState.Options options) {
         this.directory = directory;
         this.tableBytes = options.tableBytes();
+        this.schedule = new CheckpointSchedule(tableBytes, new SplittableRandom());
         this.nanoClock = nanoClock;
         this.options = options;
         this.disk = StoredState.open(directory, null, options);
@@ -225,12 +212,7 @@ public final class LmdbState implements State, AutoCloseable {
     }
 
     private void checkpointIfDue(long now) {
-        // A large memtable saves disk writes only by absorbing overwrites. If there are few, checkpoint at a quarter of
-        // the size, because a smaller flush delays log writes less.
-        long fullBytes = changedBytes <= active.bytes() ? tableBytes / 4 : tableBytes;
-        boolean due = active.bytes() >= thresholdFactor * fullBytes
-                || changedBytes >= thresholdFactor * CHANGED_TABLES * tableBytes
-                || now - dirtySinceNanos >= AGE_NANOS_MAX;
+        boolean due = schedule.isDue(active.bytes(), changedBytes, now - dirtySinceNanos);
         if (flushing == null && ((dirty && due) || disk.wantsCheckpoint())) {
             var unused = startFlush(); // completeCheckpoint() retrieves the result later.
         }
@@ -255,7 +237,7 @@ public final class LmdbState implements State, AutoCloseable {
         spare = flushing; // This checkpoint may remove the key that was last found on disk.
         lastStored = MemTable.REMOVED; // Forget the last key found on disk, because this checkpoint may delete it.
         changedBytes = 0;
-        thresholdFactor = random.nextDouble(THRESHOLD_FACTOR_MIN, 1);
+        schedule.checkpointStarted();
         flushedIndex = lastApplied;
         dirty = false;
         flush = disk.checkpoint(flushing, flushedIndex);

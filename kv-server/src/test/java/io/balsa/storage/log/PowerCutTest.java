@@ -192,7 +192,7 @@ final class PowerCutTest {
         assertThat(appends).isEqualTo(OPTIONS.walBytes() / bytes + 1);
     }
 
-    /** They have a page each, and no more of them than pages. */
+    /** Each append takes a page, and the entries move to LMDB once between half and all of the pages are used. */
     @Test
     void smallAppendsDoNotGrowTheWalFile() throws IOException {
         start();
@@ -200,10 +200,12 @@ final class PowerCutTest {
         while (Arrays.equals(content().tree, before.tree)) {
             log().write(null, List.of(entry(log().last().index() + 1, 0, "x")));
         }
-        assertThat(log().last().index()).isEqualTo(WriteAheadLog.fileBytes(OPTIONS.walBytes()) / PAGE + 1);
+        long appended = log().last().index();
+        long pages = WriteAheadLog.fileBytes(OPTIONS.walBytes()) / PAGE;
+        assertThat(appended).isBetween(pages / 2 + 1, pages + 1);
         assertThat(content().tail).hasSize(WriteAheadLog.fileBytes(OPTIONS.walBytes()));
         restart(content());
-        assertThat(log().last().index()).isEqualTo(WriteAheadLog.fileBytes(OPTIONS.walBytes()) / PAGE + 1);
+        assertThat(log().last().index()).isEqualTo(appended);
     }
 
     @Test

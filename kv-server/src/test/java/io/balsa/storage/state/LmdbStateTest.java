@@ -156,15 +156,15 @@ final class LmdbStateTest {
     }
 
     @Test
-    void checkpointIsTriggeredWhenUnflushedChangesAreFiveSecondsOld() {
+    void checkpointIsTriggeredBeforeUnflushedChangesAreMoreThanFiveSecondsOld() {
         LmdbState state = open(LARGE);
         state.put(bytes("a"), bytes("1"));
         state.applied(1);
-        nanos.addAndGet(TimeUnit.SECONDS.toNanos(5) - 1);
+        nanos.addAndGet(TimeUnit.MILLISECONDS.toNanos(3_750) - 1);
         state.applied(2);
         assertThat(state.hasCapacity()).isTrue();
         assertThat(state.memoryBytes()).isPositive();
-        nanos.incrementAndGet();
+        nanos.addAndGet(TimeUnit.MILLISECONDS.toNanos(1_250) + 1);
         state.applied(3);
         await().until(() -> state.durableIndex() == 3);
         await().until(() -> state.hasCapacity() && state.memoryBytes() == 0);
