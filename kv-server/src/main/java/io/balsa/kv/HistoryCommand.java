@@ -11,6 +11,9 @@ public sealed interface HistoryCommand extends Command {
     /** The command version that introduced {@link Freeze} and {@link AdvanceForEtcd}. */
     int FIRST_VERSION_WITH_FREEZE = 7;
 
+    /** The command version that introduced {@link Stamp}. */
+    int FIRST_VERSION_WITH_TIMES = 7;
+
     @Override
     default <R> R accept(Command.Handler<R> handler) {
         return handler.onHistory(this);
@@ -78,6 +81,25 @@ public sealed interface HistoryCommand extends Command {
         @Override
         public int version() {
             return FIRST_VERSION_WITH_FREEZE;
+        }
+    }
+
+    /**
+     * Sets the time that history records for the changes that follow. It affects neither expiry nor ordering, and is
+     * ignored if it precedes an earlier stamp. Only the leader proposes it.
+     *
+     * @param timeMillis the leader's wall clock; positive, or IllegalArgumentException
+     */
+    record Stamp(long timeMillis) implements HistoryCommand {
+        public Stamp {
+            if (timeMillis <= 0) {
+                throw new IllegalArgumentException("a time must be positive, got " + timeMillis);
+            }
+        }
+
+        @Override
+        public int version() {
+            return FIRST_VERSION_WITH_TIMES;
         }
     }
 

@@ -170,6 +170,34 @@ public sealed interface Query {
     }
 
     /**
+     * Finds the revision that was current at a time, in milliseconds since the epoch. The result is a
+     * {@link QueryResult.Timed}, a {@link QueryResult.TimeUnknown} or a {@link QueryResult.NoHistory}. Any authenticated
+     * user may do so.
+     */
+    record RevisionAt(long timeMillis) implements Query {
+        @Override
+        public <R> R accept(Handler<R> handler) {
+            return handler.onRevisionAt(this);
+        }
+
+        @Override
+        public boolean readsHistory() {
+            return true;
+        }
+    }
+
+    /**
+     * Reads the time of a revision, or of {@link At#NOW}. The result is a {@link QueryResult.Timed} or a
+     * {@link QueryResult.NoHistory}. Any authenticated user may do so.
+     */
+    record TimeOf(long revision) implements Query {
+        @Override
+        public <R> R accept(Handler<R> handler) {
+            return handler.onTimeOf(this);
+        }
+    }
+
+    /**
      * Looks up a lease that has not expired.
      *
      * @param port the API that received the query; see {@link LeaseKind#finds}
@@ -331,6 +359,10 @@ public sealed interface Query {
         R onChanges(Changes changes);
 
         R onHistory(History history);
+
+        R onRevisionAt(RevisionAt query);
+
+        R onTimeOf(TimeOf query);
 
         R onLease(Lease lease);
 

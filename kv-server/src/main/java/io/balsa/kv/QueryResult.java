@@ -121,8 +121,10 @@ public sealed interface QueryResult {
      * @param next the {@link Query.Versions#revision} of the next page; 0 if there is none
      * @param oldestRevision see {@link HistoryStatus#oldestRevision}
      * @param endedLeases the IDs of the items' leases that have since expired or been revoked
+     * @param times for each item, its time in milliseconds since the epoch, or 0 if that is unknown
      */
-    record Versions(long revision, List<Change> items, long next, long oldestRevision, List<Long> endedLeases)
+    record Versions(
+            long revision, List<Change> items, long next, long oldestRevision, List<Long> endedLeases, List<Long> times)
             implements QueryResult {}
 
     /**
@@ -141,6 +143,21 @@ public sealed interface QueryResult {
     }
 
     record History(long revision, HistoryStatus status) implements QueryResult {}
+
+    /**
+     * The result of {@link Query.RevisionAt} and {@link Query.TimeOf}.
+     *
+     * @param timeMillis the time of the last change up to revision {@code found}; 0 if it is unknown
+     */
+    record Timed(long revision, long found, long timeMillis) implements QueryResult {}
+
+    /**
+     * History does not reach back to the time of a {@link Query.RevisionAt}.
+     *
+     * @param oldest see {@link HistoryStatus#oldestRevision}
+     * @param earliestMillis the earliest time that the query accepts; 0 if history has no times
+     */
+    record TimeUnknown(long revision, long oldest, long earliestMillis) implements QueryResult {}
 
     /**
      * History cannot serve the requested revision.

@@ -31,6 +31,7 @@ final class LeaseClock {
 
     private final Raft raft;
     private final KvStateMachine stateMachine;
+    private final HistoryStamper stamper;
     private boolean wasLeader;
     private long lastTurnNanos;
     /** The time that was measured but not yet proposed to the log. */
@@ -41,7 +42,8 @@ final class LeaseClock {
      */
     private long lastProposedIndex;
 
-    LeaseClock(Raft raft, KvStateMachine stateMachine) {
+    LeaseClock(Raft raft, KvStateMachine stateMachine, HistoryStamper stamper) {
+        this.stamper = stamper;
         this.raft = raft;
         this.stateMachine = stateMachine;
     }
@@ -85,6 +87,9 @@ final class LeaseClock {
     }
 
     private void replicateElapsed() {
+        if (stamper.stampIfDue() != null) {
+            return;
+        }
         int millis = (int) Math.min(unreplicatedNanos / NANOS_PER_MILLI, LeaseCommand.Elapsed.MILLIS_MAX);
         if (raft.propose(CommandCodec.encode(new LeaseCommand.Elapsed(millis))) instanceof Proposal.Accepted accepted) {
             unreplicatedNanos -= millis * NANOS_PER_MILLI;

@@ -20,6 +20,7 @@ import java.nio.ByteBuffer;
  * thread.
  */
 final class Proposals {
+    private static final int VERSION_WITH_TIMES = HistoryCommand.FIRST_VERSION_WITH_TIMES;
     private static final ByteBuffer ENABLE_FOR_ETCD = CommandCodec.encode(new HistoryCommand.EnableForEtcd());
     private static final ByteBuffer ADVANCE_FOR_ETCD = CommandCodec.encode(new HistoryCommand.AdvanceForEtcd());
 
@@ -35,12 +36,19 @@ final class Proposals {
     private final Raft raft;
     private final Transport transport;
     private final LeaseClock leaseClock;
+    private final HistoryStamper stamper;
     private final KvStateMachine stateMachine;
 
-    Proposals(Raft raft, Transport transport, LeaseClock leaseClock, KvStateMachine stateMachine) {
+    Proposals(
+            Raft raft,
+            Transport transport,
+            LeaseClock leaseClock,
+            HistoryStamper stamper,
+            KvStateMachine stateMachine) {
         this.raft = raft;
         this.transport = transport;
         this.leaseClock = leaseClock;
+        this.stamper = stamper;
         this.stateMachine = stateMachine;
     }
 
@@ -59,6 +67,13 @@ final class Proposals {
             if (startsCorrectedRules(command)) {
                 version = Math.max(version, CommandCodec.FIRST_VERSION_WITH_CORRECTED_RULES);
             }
+        }
+        if (startsTimes(command)) {
+            version = VERSION_WITH_TIMES;
+        }
+        Proposal rejectedStamp = stamper.stampIfDue();
+        if (rejectedStamp != null) {
+            return rejectedStamp;
         }
         return version <= raft.membership().commandVersion() || !raft.isLeader()
                 ? raft.propose(command)
@@ -105,6 +120,43 @@ final class Proposals {
                 && stateMachine.revision() > 0
                 && !stateMachine.history().hasChangesOf(stateMachine.revision())
                 && allSupport(CommandCodec.version(ADVANCE_FOR_ETCD));
+    }
+
+    /**
+     * Returns whether this command should switch the cluster to the command version with which history records times.
+     * The switch prevents downgrades, so it happens only when history is turned on: not on an upgrade, and not when a
+     * limit changes.
+     */
+    private boolean startsTimes(ByteBuffer command) {
+        if (CommandCodec.version(command) != HistoryCommand.VERSION || !canStartTimes()) {
+            return false;
+        }
+        if (command.equals(ENABLE_FOR_ETCD)) {
+            return raft.membership().commandVersion() < HistoryCommand.VERSION;
+        }
+        try {
+            return command.remaining() < LARGE_COMMAND_BYTES
+                    && CommandCodec.decode(command).unwrapped() instanceof HistoryCommand.Enable enable
+                    && (enable.equals(new HistoryCommand.Enable(0, 0)) || !stateMachine.isHistoryEnabled());
+        } catch (MalformedCommandException changesNothing) {
+            return false;
+        }
+    }
+
+    private boolean canStartTimes() {
+        return raft.isLeader()
+                && raft.membership().commandVersion() < VERSION_WITH_TIMES
+                && stamper.isClockSet()
+                && allSupport(VERSION_WITH_TIMES);
+    }
+
+    /** Makes the times in history begin, or resume after a restore, which lowers the command version. */
+    void tick() {
+        if (stateMachine.hasInterruptedTimes() && canStartTimes()) {
+            raft.changeMembership(
+                    new MembershipChange.RequireCommandVersion(VERSION_WITH_TIMES), MembershipChange.ANY_REVISION);
+        }
+        stamper.tick();
     }
 
     private boolean allSupport(int version) {

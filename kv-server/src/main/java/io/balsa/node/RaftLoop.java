@@ -71,6 +71,7 @@ public final class RaftLoop {
      *
      * @param firstReadId the first ID for ReadIndex requests, chosen at random at each start
      * @param nanoClock a monotonic clock that keeps running while the process is paused
+     * @param wallClock milliseconds since the epoch, used only for the times in history; 0 records none
      */
     public RaftLoop(
             Raft raft,
@@ -82,6 +83,7 @@ public final class RaftLoop {
             Transport transport,
             Observer observer,
             LongSupplier nanoClock,
+            LongSupplier wallClock,
             Timeouts timeouts,
             TurnBudget budget,
             long firstReadId) {
@@ -99,9 +101,10 @@ public final class RaftLoop {
         // Long enough to outlast a brief network interruption.
         this.reconnectTicks = timeouts.electionMillisFloor() / Timeouts.TICK_MILLIS;
         this.heartbeatTicks = timeouts.heartbeatMillis() / Timeouts.TICK_MILLIS;
-        this.leaseClock = new LeaseClock(raft, stateMachine);
+        HistoryStamper stamper = new HistoryStamper(raft, stateMachine, wallClock);
+        this.leaseClock = new LeaseClock(raft, stateMachine, stamper);
         this.trimmer = new HistoryTrimmer(raft, stateMachine);
-        this.proposals = new Proposals(raft, transport, leaseClock, stateMachine);
+        this.proposals = new Proposals(raft, transport, leaseClock, stamper, stateMachine);
         this.writes = new PendingWrites(observer);
         this.admission = new WriteAdmission(raft, proposals, writes, observer, nanoClock, timeouts, budget);
         this.readyReads = new ReadyReads(raft, stateMachine, observer, budget);
@@ -280,6 +283,7 @@ public final class RaftLoop {
         admission.tick();
         raft.tick();
         trimmer.tick();
+        proposals.tick();
         if (tick % EXPIRE_TICKS == 0) {
             admission.expire();
             reads.expire(tick);

@@ -66,6 +66,7 @@ final class ConsensusCore {
                 transport,
                 observer,
                 System::nanoTime,
+                System::currentTimeMillis,
                 config.timeouts(),
                 budget,
                 random.nextLong());

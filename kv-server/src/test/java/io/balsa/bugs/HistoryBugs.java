@@ -11,6 +11,9 @@ final class HistoryBugs {
     private static final String HISTORY = "kv/machine/History.java";
     private static final String TEST = "kv.machine.HistoryLimitsTest.";
     private static final long FIRST_SEED = 11_001;
+    private static final long FIRST_SEED_WITH_TIMES = 14_001;
+    private static final String STAMPER = "node/HistoryStamper.java";
+    private static final String TIMES_TEST = "node.HistoryStamperTest.";
 
     private HistoryBugs() {}
 
@@ -55,6 +58,16 @@ final class HistoryBugs {
                                 "HistoryIsKept")
                         .from(FIRST_SEED)
                         .by(BLOCKS, "while (slotsUsed < slots.size() &&", "while (slotsUsed < 0 &&"),
+                simulated(
+                                "a new leader continues the stamp of its predecessor",
+                                "history",
+                                "LeadersStampTheirOwnChanges")
+                        .from(FIRST_SEED_WITH_TIMES)
+                        .by(STAMPER, "stampedMillis = 0;", "stampedMillis = wallClock.getAsLong();"),
+                tested("times run backwards with the clock", "history", TIMES_TEST + "timesNeverRunBackwards")
+                        .by("kv/machine/HistoryTimes.java", "time > stamped", "time != stamped"),
+                tested("an expiry gets the time of the last write", "history", TIMES_TEST + "leaseExpiryHasItsOwnTime")
+                        .by("node/LeaseClock.java", "stamper.stampIfDue() != null", "false"),
                 tested(
                                 "a revision is published before its deletes are recorded",
                                 "history",

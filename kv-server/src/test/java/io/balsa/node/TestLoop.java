@@ -36,6 +36,18 @@ final class TestLoop {
             Observer observer,
             LongSupplier nanoClock,
             NodeId... voters) {
+        return of(stateMachine, log, voterNotes, transport, observer, nanoClock, () -> 0, voters);
+    }
+
+    static RaftLoop of(
+            KvStateMachine stateMachine,
+            MemoryLog log,
+            VoterRecorder voterNotes,
+            Transport transport,
+            Observer observer,
+            LongSupplier nanoClock,
+            LongSupplier wallClock,
+            NodeId... voters) {
         Raft raft = new Raft(
                 voters[0],
                 "",
@@ -55,6 +67,7 @@ final class TestLoop {
                 transport,
                 observer,
                 nanoClock,
+                wallClock,
                 Timeouts.LAN,
                 TurnBudget.DEFAULT,
                 1);

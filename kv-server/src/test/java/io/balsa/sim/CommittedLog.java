@@ -2,12 +2,15 @@ package io.balsa.sim;
 
 import static io.balsa.sim.SimulationFailure.unless;
 
+import io.balsa.kv.HistoryCommand;
 import io.balsa.kv.HistoryStatus;
 import io.balsa.kv.Key;
 import io.balsa.kv.KeyValue;
+import io.balsa.kv.MalformedCommandException;
 import io.balsa.kv.Outcome;
 import io.balsa.kv.Query;
 import io.balsa.kv.QueryResult;
+import io.balsa.kv.codec.CommandCodec;
 import io.balsa.kv.machine.Reference;
 import io.balsa.kv.machine.StateHash;
 import io.balsa.raft.EntryId;
@@ -38,6 +41,7 @@ final class CommittedLog {
     private final List<Map<Key, KeyValue>> keysAtRevision = new ArrayList<>(List.of(new TreeMap<>()));
     private final TreeMap<Long, Long> stateHashes = new TreeMap<>();
     private Membership membership = Membership.NONE;
+    private long termOfLastStamp;
 
     /** @param keys every key that may occur; may grow */
     CommittedLog(int idempotencyRecordsMax, Collection<Key> keys) {
@@ -101,11 +105,34 @@ final class CommittedLog {
             changed(entry.membership());
             reference.require(entry.membership().commandVersion());
         }
+        long revisionBefore = revision();
         Outcome outcome = change || entry.isNoOp() ? null : reference.apply(entry.command(), this::keepKeys);
         log.add(new Committed(entry, inTerm, outcome));
         if (outcome != null && outcome.revision() == revision() + 1) {
             keepKeys();
         }
+        if (outcome instanceof Outcome.HistoryChanged && isStamp(entry)) {
+            termOfLastStamp = entry.term();
+        }
+        unless(
+                revision() == revisionBefore || timeOf(revision()) == 0 || termOfLastStamp == entry.term(),
+                "LeadersStampTheirOwnChanges",
+                "%s got the time of a stamp from term %d",
+                entry.id(),
+                termOfLastStamp);
+    }
+
+    private static boolean isStamp(LogEntry entry) {
+        try {
+            return CommandCodec.decode(entry.command()) instanceof HistoryCommand.Stamp;
+        } catch (MalformedCommandException malformed) {
+            return false;
+        }
+    }
+
+    /** See {@link Reference#timeOf}. */
+    long timeOf(long revision) {
+        return reference.timeOf(revision);
     }
 
     private void keepKeys() {

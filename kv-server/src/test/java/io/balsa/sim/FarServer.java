@@ -54,6 +54,7 @@ final class FarServer implements SimulatedDisk.Hooks {
                 envelopes -> envelopes.forEach(network),
                 Observer.NONE,
                 () -> scheduler.nowMicros() * 1_000,
+                () -> 0,
                 timeouts,
                 TurnBudget.DEFAULT,
                 seed);

@@ -152,6 +152,9 @@ final class HistoryClients {
     }
 
     private void checkVersions(Key key, long revision, QueryResult.Versions versions) {
+        for (int i = 0; i < versions.items().size(); i++) {
+            checkTime(versions.items().get(i).revision(), versions.times().get(i));
+        }
         long at = revision;
         for (Change version : versions.items()) {
             check(version.current(), keyAt(key, at));
@@ -165,6 +168,15 @@ final class HistoryClients {
         }
         if (versions.next() == 0 && at >= versions.oldestRevision()) {
             check(null, keyAt(key, at));
+        }
+    }
+
+    /** The log has no time for the revision if history has been turned off since the read. */
+    private void checkTime(long revision, long time) {
+        long expected = world.committed.timeOf(revision);
+        if (time != 0 && expected != 0) {
+            unless(time == expected, "TimesFollowTheLog", "revision %d has time %d, not %d", revision, time, expected);
+            world.count("version with a time");
         }
     }
 

@@ -178,6 +178,7 @@ final class SimulatedServer implements SimulatedDisk.Hooks {
                 new UpgradedTransport(this::send, world.scheduler, world.seed),
                 new SimulatedObserver(world, this, journal, watched),
                 this::clockNanos,
+                () -> world.wallClocks.millis(id),
                 world.faults.timeouts,
                 world.budget,
                 random.nextLong(Long.MAX_VALUE / 2));

@@ -66,6 +66,8 @@ public final class Simulation {
     final History history;
     final Answers answers = new Answers();
 
+    final WallClocks wallClocks;
+
     /** Null: history is never turned on. */
     final @Nullable HistoryClients historyClients;
 
@@ -110,6 +112,7 @@ public final class Simulation {
         network = new SimulatedNetwork(scheduler, random.split(), faults, this::deliver);
         committed = new CommittedLog(faults.idempotencyRecordsMax, knownKeys);
         checks = blind ? new Checks() {} : new Invariants(this);
+        wallClocks = new WallClocks(scheduler, seed);
         ledger = new Ledger(knownKeys);
         divergences = new Divergences(this, new SplittableRandom(37 * seed));
         history = new History(() -> scheduler.nowMicros() / 1_000);

@@ -32,6 +32,12 @@ class SimulationTest {
                         "lease denied under version 5");
     }
 
+    @Test
+    @Tag("simulation")
+    void simulationsWithJumpingWallClocksKeepTheTimesOfHistory() throws InterruptedException {
+        assertThat(run(WallClocks.FIRST_SEED, WallClocks.FIRST_SEED + 19)).containsKey("version with a time");
+    }
+
     /** See {@link HistoryClients}. */
     @Test
     @Tag("simulation")

@@ -113,6 +113,7 @@ final class StoreServer {
                     }
                 },
                 () -> machine.nowMicros() * 1_000,
+                () -> 0,
                 TIMEOUTS,
                 TurnBudget.DEFAULT,
                 machine.random().nextLong());

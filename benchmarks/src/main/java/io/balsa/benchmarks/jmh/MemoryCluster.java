@@ -62,6 +62,7 @@ final class MemoryCluster {
                     this::send,
                     Observer.NONE,
                     System::nanoTime,
+                    System::currentTimeMillis,
                     Timeouts.LAN,
                     TurnBudget.DEFAULT,
                     random.nextLong()));

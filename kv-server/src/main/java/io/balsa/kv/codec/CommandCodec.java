@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  *                  4: kinds 16 to 23
  *                  5: kinds 24 and 25, and a role with the backup permission
  *                  6: kinds 26 to 33, and a Txn that uses RangeCodec
- *                  7: kinds 34 to 42, a DeleteRange with a keysMax above 10,000, a grant on one key, a user or role
+ *                  7: kinds 34 to 43, a DeleteRange with a keysMax above 10,000, a grant on one key, a user or role
  *                     name with a colon or space, and any key above 480 bytes or range bound above 481 bytes
  *
  *   body           kind:1 = 1  Put          precondition | flags:1 | keyLength:2 | key | valueLength:4 | value
@@ -47,6 +47,7 @@ import org.jspecify.annotations.Nullable;
  *                  kind:1 = 31 to 33        etcd leases (LeaseCodec)
  *                  kind:1 = 34 and 35       history (HistoryCodec)
  *                  kind:1 = 36 to 42        edits of users and roles (AccessEditCodec)
+ *                  kind:1 = 43              history (HistoryCodec)
  *
  *   precondition   tag:1  0 none, 1 absent, 2 present, 3 modRevision [ | expected:8 ]
  *   flags          bit 0  return the previous value; the others are 0
@@ -346,7 +347,8 @@ public final class CommandCodec {
                     HistoryCodec.TRIM,
                     HistoryCodec.ENABLE_FOR_ETCD,
                     HistoryCodec.ADVANCE_FOR_ETCD,
-                    HistoryCodec.FREEZE -> HistoryCodec.read(kind, in);
+                    HistoryCodec.FREEZE,
+                    HistoryCodec.STAMP -> HistoryCodec.read(kind, in);
             default ->
                 kind > AUTHENTICATED && kind <= AccessCodec.LAST_KIND
                         ? AccessCodec.read(kind, in)

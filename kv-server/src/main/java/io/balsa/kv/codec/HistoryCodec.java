@@ -15,6 +15,7 @@ import java.nio.ByteBuffer;
  *   kind:1 = 30  EnableForEtcd
  *   kind:1 = 34  AdvanceForEtcd
  *   kind:1 = 35  Freeze
+ *   kind:1 = 43  Stamp    timeMillis:8
  * </pre>
  */
 final class HistoryCodec {
@@ -25,6 +26,7 @@ final class HistoryCodec {
     static final byte ENABLE_FOR_ETCD = 30;
     static final byte ADVANCE_FOR_ETCD = 34;
     static final byte FREEZE = 35;
+    static final byte STAMP = 43;
 
     private HistoryCodec() {}
 
@@ -43,6 +45,9 @@ final class HistoryCodec {
         if (command instanceof HistoryCommand.Freeze) {
             return out.put(FREEZE);
         }
+        if (command instanceof HistoryCommand.Stamp stamp) {
+            return out.put(STAMP).putLong(stamp.timeMillis());
+        }
         return command instanceof HistoryCommand.Trim trim
                 ? out.put(TRIM).putInt(trim.elapsedMillis())
                 : out.put(command instanceof HistoryCommand.Disable ? DISABLE : ENABLE_FOR_ETCD);
@@ -57,6 +62,7 @@ final class HistoryCodec {
             case ENABLE_FOR_ETCD -> new HistoryCommand.EnableForEtcd();
             case ADVANCE_FOR_ETCD -> new HistoryCommand.AdvanceForEtcd();
             case FREEZE -> new HistoryCommand.Freeze();
+            case STAMP -> new HistoryCommand.Stamp(in.getLong());
             default -> new HistoryCommand.Disable();
         };
     }

@@ -264,6 +264,16 @@ final class Authorizer implements Command.Handler<Boolean>, LeaseCommand.LeaseHa
     }
 
     @Override
+    public Boolean onRevisionAt(Query.RevisionAt query) {
+        return true;
+    }
+
+    @Override
+    public Boolean onTimeOf(Query.TimeOf query) {
+        return true;
+    }
+
+    @Override
     public Boolean onLease(Query.Lease lease) {
         StoredLease found = leases.find(lease.id());
         return owns(found)

@@ -30,6 +30,7 @@ final class History {
     private static final long TRIM_BYTES_MAX = 1 << 20;
 
     final HistoryBlocks blocks;
+    final HistoryTimes times;
 
     private final Records records;
     private final State state;
@@ -64,6 +65,7 @@ final class History {
         this.revision = revision;
         this.entryBytesMax = entryBytesMax;
         this.blocks = new HistoryBlocks(records, state);
+        this.times = new HistoryTimes(records, state);
     }
 
     void reload() {
@@ -81,6 +83,7 @@ final class History {
         byte[] freeze = hasBeenEnabled ? records.get(Tables.HISTORY_FREEZE) : null;
         frozenBytes = freeze == null ? NOT_FROZEN : Tables.number(freeze, 0);
         blocks.reload();
+        times.reload();
     }
 
     private void writeSettings() {
@@ -89,6 +92,14 @@ final class History {
 
     boolean isEnabled() {
         return enabled;
+    }
+
+    private long bytes() {
+        return blocks.bytes() + times.bytes();
+    }
+
+    private void dropOldest() {
+        times.dropThrough(blocks.dropOldest().lastRevision());
     }
 
     long oldestRevision() {
@@ -106,18 +117,18 @@ final class History {
     HistoryStatus status() {
         if (!enabled) {
             return hasBeenEnabled
-                    ? new HistoryStatus(false, bytesMax, ageMillisMax, blocks.bytes(), 0, 0, 0, 0)
+                    ? new HistoryStatus(false, bytesMax, ageMillisMax, bytes(), 0, 0, 0, 0)
                     : HistoryStatus.NEVER_ENABLED;
         }
         HistoryBlocks.Block oldest = blocks.oldestBlock();
         long age = oldest == null ? 0 : clock - oldest.time();
         return new HistoryStatus(
-                true, bytesMax, ageMillisMax, blocks.bytes(), oldestRevision(), changesAfter(), age, compacted);
+                true, bytesMax, ageMillisMax, bytes(), oldestRevision(), changesAfter(), age, compacted);
     }
 
     void beginEntry() {
         entryBytes = 0;
-        entryCeiling = Math.max(Math.min(bytesMax, frozenBytes), blocks.bytes());
+        entryCeiling = Math.max(Math.min(bytesMax, frozenBytes), bytes());
         limitEntry(entryBytesMax);
     }
 
@@ -150,12 +161,14 @@ final class History {
         if (!isRecording()) {
             if (changedAt > blocks.dropped()) {
                 blocks.discardThrough(changedAt);
+                times.skipped(changedAt);
             }
             return false;
         }
         blocks.append(changedAt, kind, keyRecord, after, before, clock);
-        while (blocks.bytes() > entryCeiling && blocks.oldestBlock() != null) {
-            blocks.dropOldest();
+        times.recorded(changedAt);
+        while (bytes() > entryCeiling && blocks.oldestBlock() != null) {
+            dropOldest();
         }
         return true;
     }
@@ -175,10 +188,13 @@ final class History {
             }
         } else if (command instanceof HistoryCommand.Freeze && enabled) {
             freeze();
+        } else if (command instanceof HistoryCommand.Stamp stamp && enabled) {
+            times.stamp(revision.last(), stamp.timeMillis());
         } else if (command instanceof HistoryCommand.Trim trim && hasBeenEnabled) {
             trim(trim.elapsedMillis());
         } else if (command instanceof HistoryCommand.Disable && enabled) {
             enabled = false;
+            times.end();
             unfreeze();
             blocks.discardThrough(revision.last());
             trim(0);
@@ -204,7 +220,7 @@ final class History {
     }
 
     private void freeze() {
-        long bytes = blocks.bytes() + FROZEN_SLACK_BYTES;
+        long bytes = bytes() + FROZEN_SLACK_BYTES;
         if (bytes < frozenBytes) {
             frozenBytes = bytes;
             records.put(Tables.HISTORY_FREEZE, Tables.numbers(bytes));
@@ -222,9 +238,9 @@ final class History {
         blocks.closeAndClearSlots(clock);
         clock += elapsedMillis;
         writeSettings();
-        long bytesMin = blocks.bytes() - TRIM_BYTES_MAX;
-        for (int i = 0; i < TRIM_BLOCKS_MAX && blocks.bytes() > bytesMin && hasBlockToDrop(); i++) {
-            blocks.dropOldest();
+        long bytesMin = bytes() - TRIM_BYTES_MAX;
+        for (int i = 0; i < TRIM_BLOCKS_MAX && bytes() > bytesMin && hasBlockToDrop(); i++) {
+            dropOldest();
         }
     }
 
@@ -234,7 +250,7 @@ final class History {
         // so that no change is dropped too early.
         return oldest != null
                 && (oldest.lastRevision() <= changesAfter()
-                        || blocks.bytes() > bytesMax
+                        || bytes() > bytesMax
                         || clock - oldest.time() >= ageMillisMax + trimIntervalMillis());
     }
 
@@ -266,6 +282,7 @@ final class History {
             List<byte[]> keys = new ArrayList<>();
             state.scanHeads(Tables.historyBlocksFrom(), Tables.historyTo(), false, 0, (key, none) -> keys.add(key));
             keys.forEach(records::remove);
+            times.cleared();
             blocks.discardThrough(currentIsEmpty ? revision.last() - 1 : revision.last());
             if (currentIsEmpty) {
                 compacted = revision.last();

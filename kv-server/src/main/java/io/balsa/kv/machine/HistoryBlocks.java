@@ -206,8 +206,8 @@ final class HistoryBlocks {
         return oldest < closed.size() ? closed.get(oldest) : null;
     }
 
-    /** Removes the oldest closed block, along with the tombstones that still refer to its deletes. */
-    void dropOldest() {
+    /** Removes and returns the oldest closed block. Also removes the tombstones that still refer to its deletes. */
+    Block dropOldest() {
         Block block = closed.get(oldest++);
         byte[] key = block.key();
         byte[] changes = records.get(key);
@@ -227,6 +227,7 @@ final class HistoryBlocks {
             closed.subList(0, oldest).clear();
             oldest = 0;
         }
+        return block;
     }
 
     /** Returns the number of the block that is being filled, which follows all closed ones. */

@@ -45,6 +45,34 @@ final class HistoryQueries {
         return new QueryResult.History(revision.last(), history.status());
     }
 
+    QueryResult timeOf(long requested) {
+        long at = requested == Query.At.NOW ? revision.last() : requested;
+        QueryResult unavailable = unavailable(at);
+        return unavailable != null ? unavailable : new QueryResult.Timed(revision.last(), at, history.times.timeOf(at));
+    }
+
+    QueryResult revisionAt(long timeMillis) {
+        if (!history.isEnabled()) {
+            return new QueryResult.NoHistory(revision.last(), Reason.DISABLED, 0);
+        }
+        long earliest = history.times.earliestTime(history.oldestRevision());
+        return earliest == HistoryTimes.UNKNOWN || timeMillis < earliest
+                ? new QueryResult.TimeUnknown(revision.last(), history.oldestRevision(), earliest)
+                : timeOf(history.times.revisionAt(timeMillis, revision.last()));
+    }
+
+    /** Returns why a revision cannot be read, or null if it can. */
+    private @Nullable QueryResult unavailable(long at) {
+        if (!history.isEnabled()) {
+            return new QueryResult.NoHistory(revision.last(), Reason.DISABLED, 0);
+        }
+        if (at < history.oldestRevision() || at > revision.last()) {
+            Reason reason = at > revision.last() ? Reason.FUTURE : Reason.COMPACTED;
+            return new QueryResult.NoHistory(revision.last(), reason, history.oldestRevision());
+        }
+        return null;
+    }
+
     @Nullable
     QueryResult at(Query.At query, long workEnd) {
         QueryResult result =
@@ -66,12 +94,9 @@ final class HistoryQueries {
         Unfinished resumed = unfinished != null && unfinished.query() == query ? unfinished : null;
         unfinished = null;
         long at = resumed != null ? resumed.revision() : requested == Query.At.NOW ? revision.last() : requested;
-        if (!history.isEnabled()) {
-            return new QueryResult.NoHistory(revision.last(), Reason.DISABLED, 0);
-        }
-        if (at < history.oldestRevision() || at > revision.last()) {
-            Reason reason = at > revision.last() ? Reason.FUTURE : Reason.COMPACTED;
-            return new QueryResult.NoHistory(revision.last(), reason, history.oldestRevision());
+        QueryResult unavailable = unavailable(at);
+        if (unavailable != null) {
+            return unavailable;
         }
         PastRead read = resumed != null ? resumed.read() : start.apply(new PastReader(state, history.blocks, at));
         try {
@@ -100,6 +125,7 @@ final class HistoryQueries {
         Key key = query.key();
         long oldest = history.oldestRevision();
         List<Change> items = new ArrayList<>();
+        List<Long> times = new ArrayList<>();
         long bytes = 0;
         long next = 0;
         byte[] version = first;
@@ -113,10 +139,11 @@ final class HistoryQueries {
                 break;
             }
             items.add(value == null ? reader.changeOf(key, version).decode(false) : new Change(changedAt, key, value));
+            times.add(history.times.timeOf(changedAt));
             version = changedAt > oldest ? reader.changeOf(key, version).before() : RecordedChange.NO_VERSION;
             state.addWork(version.length);
         }
-        return new QueryResult.Versions(revision.last(), items, next, oldest, endedLeases(items));
+        return new QueryResult.Versions(revision.last(), items, next, oldest, endedLeases(items), times);
     }
 
     private List<Long> endedLeases(List<Change> versions) {

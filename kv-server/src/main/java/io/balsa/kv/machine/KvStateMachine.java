@@ -229,6 +229,7 @@ public final class KvStateMachine {
                 || (command instanceof LeaseCommand.KeepAlive renewal && renewal.kind() == LeaseKind.NATIVE)
                 || command instanceof HistoryCommand.Trim
                 || command instanceof HistoryCommand.Freeze
+                || command instanceof HistoryCommand.Stamp
                 || command instanceof HistoryCommand.EnableForEtcd
                 || command instanceof HistoryCommand.AdvanceForEtcd;
     }
@@ -380,6 +381,20 @@ public final class KvStateMachine {
 
     public HistoryStatus history() {
         return history.status();
+    }
+
+    public boolean isHistoryEnabled() {
+        return history.isEnabled();
+    }
+
+    /** Returns whether history is on, but records no times until a {@link HistoryCommand.Stamp} is applied. */
+    public boolean awaitsFirstStamp() {
+        return history.isEnabled() && !history.times.hasBegun();
+    }
+
+    /** Returns whether this state was restored from one that recorded times, and has not had a stamp since. */
+    public boolean hasInterruptedTimes() {
+        return history.times.isInterrupted();
     }
 
     /** See {@link Tables#dataVersion}. */

@@ -107,6 +107,16 @@ final class Queries implements Query.Handler<QueryResult> {
         return history.status();
     }
 
+    @Override
+    public QueryResult onRevisionAt(Query.RevisionAt query) {
+        return history.revisionAt(query.timeMillis());
+    }
+
+    @Override
+    public QueryResult onTimeOf(Query.TimeOf query) {
+        return history.timeOf(query.revision());
+    }
+
     private long workEnd() {
         return state.work() + Math.min(sliceWork, Long.MAX_VALUE - state.work());
     }

@@ -46,6 +46,8 @@ import org.jspecify.annotations.Nullable;
  *   revoked tokens     09 | SHA-256:32           empty; a deleted token of the user operator
  *   history blocks     0a | number:8 | last revision:8 | clock:8 | length:8      changes (RecordedChange), in order
  *   history slots      0b | slot:1               number of the block:8 | one change
+ *   history times      0b | fd                   first revision:8 | its time:8 | last stamp:8 | last mark:8 | marks:8
+ *                      0b | fe | revision:8      a mark (HistoryTimes): milliseconds since the epoch:8
  *   tombstones         0c | key                  revision of the key's delete:8 | position of that change:8
  *   long keys          0d | lease:8              total length of the long keys in table 06:8; absent if 0
  * </pre>
@@ -90,6 +92,11 @@ public final class Tables {
      * table, so that even an older release removes it when a restore clears the history.
      */
     static final byte[] HISTORY_FREEZE = {HISTORY_SLOTS, (byte) 0xff};
+
+    /** Like the marks, this key lies inside a history table for the same reason as {@link #HISTORY_FREEZE}. */
+    static final byte[] HISTORY_TIMES = {HISTORY_SLOTS, (byte) 0xfd};
+
+    private static final byte HISTORY_MARK = (byte) 0xfe;
 
     /** Separates the user from the idempotency key. This byte never occurs in UTF-8. */
     private static final byte USER_SEPARATOR = (byte) 0xff;
@@ -293,6 +300,14 @@ public final class Tables {
 
     static byte[] historySlotRecord(int slot) {
         return new byte[] {HISTORY_SLOTS, (byte) slot};
+    }
+
+    static byte[] historyMarkRecord(long revision) {
+        return ByteBuffer.allocate(10)
+                .put(HISTORY_SLOTS)
+                .put(HISTORY_MARK)
+                .putLong(revision)
+                .array();
     }
 
     /** Converts a state key or scan bound in the key table to the corresponding one in the tombstone table. */

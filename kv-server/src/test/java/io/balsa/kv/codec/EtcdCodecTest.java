@@ -110,6 +110,7 @@ final class EtcdCodecTest {
         KeyRange all = KeyRange.ofPrefix(new byte[0]);
         for (Command command : List.of(
                 new HistoryCommand.Freeze(),
+                new HistoryCommand.Stamp(1_800_000_000_000L),
                 new HistoryCommand.AdvanceForEtcd(),
                 new Command.DeleteRange(all, Command.DeleteRange.KEYS_MAX + 1))) {
             assertThat(CommandCodec.version(CommandCodec.encode(command))).isEqualTo(7);

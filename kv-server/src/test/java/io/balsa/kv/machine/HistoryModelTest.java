@@ -46,7 +46,9 @@ class HistoryModelTest {
         for (int round = 0; round < ROUNDS; round++) {
             new Round(new Random(seed + round), round % 2 == 0, false).run();
         }
-        assertThat(seen).contains((Object[]) Reason.values()).contains("sliced", "expiry", "lock", "within a revision");
+        assertThat(seen)
+                .contains((Object[]) Reason.values())
+                .contains("sliced", "expiry", "lock", "within a revision", "timed", "found by time", "too early");
     }
 
     @Test
@@ -112,6 +114,7 @@ class HistoryModelTest {
                 checkPastRead();
                 if (i % 4 == 0) {
                     checkVersions();
+                    checkRevisionAtATime();
                 }
                 if (i % 16 == 0) {
                     checkChanges();
@@ -134,6 +137,9 @@ class HistoryModelTest {
             if (etcdCommands != null && random.nextInt(3) > 0) {
                 return etcdCommands.next(model.revision());
             }
+            if (random.nextInt(8) == 0) {
+                return new HistoryCommand.Stamp(someTime());
+            }
             int kind = random.nextInt(200);
             if (kind < (machine.history().enabled() ? 2 : 20)) {
                 return roomy
@@ -155,6 +161,11 @@ class HistoryModelTest {
                     yield kind < 100 ? commands.crowding(model.revision()) : commands.next(model.revision());
                 }
             };
+        }
+
+        /** Mostly increases, but often jumps back. */
+        private long someTime() {
+            return 1 + machine.lastApplied() + random.nextInt(30);
         }
 
         private void keepCopy() {
@@ -196,9 +207,9 @@ class HistoryModelTest {
             HistoryStatus status = machine.history();
             HistoryStatus expected = model.history.status();
             assertThat(status.oldestRevision()).isBetween(expected.oldestRevision(), model.revision());
-            // Only the open block can exceed the limit.
+            // Only the open block can exceed the limit, along with the marks of its changes.
             assertThat(status.bytes())
-                    .isLessThanOrEqualTo(Math.max(Math.max(status.bytesMax(), bytesBefore), 32 << 10));
+                    .isLessThanOrEqualTo(Math.max(Math.max(status.bytesMax(), bytesBefore), 33 << 10));
             if (roomy) {
                 assertThat(status.oldestRevision()).isEqualTo(expected.oldestRevision());
                 assertThat(status.changesAfter()).isEqualTo(expected.changesAfter());
@@ -280,6 +291,9 @@ class HistoryModelTest {
                 int count = page.items().size();
                 assertThat(page.next() == 0).as("the last page").isEqualTo(count == expected.size());
                 assertThat(page.items()).isEqualTo(expected.subList(0, count));
+                for (int i = 0; i < count; i++) {
+                    checkTime(page.items().get(i).revision(), page.times().get(i));
+                }
                 for (Change version : page.items()) {
                     KeyValue value = version.current();
                     if (value != null && value.lease() != 0 && !model.hasLease(value.lease())) {
@@ -291,6 +305,40 @@ class HistoryModelTest {
                 }
                 assertThat(versions(key, page.next())).isEqualTo(expected.subList(count, expected.size()));
                 revision = page.next();
+            }
+        }
+
+        /** A change that has left the history may have lost its time, but must not get another. */
+        private void checkTime(long revision, long time) {
+            if (time != 0 || revision > machine.history().changesAfter()) {
+                assertThat(time).as("the time of %d", revision).isEqualTo(model.history.timeOf(revision));
+                seen.add(time == 0 ? "untimed" : "timed");
+            }
+        }
+
+        private void checkRevisionAtATime() {
+            long time = someTime() - random.nextInt(100);
+            long oldest = machine.history().oldestRevision();
+            QueryResult result = machine.query(new Query.RevisionAt(time));
+            if (result instanceof QueryResult.Timed timed) {
+                seen.add("found by time");
+                long found = timed.found();
+                assertThat(found).isBetween(oldest, model.revision());
+                if (found < model.revision()) {
+                    assertThat(model.history.timeOf(found + 1)).isGreaterThan(time);
+                }
+                for (KeyValue item : copies.get((int) found).keys().values()) {
+                    assertThat(model.history.timeOf(item.modRevision())).isLessThanOrEqualTo(time);
+                }
+            } else if (result instanceof QueryResult.TimeUnknown unknown && unknown.earliestMillis() != 0) {
+                seen.add("too early");
+                assertThat(unknown.earliestMillis()).isGreaterThan(time);
+                assertThat(machine.query(new Query.RevisionAt(unknown.earliestMillis())))
+                        .isInstanceOf(QueryResult.Timed.class);
+            } else {
+                assertThat(model.history.timeOf(model.revision()))
+                        .as("%s", result)
+                        .isZero();
             }
         }
 

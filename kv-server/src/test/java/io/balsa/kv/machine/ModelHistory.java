@@ -13,9 +13,11 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** Models the history commands. It knows no sizes or times, so its history only ever shrinks on request. */
+/** Models the history commands. It knows no sizes or ages, so its history only ever shrinks on request. */
 final class ModelHistory {
     private final Map<Long, SortedMap<Key, KeyValue>> copies = new HashMap<>();
+    private final Map<Long, Long> times = new HashMap<>();
+    private long stamped;
     private boolean enabled;
     private long bytesMax = HistoryCommand.Enable.BYTES_DEFAULT;
     private long ageMillisMax = HistoryCommand.Enable.AGE_MILLIS_DEFAULT;
@@ -28,7 +30,13 @@ final class ModelHistory {
     void record(long revision, SortedMap<Key, KeyValue> keys) {
         if (enabled) {
             copies.computeIfAbsent(revision, absent -> new TreeMap<>(keys));
+            times.putIfAbsent(revision, stamped);
         }
+    }
+
+    /** Returns the highest stamp that preceded a revision since history was turned on, or 0. */
+    long timeOf(long revision) {
+        return times.getOrDefault(revision, 0L);
     }
 
     SortedMap<Key, KeyValue> keysAt(long revision) {
@@ -53,6 +61,10 @@ final class ModelHistory {
             ageMillisMax = enable.ageMillisMax() > 0 ? enable.ageMillisMax() : ageMillisMax;
         } else if (command instanceof HistoryCommand.Disable) {
             enabled = false;
+            stamped = 0;
+            times.clear();
+        } else if (command instanceof HistoryCommand.Stamp stamp && enabled) {
+            stamped = Math.max(stamped, stamp.timeMillis());
         } else if (command instanceof HistoryCommand.Compact compact && enabled) {
             if (compact.revision() > revision) {
                 return new Outcome.FutureRevision(revision);

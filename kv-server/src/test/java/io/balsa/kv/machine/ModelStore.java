@@ -106,6 +106,7 @@ final class ModelStore {
         boolean isOfServers = command instanceof LeaseCommand.Elapsed
                 || (command instanceof LeaseCommand.KeepAlive renewal && renewal.kind() == LeaseKind.NATIVE)
                 || command instanceof HistoryCommand.Trim
+                || command instanceof HistoryCommand.Stamp
                 || command instanceof HistoryCommand.AdvanceForEtcd
                 || command instanceof HistoryCommand.Freeze;
         if (access.isOn() && !isOfServers) {

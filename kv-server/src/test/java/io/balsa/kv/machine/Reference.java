@@ -48,6 +48,11 @@ public final class Reference {
         return model.history.status();
     }
 
+    /** Returns the time of a revision, or 0 if it has none. */
+    public long timeOf(long revision) {
+        return model.history.timeOf(revision);
+    }
+
     /** Returns an outcome without the details that the model does not predict: the extent of history. */
     public static Outcome predictable(Outcome outcome) {
         return ModelHistory.predictable(outcome);
