@@ -4,8 +4,9 @@ imagePullPolicy: IfNotPresent
 imagePullSecrets: []
 
 # Number of servers. Three tolerate one failure; five tolerate two. Members are added and removed automatically when this
-# value changes. Change it with `helm upgrade --reuse-values --set replicas=5`: a later upgrade undoes or rejects kubectl scale.
-replicas: 3
+# value changes. If it is not set, a new release has three servers and an upgrade keeps the current number.
+# Always set it for tools that apply the output of `helm template`, such as Argo CD, because they cannot see the current number.
+# replicas: 3
 
 # Runs the pods without servers, for a restore or recovery: see docs/operating/runbooks/helm.md.
 maintenance: false
@@ -44,8 +45,46 @@ auth:
 
 # Pod anti-affinity: `preferred` lets servers share a node if there are too few nodes; `required` does not.
 separateNodes: preferred
+# Spreads the servers evenly over zones: `preferred` if possible; `required` leaves a pod pending otherwise.
+# A cluster needs three zones to survive the loss of any one.
+separateZones: preferred
+# If not empty, these replace `separateZones`. A constraint without a labelSelector applies to this release's servers.
+topologySpreadConstraints: []
+# These two also apply to the backup pods.
 nodeSelector: {}
 tolerations: []
+
+# Priority class and annotations of the server pods.
+priorityClassName: ""
+podAnnotations: {}
+
+# The client Service. Redirects name the leader's pod, so HTTP clients outside Kubernetes must add ?forward to their requests.
+service:
+  type: ClusterIP
+  annotations: {}
+
+# A CronJob that writes verified backups to a volume: see docs/operating/runbooks/helm.md.
+backup:
+  enabled: false
+  # In UTC.
+  schedule: "0 3 * * *"
+  # Number of backups to keep. Older ones are deleted only after a successful backup.
+  keep: 14
+  # Name of a Secret whose key `token` holds a token with the `backup` permission. Required if authentication is enabled.
+  tokenSecretName: ""
+  # Name of a Secret with a client certificate in tls.crt and tls.key. Required for mutual TLS (settings.tls-client-auth).
+  tlsSecretName: ""
+  # The claim RELEASE-backups, which `helm uninstall` keeps. It must hold one more backup than `keep`.
+  # If the class binds volumes on first use, `helm --wait` does not finish before the first job has started.
+  storage:
+    size: 64Gi
+    className: ""
+  # Name of a claim to use instead. Do not share it between releases: each would delete the other's backups.
+  existingClaim: ""
+  resources: {}
+  podAnnotations: {}
+  # Runs the pod RELEASE-backups, which mounts the backups at /backups. Turn it off after use: it can block the job's volume.
+  reader: false
 
 # Restricts the Raft port to the Balsa pods. Requires a network plugin that enforces NetworkPolicy.
 networkPolicy: true

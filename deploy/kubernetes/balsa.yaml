@@ -108,6 +108,7 @@ metadata:
     app.kubernetes.io/name: balsa
     app.kubernetes.io/instance: balsa
 spec:
+  type: ClusterIP
   selector:
     app.kubernetes.io/name: balsa
     app.kubernetes.io/instance: balsa
@@ -162,10 +163,10 @@ spec:
         app.kubernetes.io/instance: balsa
     spec:
       serviceAccountName: balsa
-      # Balsa does not use the environment variables that Kubernetes adds for each service.
-      enableServiceLinks: false
       # A pod waits until its server is removed after a scale-down, or while the majority depends on it.
       terminationGracePeriodSeconds: 600
+      # Balsa does not use the environment variables that Kubernetes adds for each service.
+      enableServiceLinks: false
       securityContext:
         runAsNonRoot: true
         runAsUser: 10001
@@ -184,10 +185,23 @@ spec:
                   matchLabels:
                     app.kubernetes.io/name: balsa
                     app.kubernetes.io/instance: balsa
+      topologySpreadConstraints:
+        - topologyKey: topology.kubernetes.io/zone
+          maxSkew: 1
+          whenUnsatisfiable: ScheduleAnyway
+          labelSelector:
+            matchLabels:
+              app.kubernetes.io/name: balsa
+              app.kubernetes.io/instance: balsa
       containers:
         - name: balsa
           image: "balsa:0.1.0"
           imagePullPolicy: IfNotPresent
+          securityContext:
+            allowPrivilegeEscalation: false
+            readOnlyRootFilesystem: true
+            capabilities:
+              drop: [ALL]
           command: [/opt/balsa/lib/members/run]
           env:
             - name: POD_NAME
@@ -228,11 +242,6 @@ spec:
             requests:
               cpu: 500m
               memory: 768Mi
-          securityContext:
-            allowPrivilegeEscalation: false
-            readOnlyRootFilesystem: true
-            capabilities:
-              drop: [ALL]
           volumeMounts:
             - {name: data, mountPath: /var/lib/balsa}
             - {name: tmp, mountPath: /tmp}

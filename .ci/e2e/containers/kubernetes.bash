@@ -31,6 +31,7 @@ clusters:
     cluster: {server: "https://127.0.0.1", tls-server-name: kubernetes.default.svc, certificate-authority: api/apiserver.crt}
 END
   await 300 "an API server" curl -sfk -H 'Authorization: Bearer admin' https://127.0.0.1/readyz
+  await 60 "the default namespace" k create serviceaccount default # A pod needs it, and no controller creates it here.
 }
 
 k() { command kubectl "$@"; }

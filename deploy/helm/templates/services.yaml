@@ -1,9 +1,15 @@
+{{- $service := .Values.service | default dict -}}
 # The client service, which routes to any ready server.
 apiVersion: v1
 kind: Service
 metadata:
   {{- include "balsa.metadata" . | nindent 2 }}
+  {{- with $service.annotations }}
+  annotations:
+    {{- toYaml . | nindent 4 }}
+  {{- end }}
 spec:
+  type: {{ $service.type | default "ClusterIP" }}
   selector:
     {{- include "balsa.selector" . | nindent 4 }}
   ports:

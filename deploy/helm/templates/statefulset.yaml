@@ -9,7 +9,7 @@ kind: StatefulSet
 metadata:
   {{- include "balsa.metadata" . | nindent 2 }}
 spec:
-  replicas: {{ .Values.replicas }}
+  replicas: {{ include "balsa.replicas" . }}
   serviceName: {{ .Release.Name }}-servers
   # Pods start in parallel, because none is ready until a majority is running. Upgrades still replace one pod at a time.
   podManagementPolicy: Parallel
@@ -23,20 +23,18 @@ spec:
     metadata:
       labels:
         {{- include "balsa.selector" . | nindent 8 }}
+      {{- with .Values.podAnnotations }}
+      annotations:
+        {{- toYaml . | nindent 8 }}
+      {{- end }}
     spec:
       serviceAccountName: {{ .Release.Name }}
-      # Balsa does not use the environment variables that Kubernetes adds for each service.
-      enableServiceLinks: false
       # A pod waits until its server is removed after a scale-down, or while the majority depends on it.
       terminationGracePeriodSeconds: 600
-      securityContext:
-        runAsNonRoot: true
-        runAsUser: 10001
-        runAsGroup: 10001
-        fsGroup: 10001
-        fsGroupChangePolicy: OnRootMismatch
-        seccompProfile:
-          type: RuntimeDefault
+      {{- include "balsa.pod" . | nindent 6 }}
+      {{- with .Values.priorityClassName }}
+      priorityClassName: {{ . | quote }}
+      {{- end }}
       affinity:
         podAntiAffinity:
           {{- if eq .Values.separateNodes "required" }}
@@ -54,22 +52,21 @@ spec:
                   matchLabels:
                     {{- include "balsa.selector" . | nindent 20 }}
           {{- end }}
-      {{- with .Values.nodeSelector }}
-      nodeSelector:
-        {{- toYaml . | nindent 8 }}
-      {{- end }}
-      {{- with .Values.tolerations }}
-      tolerations:
-        {{- toYaml . | nindent 8 }}
-      {{- end }}
-      {{- with .Values.imagePullSecrets }}
-      imagePullSecrets:
-        {{- toYaml . | nindent 8 }}
-      {{- end }}
+      topologySpreadConstraints:
+        {{- range .Values.topologySpreadConstraints }}
+        {{- $servers := dict "matchLabels" (include "balsa.selector" $ | fromYaml) }}
+        - {{ set (deepCopy .) "labelSelector" (.labelSelector | default $servers) | toYaml | indent 10 | trim }}
+        {{- else }}
+        - topologyKey: topology.kubernetes.io/zone
+          maxSkew: 1
+          whenUnsatisfiable: {{ eq (toString .Values.separateZones) "required" | ternary "DoNotSchedule" "ScheduleAnyway" }}
+          labelSelector:
+            matchLabels:
+              {{- include "balsa.selector" . | nindent 14 }}
+        {{- end }}
       containers:
         - name: balsa
-          image: {{ .Values.image | quote }}
-          imagePullPolicy: {{ .Values.imagePullPolicy }}
+          {{- include "balsa.container" . | nindent 10 }}
           command: [/opt/balsa/lib/members/run]
           env:
             - name: POD_NAME
@@ -153,11 +150,6 @@ spec:
           resources:
             {{- toYaml . | nindent 12 }}
           {{- end }}
-          securityContext:
-            allowPrivilegeEscalation: false
-            readOnlyRootFilesystem: true
-            capabilities:
-              drop: [ALL]
           volumeMounts:
             - {name: data, mountPath: /var/lib/balsa}
             - {name: tmp, mountPath: /tmp}
