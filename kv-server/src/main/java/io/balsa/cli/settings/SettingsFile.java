@@ -18,6 +18,7 @@ import org.jspecify.annotations.Nullable;
  *   # a comment
  *   data-dir = /var/lib/balsa
  *   cluster-id = "kon tiki"      # quotes preserve # and surrounding spaces
+ *   audit-log = '/srv/$logs/a'   # single quotes also preserve ~ and $
  *   auth = yes
  * </pre>
  *
@@ -78,7 +79,8 @@ final class SettingsFile {
             throw new IllegalArgumentException(
                     "unknown setting '" + written + "'; did you mean " + closest(setting, known) + "?");
         }
-        if (settings.put(setting, new Setting(value(stripped(line.substring(equals + 1))), number)) != null) {
+        String value = SettingValue.parse(stripped(line.substring(equals + 1)));
+        if (settings.put(setting, new Setting(value, number)) != null) {
             throw new IllegalArgumentException("'" + setting + "' is set twice");
         }
     }
@@ -86,23 +88,6 @@ final class SettingsFile {
     /** Strips whitespace, including the non-breaking spaces that word processors insert. */
     private static String stripped(String text) {
         return text.replaceAll("^[\\s\u00a0]+|[\\s\u00a0]+$", "");
-    }
-
-    private static String value(String text) {
-        char quote = text.isEmpty() ? 0 : text.charAt(0);
-        if (quote != '"' && quote != '\'') {
-            int comment = (" " + text.replace('\t', ' ')).indexOf(" #");
-            return (comment < 0 ? text : text.substring(0, comment)).strip();
-        }
-        int end = text.indexOf(quote, 1);
-        String rest = end < 0 ? "" : text.substring(end + 1).strip();
-        if (end < 0 || !(rest.isEmpty() || rest.charAt(0) == '#')) {
-            throw new IllegalArgumentException(
-                    end < 0
-                            ? "the quote " + quote + " is not closed"
-                            : "unexpected text after the closing quote: " + rest);
-        }
-        return text.substring(1, end);
     }
 
     @Nullable

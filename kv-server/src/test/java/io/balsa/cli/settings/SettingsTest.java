@@ -112,6 +112,49 @@ class SettingsTest {
     }
 
     @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            data-dir = /srv/x ; fast disk    | does not start a comment after a value; use '#'
+            data-dir = /srv/x; fast disk     | does not start a comment
+            data-dir = /srv/x;               | does not start a comment
+            data-dir = "/srv/x" ; fast disk  | does not start a comment
+            data-dir = ~/balsa               | is not expanded to a home directory
+            data-dir = "~ann/balsa"          | is not expanded to a home directory
+            data-dir = $HOME/balsa           | $HOME is not expanded
+            data-dir = "/srv/${USER}"        | ${USER} is not expanded
+            data-dir = %APPDATA%/balsa       | %APPDATA% is not expanded
+            cluster-id = $(hostname -s)      | $(hostname -s) is not expanded
+            data-dir = “/srv/x”              | “ is a typographic quote
+            data-dir = ‚/srv/x‘              | ‚ is a typographic quote
+            auth =                           | the value is empty
+            auth = # yes                     | the value is empty
+            """)
+    void likelyMistakeIsRejectedWithItsLineAndCause(String line, String cause) {
+        assertThatThrownBy(() -> read("quota-mb = 1\n" + line))
+                .isInstanceOf(IllegalArgumentException.class)
+                .hasMessageContainingAll("balsa.conf: line 2: ", cause);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"/srv/x ; fast disk", "~/balsa", "$HOME/balsa", "“x”"})
+    void rejectedValueIsAcceptedInTheSuggestedSingleQuotes(String value) throws Exception {
+        String line = "data-dir = x\ncluster-id = ";
+        assertThatThrownBy(() -> read(line + value)).hasMessageEndingWith("write '" + value + "'");
+        assertThat(read(line + "'" + value + "'")).isEqualTo("x|" + value + "|4096|false");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"a;b", "a~/b", "a#b", "share$", "50%", "a%20b%20c", "Ann’s"})
+    void punctuationInsideAValueNeedsNoQuotes(String value) throws Exception {
+        assertThat(read("data-dir = x\ncluster-id = " + value + " # not ~/a; not $HOME"))
+                .isEqualTo("x|" + value + "|4096|false");
+    }
+
+    @Test
+    void emptyQuotesSelectTheDefault() throws Exception {
+        assertThat(read("data-dir = x\nauth = ''\ncluster-id = \"\"")).isEqualTo("x|balsa|4096|false");
+    }
+
+    @ParameterizedTest
     @ValueSource(strings = {"quota-mb = many", "auth = maybe"})
     void invalidValueIsReportedWithItsFileAndLine(String line) throws Exception {
         Path file = Files.writeString(directory.resolve("balsa.conf"), "data-dir = x\n" + line);
