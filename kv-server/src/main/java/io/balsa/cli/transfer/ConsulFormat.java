@@ -54,26 +54,41 @@ final class ConsulFormat {
         byte[] value = null;
         String flags = null;
         boolean hasSession = false;
+        InvalidFileException notBase64 = null;
         for (String name = in.nextField(); name != null; name = in.nextField()) {
             omitsSessions |= name.equals("flags");
             switch (name) {
                 case "key", "Key" -> key = in.utf8();
-                case "value", "Value" -> value = in.base64();
+                case "value", "Value" -> {
+                    try {
+                        value = in.base64();
+                    } catch (InvalidFileException invalid) {
+                        notBase64 = invalid; // The remaining fields show whether the value should be base64 at all.
+                        in.skipValue();
+                    }
+                }
                 case "flags", "Flags" -> flags = in.integer();
                 case "Session" -> hasSession = !in.string().isEmpty();
                 default -> in.skipValue();
             }
+        }
+        if (notBase64 != null) {
+            throw flags == null ? notAnExport(position) : notBase64;
         }
         if (key == null || value == null) {
             throw new InvalidFileException(position + ": \"" + (key == null ? "key" : "value")
                     + "\" is missing; a JSON array must be the output of consul kv export");
         }
         if (flags == null) { // Plain text such as "blue" can be valid base64, so do not guess.
-            throw new InvalidFileException(position + ": \"flags\" is missing, so this is not a Consul export; add"
-                    + " \"flags\":0 if the values are base64, or write one object per line if they are plain text");
+            throw notAnExport(position);
         }
         boolean isLock = LOCK_FLAGS.contains(flags);
         flagged += isLock || flags.equals("0") ? 0 : 1;
         sink.accept(new Entry(position, key, value, hasSession || isLock));
+    }
+
+    private static InvalidFileException notAnExport(Entry.Position position) {
+        return new InvalidFileException(position + ": \"flags\" is missing, so this is not a Consul export; add"
+                + " \"flags\":0 if the values are base64, or write one object per line if they are plain text");
     }
 }

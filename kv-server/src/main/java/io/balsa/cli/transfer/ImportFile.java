@@ -22,6 +22,9 @@ import java.util.function.Consumer;
 final class ImportFile implements Closeable {
     static final String FORMATS = "the output of balsa export, etcdctl get -w json or consul kv export";
 
+    private static final String NOT_JSON = "the file does not start with a JSON object or array; expected " + FORMATS
+            + ". Without -w json, etcdctl prints text that does not show where a value ends";
+
     private static final JsonFactory JSON = JsonFactory.builder()
             .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
             .build();
@@ -53,7 +56,7 @@ final class ImportFile implements Closeable {
      * @throws InvalidFileException at the first problem
      */
     void load(InputStream bytes) throws IOException {
-        try (JsonParser json = JSON.createParser(TextFile.reader(bytes))) {
+        try (JsonParser json = JSON.createParser(TextFile.reader(Compression.reject(bytes)))) {
             JsonInput in = new JsonInput(json);
             try {
                 parse(in);
@@ -75,15 +78,12 @@ final class ImportFile implements Closeable {
     }
 
     private void parse(JsonInput in) throws IOException {
-        if (in.next() == null) {
-            throw new InvalidFileException("the file is empty; expected " + FORMATS);
-        }
+        readOpeningBracket(in);
         if (in.isAt(JsonToken.START_ARRAY)) {
             format = "consul";
             new ConsulFormat(in, this::add).read().forEach(warnings);
             return;
         }
-        in.expect(JsonToken.START_OBJECT, FORMATS);
         int line = in.line();
         String field = in.nextField();
         if (field != null && EtcdFormat.FIELDS.contains(field)) {
@@ -92,6 +92,20 @@ final class ImportFile implements Closeable {
         } else {
             format = "balsa";
             new BalsaFormat(in, this::add).read(line, field);
+        }
+    }
+
+    private static void readOpeningBracket(JsonInput in) throws IOException {
+        try {
+            JsonToken first = in.next();
+            if (first == null) {
+                throw new InvalidFileException("the file is empty; expected " + FORMATS);
+            }
+            if (!first.isStructStart()) {
+                throw in.invalid(NOT_JSON);
+            }
+        } catch (JsonProcessingException text) {
+            throw in.invalid(NOT_JSON);
         }
     }
 

@@ -12,6 +12,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
 import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.Writer;
@@ -23,6 +24,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
+import java.util.zip.GZIPOutputStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -185,6 +187,34 @@ final class ImportFileTest {
         assertThat(String.join("\n", warnings))
                 .contains("skipping 3 keys with a lease", "flags; the file has them on 1 key", "omits sessions");
         assertRejected("[{\"key\":\"a\",\"value\":\"blue\"}]", "\"flags\" is missing");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"\"hello, world\"", "8080", "true", "{\"flags\":[1]}"})
+    void arrayWithPlainValuesIsNotMistakenForACorruptConsulExport(String value) {
+        assertRejected("[{\"key\":\"a\",\"value\":" + value + "}]", "line 1", "not a Consul export", "per line");
+    }
+
+    @Test
+    void consulExportWithAPlainValueIsRejected() {
+        assertRejected("[{\"key\":\"a\",\"value\":\"a b\",\n\"flags\":0}]", "line 1", "not valid base64");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"/registry/pods/a", "app/config", "2026", "true", "größe", "-"})
+    void etcdctlTextOutputIsRejectedWithTheMissingOption(String firstKey) {
+        assertRejected(firstKey + "\n{\"a\":1}\nother\nvalue\n", "line ", "Without -w json, etcdctl prints text");
+    }
+
+    @Test
+    void compressedFileIsRejectedWithTheCommandThatImportsIt() throws IOException {
+        ByteArrayOutputStream file = new ByteArrayOutputStream();
+        try (GZIPOutputStream gzip = new GZIPOutputStream(file)) {
+            gzip.write(line("a", "x").getBytes(UTF_8));
+        }
+        assertThatThrownBy(() -> load(file.toByteArray()))
+                .isInstanceOf(InvalidFileException.class)
+                .hasMessage("the file is compressed with gzip; run 'gzip -dc FILE | balsa import -'");
     }
 
     @Test
