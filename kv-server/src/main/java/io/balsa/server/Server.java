@@ -325,7 +325,11 @@ public final class Server implements AutoCloseable {
                     OperatorToken.RELOAD_MILLIS, timer -> vertx.executeBlocking(Executors.callable(token::reload)));
         }
         TokenExpiry expiry = new TokenExpiry(raftThread, record);
-        vertx.setPeriodic(TokenExpiry.INTERVAL_MILLIS, timer -> expiry.deleteExpired(System.currentTimeMillis()));
+        long startNanos = System.nanoTime();
+        vertx.setPeriodic(
+                TokenExpiry.INTERVAL_MILLIS,
+                timer ->
+                        expiry.deleteExpired(System.currentTimeMillis(), (System.nanoTime() - startNanos) / 1_000_000));
     }
 
     /** Returns the event loops, which run all of the server's work except background tasks such as checkpoints. */
