@@ -1775,6 +1775,40 @@ paths:
           $ref: '#/components/responses/Problem'
         default:
           $ref: '#/components/responses/Problem'
+  /v1/history/revision:
+    get:
+      operationId: findRevision
+      tags: [history]
+      summary: Find the revision for a time, or the time of a revision
+      description: |
+        Times come from the leader's clock and are accurate to about a second. Fails with 410 for a time before the recorded
+        ones, and with 400 for a time in the future. Without parameters, describes the current revision. Requires history.
+      parameters:
+        - {name: time, in: query, description: Finds the revision that was current at this RFC 3339 time., schema: {type: string}}
+        - {name: revision, in: query, description: A revision number or `now`. Excludes `time`., schema: {type: string}}
+        - $ref: '#/components/parameters/consistency'
+        - $ref: '#/components/parameters/timeout'
+      responses:
+        '200':
+          $ref: '#/components/responses/TimedRevision'
+        '307':
+          $ref: '#/components/responses/NotLeader'
+        '400':
+          $ref: '#/components/responses/Problem'
+        '409':
+          $ref: '#/components/responses/Problem'
+        '410':
+          $ref: '#/components/responses/Problem'
+        '429':
+          $ref: '#/components/responses/Busy'
+        '500':
+          $ref: '#/components/responses/Problem'
+        '503':
+          $ref: '#/components/responses/Unavailable'
+        '504':
+          $ref: '#/components/responses/Problem'
+        default:
+          $ref: '#/components/responses/Problem'
   /v1/history/compact:
     post:
       operationId: compactHistory
@@ -2361,6 +2395,19 @@ components:
       content:
         application/json:
           schema: {$ref: '#/components/schemas/History'}
+    TimedRevision:
+      description: The revision and its time.
+      headers:
+        Cache-Control: {$ref: '#/components/headers/No-Cache'}
+        Raft-Node: {$ref: '#/components/headers/Raft-Node'}
+        Raft-Term: {$ref: '#/components/headers/Raft-Term'}
+        Raft-Leader: {$ref: '#/components/headers/Raft-Leader'}
+        Raft-Leader-Url: {$ref: '#/components/headers/Raft-Leader-Url'}
+        Kv-Revision: {$ref: '#/components/headers/Kv-Revision'}
+        Raft-Consistency: {$ref: '#/components/headers/Raft-Consistency'}
+      content:
+        application/json:
+          schema: {$ref: '#/components/schemas/TimedRevision'}
     HistoryChanged:
       description: The state of the history after the change.
       headers:
@@ -3156,10 +3203,18 @@ components:
               lease: {description: The ID of the lease that the key was attached to. An etcd lease can have a negative ID., type: integer, format: int64}
               leaseEnded: {description: True if that lease no longer exists., type: boolean}
               expired: {description: True if the key was deleted because its lease expired., type: boolean}
+              time: {description: When the change happened. Absent if unknown., type: string, format: date-time}
         more: {type: boolean}
         cursor: {description: The cursor for requesting the next page. Present only if `more` is true., type: string, pattern: '^[A-Za-z0-9_-]+$'}
         oldest: {description: The oldest readable revision., type: integer, minimum: 0}
         revision: {$ref: '#/components/schemas/Revision'}
+    TimedRevision:
+      type: object
+      additionalProperties: false
+      required: [revision]
+      properties:
+        revision: {$ref: '#/components/schemas/Revision'}
+        time: {description: When the last change up to this revision happened. Absent if unknown., type: string, format: date-time}
     History:
       description: While history is disabled, only `enabled` and `revision` are present.
       type: object

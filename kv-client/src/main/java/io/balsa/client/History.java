@@ -1,6 +1,8 @@
 package io.balsa.client;
 
 import io.balsa.client.internal.protocol.Problem;
+import java.time.Instant;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -125,8 +127,49 @@ public final class History {
     }
 
     /**
+     * Like {@link #versionsPage}, with the time of each version.
+     *
+     * @param key the key
+     * @param pageSize the maximum number of versions, from 1 to 1,000
+     * @param cursor the previous page's {@link TimedVersionPage#cursor}, or null for the first page
+     * @param options overrides of the client's defaults for this call
+     * @return the page
+     * @throws CompactedException if the history has been compacted past the cursor
+     * @throws NotAppliedException if the request fails; the code is {@code history_off} if history is off
+     */
+    public TimedVersionPage timedVersionsPage(Key key, int pageSize, @Nullable String cursor, CallOption... options) {
+        return calls.await(HistoryCalls.timedVersions(key, pageSize, cursor, calls.options(options)));
+    }
+
+    /**
+     * Returns a view of the revision that was current at a time, to about a second.
+     *
+     * @param time a time in the past, by the leader's clock
+     * @param options overrides of the client's defaults for this call
+     * @return the view
+     * @throws CompactedException if the recorded times do not reach back that far
+     * @throws NotAppliedException if the request fails; the code is {@code future_revision} for a time in the future
+     */
+    public RevisionView at(Instant time, CallOption... options) {
+        return new RevisionView(calls, calls.await(HistoryCalls.revisionAt(time, calls.options(options))));
+    }
+
+    /**
+     * Returns when the last change up to a revision happened, to about a second.
+     *
+     * @param revision the revision
+     * @param options overrides of the client's defaults for this call
+     * @return the time by the leader's clock, or empty if none was recorded
+     * @throws CompactedException if the revision has left the history
+     * @throws NotAppliedException if the request fails; the code is {@code history_off} if history is off
+     */
+    public Optional<Instant> timeOf(long revision, CallOption... options) {
+        return calls.await(HistoryCalls.timeOf(revision, calls.options(options)));
+    }
+
+    /**
      * Turns history on, starting at the current revision. Afterwards the servers cannot be downgraded to a release
-     * without history. If history is already on, nothing changes.
+     * without history. If history is already on, this only makes it record times, which earlier releases did not.
      *
      * @param options overrides of the client's defaults for this call
      * @return the new status

@@ -5,8 +5,10 @@ import io.balsa.client.internal.protocol.HistoryResponses;
 import io.balsa.client.internal.protocol.Operation;
 import io.balsa.client.internal.protocol.RequestTarget;
 import io.balsa.client.internal.support.JsonBytes;
+import java.time.Instant;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** Builds the calls for the versions of a key and for managing the history. */
@@ -30,16 +32,43 @@ final class HistoryCalls {
     }
 
     static Calls.Call<VersionPage> versions(Key key, int pageSize, @Nullable String cursor, CallOptions options) {
+        RequestTarget target = versionsTarget(key, pageSize, cursor, options);
+        return new Calls.Call<>(Operation.read("versions", key, target, HistoryResponses::versions), options);
+    }
+
+    static Calls.Call<TimedVersionPage> timedVersions(
+            Key key, int pageSize, @Nullable String cursor, CallOptions options) {
+        RequestTarget target = versionsTarget(key, pageSize, cursor, options);
+        return new Calls.Call<>(Operation.read("versions", key, target, HistoryResponses::timedVersions), options);
+    }
+
+    private static RequestTarget versionsTarget(Key key, int pageSize, @Nullable String cursor, CallOptions options) {
         if (pageSize < 1) {
             throw new IllegalArgumentException("the page size must be at least 1; got " + pageSize);
         }
-        RequestTarget target = RequestTarget.path("/v1/versions")
+        return RequestTarget.path("/v1/versions")
                 .with("key", Objects.requireNonNull(key, "key is null"))
                 .with("limit", pageSize)
                 .with("cursor", cursor)
                 .with(options.consistency())
                 .withTimeout(options.deadline());
-        return new Calls.Call<>(Operation.read("versions", key, target, HistoryResponses::versions), options);
+    }
+
+    static Calls.Call<Long> revisionAt(Instant time, CallOptions options) {
+        RequestTarget target = lookup("time", Objects.requireNonNull(time, "time is null"), options);
+        return new Calls.Call<>(Operation.read("revision at " + time, target, HistoryResponses::revision), options);
+    }
+
+    static Calls.Call<Optional<Instant>> timeOf(long revision, CallOptions options) {
+        RequestTarget target = lookup("revision", checked(revision), options);
+        return new Calls.Call<>(Operation.read("time of a revision", target, HistoryResponses::time), options);
+    }
+
+    private static RequestTarget lookup(String parameter, Object value, CallOptions options) {
+        return RequestTarget.path(HISTORY + "/revision")
+                .with(parameter, value)
+                .with(options.consistency())
+                .withTimeout(options.deadline());
     }
 
     static Calls.Call<HistoryStatus> enable(HistoryLimits limits, CallOptions options) {

@@ -22,6 +22,7 @@ import io.balsa.api.cluster.ServersService;
 import io.balsa.api.cluster.StartupReplay;
 import io.balsa.api.cluster.StatusService;
 import io.balsa.api.history.HistoryService;
+import io.balsa.api.history.TimeService;
 import io.balsa.api.history.VersionService;
 import io.balsa.api.keys.AppendService;
 import io.balsa.api.keys.KeyService;
@@ -93,6 +94,7 @@ public record Api(
                 new KeyService(gateway),
                 new RangeService(gateway),
                 new VersionService(gateway),
+                new TimeService(gateway),
                 new HistoryService(gateway, authorizer),
                 new BatchService(gateway),
                 new AppendService(gateway),

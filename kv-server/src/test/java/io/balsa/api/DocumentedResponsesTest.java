@@ -118,7 +118,8 @@ class DocumentedResponsesTest {
     }
 
     private static void historyAnswers() {
-        List<String> reads = List.of("/v1/kv/every?", "/v1/kv?", "/v1/versions/every?", "/v1/versions?key=every&");
+        List<String> reads = List.of(
+                "/v1/kv/every?", "/v1/kv?", "/v1/history/revision?", "/v1/versions/every?", "/v1/versions?key=every&");
         String compact = "/v1/history/compact";
         byte[] now = utf8("{\"revision\":\"now\"}");
         Runnable all = () -> {

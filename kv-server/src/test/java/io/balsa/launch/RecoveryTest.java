@@ -22,6 +22,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -262,7 +263,10 @@ final class RecoveryTest {
             JsonNode history = n1.get("/v1/history");
             assertThat(history.required("maxAgeMillis").asLong()).isEqualTo(7_200_000);
             assertThat(history.required("bytes").asLong()).isZero();
-            assertThat(n1.get("/v1/status").required("commandVersion").asInt()).isEqualTo(6);
+            // Times resume by themselves, which needs command version 7.
+            eventually(() -> n1.send("GET", "/v1/history/revision?time=" + Instant.now(), "")
+                            .statusCode()
+                    == 200);
             assertThat(n1.send("GET", "/v1/kv/kept?revision=" + old, "").statusCode())
                     .isEqualTo(410);
             n1.send("DELETE", "/v1/kv/kept", "");

@@ -5,6 +5,7 @@ import static io.balsa.limits.Case.Kind.STREAM;
 
 import io.balsa.client.BalsaClient;
 import io.balsa.client.CallOption;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -232,6 +233,10 @@ public final class Cases {
                                 client -> "/v1/watch?prefix=gone/&previous&wait=10s&" + from.apply(client))
                         .as(LARGE_RESPONSE)
                         .expecting("200|504 read_timeout"),
+                Case.of(
+                        "GET /v1/history/revision",
+                        "history: revision for a time",
+                        client -> "/v1/history/revision?time=" + Instant.now()),
                 Case.of("GET /v1/history", "history: status", "/v1/history"),
                 Case.of("POST /v1/history/compact", "history: everything", "/v1/history/compact")
                         .withBody("{\"revision\":\"now\"}"),

@@ -90,8 +90,8 @@ public final class VersionService implements Service {
         JsonBuffer json = exchange.response().json();
         json.beginObject();
         json.beginArray("items");
-        for (Change change : page.items()) {
-            version(json, change, !request.keysOnly(), endedLeases);
+        for (int i = 0; i < page.items().size(); i++) {
+            version(json, page.items().get(i), page.times().get(i), !request.keysOnly(), endedLeases);
         }
         json.endArray();
         json.field("more", page.next() != 0);
@@ -105,7 +105,8 @@ public final class VersionService implements Service {
         exchange.response().send(200, json);
     }
 
-    private static void version(JsonBuffer json, Change change, boolean withValue, Set<Long> endedLeases) {
+    private static void version(
+            JsonBuffer json, Change change, long timeMillis, boolean withValue, Set<Long> endedLeases) {
         json.beginObject();
         json.field("type", change.current() == null ? "delete" : "put");
         json.field("revision", change.revision());
@@ -114,6 +115,7 @@ public final class VersionService implements Service {
         if (written != null && endedLeases.contains(written.lease())) {
             json.field("leaseEnded", true);
         }
+        TimeService.timeField(json, timeMillis);
         json.endObject();
     }
 }

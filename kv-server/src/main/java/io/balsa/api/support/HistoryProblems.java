@@ -3,6 +3,7 @@ package io.balsa.api.support;
 import io.balsa.http.Problem;
 import io.balsa.http.Problem.Code;
 import io.balsa.kv.QueryResult;
+import java.time.Instant;
 
 /** The error responses for revisions that cannot be read or watched. */
 public final class HistoryProblems {
@@ -23,6 +24,18 @@ public final class HistoryProblems {
                                         + missing.oldest())
                         .with("oldest", missing.oldest());
         };
+    }
+
+    public static Problem of(QueryResult.TimeUnknown unknown) {
+        String detail = unknown.earliestMillis() == 0
+                ? "the history has no times; once all servers are upgraded, run 'balsa history on' to record them"
+                : "the requested time is not in the history; the earliest time is "
+                        + Instant.ofEpochMilli(unknown.earliestMillis());
+        return Problem.of(COMPACTED, detail).with("oldest", unknown.oldest());
+    }
+
+    public static Problem futureTime(Instant now) {
+        return Problem.of(FUTURE_REVISION, "the requested time is in the future; the server's clock shows " + now);
     }
 
     public static Problem off() {

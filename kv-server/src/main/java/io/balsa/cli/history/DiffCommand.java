@@ -3,13 +3,19 @@ package io.balsa.cli.history;
 import io.balsa.cli.support.ClientCommand;
 import io.balsa.cli.support.ExitCodes;
 import io.balsa.cli.support.Revision;
+import io.balsa.cli.support.StandardStreams;
+import io.balsa.cli.support.Times;
 import io.balsa.client.BalsaClient;
+import io.balsa.client.NotAppliedException;
 import io.balsa.client.RevisionView;
 import java.io.IOException;
 import java.io.PrintWriter;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.ParentCommand;
 
 /** {@code balsa diff}. */
 @Command(
@@ -30,25 +36,31 @@ public final class DiffCommand extends ClientCommand {
             required = true,
             paramLabel = "N",
             converter = Revision.Converter.class,
-            description = "Revision to compare from.")
+            description = "Revision to compare from." + Revision.TIME_HELP)
     private Revision from = Revision.NOW;
 
     @Option(
             names = "--to",
             paramLabel = "N",
             converter = Revision.Converter.class,
-            description = "Revision to compare to. Default: the current revision")
+            description = "Revision or time to compare to. Default: the current revision")
     private Revision to = Revision.NOW;
 
     @Option(names = "--keys-only", description = "Print the changed keys without their values.")
     private boolean keysOnly;
 
+    @ParentCommand
+    private @Nullable StandardStreams streams;
+
+    @Option(names = "--times", description = "Show the time of both revisions. This is the default on a terminal.")
+    private boolean times;
+
     @Override
     protected int call(BalsaClient client) throws IOException {
         keys.validate();
         PrintWriter out = line().getOut();
-        RevisionView first = from.view(client);
-        RevisionView second = to.view(client);
+        RevisionView first = from.view(client, line().getErr());
+        RevisionView second = to.view(client, line().getErr());
         Differences differences = keys.compare(client, first, second);
         DifferencePrinter printer = new DifferencePrinter(out, json(), keysOnly);
         long count = 0;
@@ -57,9 +69,24 @@ public final class DiffCommand extends ClientCommand {
             count++;
         }
         if (!json()) {
-            out.println(Values.count(count, "key") + " changed from revision " + first.revision() + " to "
-                    + second.revision());
+            out.println(Values.count(count, "key") + " changed from revision " + describe(client, first) + " to "
+                    + describe(client, second));
         }
         return ExitCodes.OK;
+    }
+
+    private String describe(BalsaClient client, RevisionView view) {
+        String number = Long.toString(view.revision());
+        if (!times && !Objects.requireNonNull(streams).isTerminal()) {
+            return number;
+        }
+        try {
+            return client.history()
+                    .timeOf(view.revision())
+                    .map(time -> number + " (" + Times.format(time) + ")")
+                    .orElse(number);
+        } catch (NotAppliedException unavailable) {
+            return number; // The revision has left the history, or the server runs a release without times.
+        }
     }
 }

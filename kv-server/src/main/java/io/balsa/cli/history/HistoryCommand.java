@@ -92,7 +92,11 @@ public final class HistoryCommand {
     static final class Off extends Subcommand {
         @Override
         HistoryStatus execute(BalsaClient client) {
-            return client.history().disable();
+            HistoryStatus status = client.history().disable();
+            line().getErr()
+                    .println(
+                            "balsa: the history was discarded; if a server has an etcd port, it turns history on again at once");
+            return status;
         }
     }
 
@@ -104,12 +108,12 @@ public final class HistoryCommand {
         @Parameters(
                 paramLabel = "N|now",
                 converter = Revision.Converter.class,
-                description = "Oldest revision that remains readable.")
+                description = "Oldest revision that remains readable." + Revision.TIME_HELP)
         private Revision oldest = Revision.NOW;
 
         @Override
         HistoryStatus execute(BalsaClient client) {
-            return client.history().compact(oldest.view(client).revision());
+            return client.history().compact(oldest.view(client, line().getErr()).revision());
         }
     }
 

@@ -2,6 +2,7 @@ package io.balsa.cli.history;
 
 import io.balsa.client.BalsaClient;
 import io.balsa.client.CompactedException;
+import io.balsa.client.Key;
 import io.balsa.client.KeyValue;
 import io.balsa.client.ListQuery;
 import io.balsa.client.RevisionView;
@@ -30,6 +31,18 @@ final class KeySelection {
 
     Differences compare(BalsaClient client, RevisionView first, RevisionView second) {
         return new Differences(entries(client, first), entries(client, second));
+    }
+
+    /** Returns the single key if neither the store nor its history knows it, and otherwise null. */
+    @Nullable
+    String unknownKey(BalsaClient client) {
+        return key != null
+                        && client.history()
+                                .versionsPage(Key.of(key), 1, null)
+                                .items()
+                                .isEmpty()
+                ? key
+                : null;
     }
 
     private Iterator<KeyValue> entries(BalsaClient client, RevisionView view) {

@@ -39,7 +39,7 @@ import picocli.CommandLine.ParentCommand;
         footerHeading = "%nExample:%n",
         footer = {
             "  balsa rollback --prefix config/ --to 57",
-            "  balsa rollback --prefix config/ --to 57 --dry-run",
+            "  balsa rollback --prefix config/ --to 14:00 --dry-run",
             "  balsa rollback config/db --to 57 --yes"
         })
 public final class RollbackCommand extends ClientCommand {
@@ -60,7 +60,7 @@ public final class RollbackCommand extends ClientCommand {
             required = true,
             paramLabel = "N",
             converter = Revision.Converter.class,
-            description = "Revision to restore. To undo the change made at revision 58, use 57.")
+            description = "Revision to restore. To undo the change made at revision 58, use 57." + Revision.TIME_HELP)
     private Revision to = Revision.NOW;
 
     @Option(names = "--yes", description = "Do not ask for confirmation. Required without a terminal.")
@@ -85,12 +85,19 @@ public final class RollbackCommand extends ClientCommand {
             throw new IllegalArgumentException("there is no terminal to ask for confirmation; use --dry-run to show the"
                     + " changes, or --yes to apply them");
         }
-        RevisionView target = to.view(client);
+        RevisionView target = to.view(client, line().getErr());
         try (RollbackPlan plan = new RollbackPlan()) {
             if (!prepare(client, target, plan)) {
                 return ExitCodes.NOT_APPLIED;
             }
             if (plan.writes() == 0) {
+                String unknown = keys.unknownKey(client);
+                if (unknown != null) {
+                    line().getErr()
+                            .println("balsa: no such key, now or since revision " + target.revision() + ": "
+                                    + ExitCodes.oneLine(unknown) + "; use --prefix for all keys that start with it");
+                    return ExitCodes.NOT_FOUND;
+                }
                 summarize("nothing to roll back" + skippedText(), plan, null);
                 return ExitCodes.OK;
             }

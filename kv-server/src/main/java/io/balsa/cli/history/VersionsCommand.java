@@ -4,18 +4,24 @@ import com.fasterxml.jackson.core.JsonGenerator;
 import io.balsa.cli.support.ClientCommand;
 import io.balsa.cli.support.ExitCodes;
 import io.balsa.cli.support.Json;
+import io.balsa.cli.support.StandardStreams;
 import io.balsa.cli.support.Table;
+import io.balsa.cli.support.Times;
 import io.balsa.client.BalsaClient;
 import io.balsa.client.Key;
 import io.balsa.client.KeyValue;
 import io.balsa.client.KeyVersion;
-import io.balsa.client.VersionPage;
+import io.balsa.client.TimedVersion;
+import io.balsa.client.TimedVersionPage;
 import java.io.IOException;
 import java.io.PrintWriter;
+import java.time.Instant;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
+import picocli.CommandLine.ParentCommand;
 
 /** {@code balsa versions}. */
 @Command(
@@ -40,20 +46,28 @@ public final class VersionsCommand extends ClientCommand {
     /** The format of all rows. Its column widths come from the first row, whose revision has the most digits. */
     private @Nullable String rowFormat;
 
+    @ParentCommand
+    private @Nullable StandardStreams streams;
+
+    @Option(names = "--times", description = "Show the time of each version. This is the default on a terminal.")
+    private boolean times;
+
     @Override
     protected int call(BalsaClient client) throws IOException {
         if (limit < 1) {
             throw new IllegalArgumentException("--limit must be at least 1");
         }
+        times |= Objects.requireNonNull(streams).isTerminal();
         long left = limit;
         KeyVersion last = null;
-        VersionPage page = null;
+        TimedVersionPage page = null;
         do {
             page = client.history()
-                    .versionsPage(Key.of(key), (int) Math.min(left, PAGE_SIZE), page == null ? null : page.cursor());
-            for (KeyVersion version : page.items()) {
-                print(version);
-                last = version;
+                    .timedVersionsPage(
+                            Key.of(key), (int) Math.min(left, PAGE_SIZE), page == null ? null : page.cursor());
+            for (TimedVersion item : page.items()) {
+                print(item.version(), item.time());
+                last = item.version();
                 left--;
             }
         } while (page.more() && left > 0 && !line().getOut().checkError());
@@ -79,10 +93,10 @@ public final class VersionsCommand extends ClientCommand {
         }
     }
 
-    private void print(KeyVersion version) throws IOException {
+    private void print(KeyVersion version, @Nullable Instant time) throws IOException {
         PrintWriter out = line().getOut();
         if (json()) {
-            Json.line(out, json -> write(json, version));
+            Json.line(out, json -> write(json, version, time));
             return;
         }
         if (rowFormat == null) {
@@ -90,8 +104,9 @@ public final class VersionsCommand extends ClientCommand {
                     + Math.max(
                             "REVISION".length(),
                             Long.toString(version.revision()).length()) + "s  %-7s  %-7s  %s";
-            out.println(rowFormat.formatted("REVISION", "CHANGE", "VERSION", "VALUE"));
+            out.println(timeCell("TIME") + rowFormat.formatted("REVISION", "CHANGE", "VERSION", "VALUE"));
         }
+        out.print(timeCell(time == null ? "unknown" : Times.format(time)));
         KeyValue entry = version.entry();
         if (entry == null) {
             out.println(rowFormat
@@ -105,7 +120,11 @@ public final class VersionsCommand extends ClientCommand {
         }
     }
 
-    private void write(JsonGenerator json, KeyVersion version) throws IOException {
+    private String timeCell(String text) {
+        return times ? "%-25s  ".formatted(text) : "";
+    }
+
+    private void write(JsonGenerator json, KeyVersion version, @Nullable Instant time) throws IOException {
         KeyValue entry = version.entry();
         json.writeStringField("type", entry == null ? "delete" : "put");
         json.writeNumberField("revision", version.revision());
@@ -116,6 +135,9 @@ public final class VersionsCommand extends ClientCommand {
         }
         if (version.expired()) {
             json.writeBooleanField("expired", true);
+        }
+        if (time != null) {
+            json.writeStringField("time", time.toString());
         }
     }
 }

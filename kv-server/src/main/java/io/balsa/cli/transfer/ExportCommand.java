@@ -4,6 +4,7 @@ import io.balsa.cli.support.AtomicFile;
 import io.balsa.cli.support.ClientCommand;
 import io.balsa.cli.support.ExitCodes;
 import io.balsa.cli.support.RawArguments;
+import io.balsa.cli.support.Revision;
 import io.balsa.cli.support.StandardStreams;
 import io.balsa.client.BalsaClient;
 import java.io.FilterOutputStream;
@@ -55,8 +56,9 @@ public final class ExportCommand extends ClientCommand {
     @Option(
             names = "--revision",
             paramLabel = "R",
-            description = "Export the keys as they were at this revision. Requires history.")
-    private @Nullable Long revision;
+            converter = Revision.Converter.class,
+            description = "Export the keys as they were at this revision. Requires history." + Revision.TIME_HELP)
+    private @Nullable Revision revision;
 
     @Option(names = "--force", description = "Overwrite an existing file.")
     private boolean force;
@@ -99,9 +101,11 @@ public final class ExportCommand extends ClientCommand {
 
     private ExportWriter.Summary export(BalsaClient client, OutputStream out) throws IOException {
         Progress progress = new Progress(line().getErr());
+        Long requested =
+                revision == null ? null : revision.view(client, line().getErr()).revision();
         ExportWriter writer = new ExportWriter(out, prefix, progress);
         return backup == null
-                ? ClusterExport.run(client, prefix, revision, writer)
+                ? ClusterExport.run(client, prefix, requested, writer)
                 : BackupExport.run(backup, prefix, progress, writer);
     }
 

@@ -12,9 +12,12 @@ import io.balsa.kv.HistoryCommand;
 import io.balsa.kv.codec.CommandCodec;
 import io.balsa.node.Refusal;
 import io.balsa.node.SpaceAlarm;
+import io.balsa.node.WriteResult;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -287,6 +290,35 @@ class HistoryContractTest {
         Answer answer = server.put("/v1/history", body);
         assertThat(answer.status()).isEqualTo(400);
         assertThat(answer.json().path("detail").asText()).contains(detail);
+    }
+
+    private static void stamp(String time) {
+        CompletableFuture<WriteResult> applied = new CompletableFuture<>();
+        HistoryCommand stamp = new HistoryCommand.Stamp(Instant.parse(time).toEpochMilli());
+        server.node.write(CommandCodec.encode(stamp), 20_000, applied::complete);
+        assertThat(applied.join()).isInstanceOf(WriteResult.Applied.class);
+    }
+
+    @Test
+    void revisionIsFoundByTime() {
+        String at = "/v1/history/revision?time=";
+        put("timed", "untimed");
+        assertThat(server.get(at + "2020-01-01T14:00:00Z").text()).contains("has no times");
+        stamp("2020-01-01T13:00:00Z");
+        long good = put("timed", "good");
+        stamp("2020-01-01T14:00:01Z");
+        put("timed", "bad");
+
+        assertThat(server.get("/v1/versions/timed").json().findValuesAsText("time"))
+                .containsExactly("2020-01-01T14:00:01Z", "2020-01-01T13:00:00Z");
+        assertThat(server.get(at + "2020-01-01T15:00:00%2B01:00").text())
+                .isEqualToIgnoringNewLines("{\"revision\":" + good + ",\"time\":\"2020-01-01T13:00:00Z\"}");
+        assertThat(server.get(at + "2020-01-01T12:00:00Z").text()).contains("earliest time is 2020-01-01T13:00:00Z");
+        assertThat(server.get(at + "9999-01-01T00:00:00Z").code()).isEqualTo("future_revision");
+        for (String malformed :
+                List.of("", "14:00", "%2B999999999-01-01T00:00:00Z", "2020-01-01T14:00:00Z&revision=1")) {
+            assertThat(server.get(at + malformed).code()).isEqualTo("bad_request");
+        }
     }
 
     @Test

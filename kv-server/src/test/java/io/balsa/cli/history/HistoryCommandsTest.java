@@ -1,8 +1,10 @@
 package io.balsa.cli.history;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.balsa.cli.history.HistoryServer.Run;
+import io.balsa.cli.support.Times;
 import io.balsa.client.BalsaClient;
 import io.balsa.client.CallOption;
 import io.balsa.client.HistoryLimits;
@@ -12,6 +14,7 @@ import io.balsa.client.ListQuery;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Arrays;
 import java.util.Map;
 import java.util.Random;
@@ -128,8 +131,37 @@ final class HistoryCommandsTest {
                         (created + 1) + " put 2 (binary, 2 bytes: ff00)",
                         created + " put 1 one\uFFFDtwo");
         assertThat(ok("versions versions/a --limit 1 -o json"))
-                .isEqualTo("{\"type\":\"delete\",\"revision\":" + (created + 2) + ",\"key\":\"versions/a\"}\n");
+                .isEqualTo("{\"type\":\"delete\",\"revision\":" + (created + 2) + ",\"key\":\"versions/a\",\"time\":\""
+                        + client.history().timeOf(created + 2).orElseThrow() + "\"}\n");
         assertThat(server.run("versions versions/none").exit()).isEqualTo(1);
+    }
+
+    @Test
+    void commandsAcceptAndShowTimes() {
+        long good = put("timed/a", "good");
+        Instant then = client.history().timeOf(good).orElseThrow();
+        await().atMost(LONG).until(() -> Instant.now().isAfter(then.plusSeconds(1)));
+        put("timed/a", "bad");
+
+        Run get = server.run("get timed/a --revision " + then);
+        assertThat(get.out()).isEqualTo("good\n");
+        assertThat(get.err()).contains("using revision " + good, "time zone UTC");
+        assertThat(ok("versions timed/a --times")).startsWith("TIME ").contains(Times.format(then));
+        assertThat(ok("diff timed/a --times --from " + then)).contains(good + " (" + Times.format(then) + ") to");
+        assertThat(ok("export --prefix timed/ --revision " + then)).contains("good");
+        assertThat(server.run("get timed/a --revision 300d").err()).contains("the earliest time is");
+        assertThat(server.run("get timed/a --revision 2999-01-01T12:00").err()).contains("in the future");
+        ok("rollback timed/a --yes --to " + then);
+        assertThat(value("timed/a")).isEqualTo("good");
+    }
+
+    @Test
+    void rollbackOfAnUnknownKeySuggestsThePrefixOption() {
+        long revision = put("unknown/a", "x");
+        Run run = server.run("rollback unknown/ --yes --to " + revision);
+        assertThat(run.exit()).isOne();
+        assertThat(run.err()).contains("no such key", "--prefix");
+        assertThat(ok("rollback unknown/a --yes --to " + revision)).startsWith("nothing to roll back");
     }
 
     @Test

@@ -3,11 +3,16 @@ package io.balsa.client.internal.protocol;
 import com.fasterxml.jackson.core.JsonParser;
 import io.balsa.client.HistoryStatus;
 import io.balsa.client.KeyVersion;
+import io.balsa.client.TimedVersion;
+import io.balsa.client.TimedVersionPage;
 import io.balsa.client.VersionPage;
 import io.balsa.client.internal.net.HttpTransport;
 import java.io.IOException;
+import java.time.DateTimeException;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** Parses the responses of {@code /v1/history} and {@code /v1/versions}. */
@@ -36,24 +41,50 @@ public final class HistoryResponses {
                 Duration.ofMillis(numbers.need("maxAgeMillis")));
     }
 
+    public static long revision(HttpTransport.Reply reply) throws IOException {
+        NumberFields numbers = new NumberFields();
+        Responses.object(reply, numbers);
+        return numbers.need("revision");
+    }
+
+    public static Optional<Instant> time(HttpTransport.Reply reply) throws IOException {
+        VersionReader reader = new VersionReader();
+        Responses.object(reply, reader);
+        return Optional.ofNullable(reader.time);
+    }
+
+    private static Instant instant(JsonParser json) throws IOException {
+        try {
+            return Instant.parse(json.getText());
+        } catch (DateTimeException malformed) {
+            throw new IOException("the response has a malformed time", malformed);
+        }
+    }
+
     public static VersionPage versions(HttpTransport.Reply reply) throws IOException {
+        TimedVersionPage page = timedVersions(reply);
+        return new VersionPage(page.items().stream().map(TimedVersion::version).toList(), page.cursor(), page.oldest());
+    }
+
+    public static TimedVersionPage timedVersions(HttpTransport.Reply reply) throws IOException {
         PageReader page = new PageReader();
         Responses.object(reply, page);
         if (page.more && page.cursor == null) {
             throw new IOException("the response indicates more pages but has no cursor");
         }
-        return new VersionPage(page.items, page.more ? page.cursor : null, page.numbers.need("oldest"));
+        return new TimedVersionPage(page.items, page.more ? page.cursor : null, page.numbers.need("oldest"));
     }
 
-    private static KeyVersion version(JsonParser json) throws IOException {
+    private static TimedVersion version(JsonParser json) throws IOException {
         VersionReader version = new VersionReader();
         Responses.object(json, version);
         long revision = version.numbers.need("revision");
-        return switch (version.type) {
+        KeyVersion change = switch (version.type) {
             case "put" -> new KeyVersion(revision, version.entry.toKeyValue(), false);
             case "delete" -> new KeyVersion(revision, null, version.expired);
             default -> throw new IOException("a version has the unknown type '" + version.type + "'");
         };
+        return new TimedVersion(change, version.time);
     }
 
     private static final class StatusReader implements Responses.FieldReader {
@@ -72,7 +103,7 @@ public final class HistoryResponses {
 
     private static final class PageReader implements Responses.FieldReader {
         private final NumberFields numbers = new NumberFields();
-        private List<KeyVersion> items = List.of();
+        private List<TimedVersion> items = List.of();
         private boolean more;
         private @Nullable String cursor;
 
@@ -92,11 +123,13 @@ public final class HistoryResponses {
         private final NumberFields numbers = new NumberFields();
         private String type = "";
         private boolean expired;
+        private @Nullable Instant time;
 
         @Override
         public void read(String name, JsonParser json) throws IOException {
             switch (name) {
                 case "type" -> type = json.getText();
+                case "time" -> time = instant(json);
                 case "expired" -> expired = json.getBooleanValue();
                 case "revision" -> numbers.read(name, json);
                 default -> entry.read(name, json);
