@@ -3873,6 +3873,13 @@ components:
             with `balsa access off`.
           enum: ['on', 'off', turned_off]
         certificateExpiresAt: {description: The earliest expiry time of this server's TLS certificates., type: [string, 'null'], format: date-time}
+        raftAddress: {description: The address at which other servers reach this server., type: [string, 'null']}
+        sharedSettings:
+          description: |
+            The settings that must be equal on all members, by option name. `/v1/cluster` reports a difference as the
+            finding `settings-differ`.
+          type: object
+          additionalProperties: {type: string}
     Version:
       type: object
       additionalProperties: false

@@ -71,8 +71,8 @@ public final class HealthCheck {
                     "no-leader",
                     observer,
                     "the server is waiting for the other servers",
-                    "Start all servers listed in --peers. If this server was started with --join, run: balsa member add "
-                            + observer + "=HOST:PORT"));
+                    "Start all servers listed in --peers. If this server was started with --join, set BALSA_ENDPOINTS to the cluster's URLs and run: balsa member add "
+                            + observer + "=" + observerAddress()));
             return result(Verdict.UNAVAILABLE, 0, observer + " is not a member of a cluster yet.");
         }
         if (leader != null && !hasMembersOf(leader)) {
@@ -91,7 +91,14 @@ public final class HealthCheck {
             }
         }
         ServerChecks.authentication(observations.reports().values()).ifPresent(findings::add);
+        findings.addAll(SharedSettings.differences(observations.reports().values()));
         return verdict();
+    }
+
+    /** Returns the observer's Raft address, or a placeholder if it runs an older release that does not report it. */
+    private String observerAddress() {
+        Report own = observations.reports().get(observations.observer());
+        return own != null && own.status().has("raftAddress") ? own.status().text("raftAddress") : "HOST:PORT";
     }
 
     private static Finding duplicate(Observations.Duplicate duplicate) {
@@ -103,7 +110,7 @@ public final class HealthCheck {
                         + duplicate.accepted(),
                 duplicate.isCopy()
                         ? "Stop the rejected process, and do not start it with that directory again. To clone a"
-                                + " cluster, use 'balsa backup' and 'balsa restore'."
+                                + " cluster, use 'balsa backup FILE' and 'balsa restore FILE --data-dir DIR --raft HOST:PORT'."
                         : "Stop the rejected process. A new server needs a new --id.");
     }
 
@@ -130,16 +137,35 @@ public final class HealthCheck {
                 member.id(),
                 progress == null ? what : what + "; " + lastContact(progress),
                 "Start the server, or restore its network connection."
-                        // Suggest removal only if there is a leader. Without one, a removal cannot commit, and the
-                        // reporting server may itself be the one that is isolated.
-                        + (leader == null
-                                ? ""
-                                : " If it is permanently lost, run: balsa member remove " + member.id())));
+                        + (canCommit() ? " If it is permanently lost, run: balsa member remove " + member.id() : "")));
         return MemberState.DOWN;
     }
 
+    /**
+     * Returns whether a membership change could commit. A leader is not enough, because one that has lost its majority
+     * steps down only after an election timeout.
+     */
+    private boolean canCommit() {
+        List<Member> voters = voters();
+        return leader != null
+                && voters.stream().filter(this::respondsWithItsData).count() > voters.size() / 2;
+    }
+
+    private boolean respondsWithItsData(Member member) {
+        Report report = observations.reports().get(member.id());
+        return report != null && !hasNewDirectory(member, report.status());
+    }
+
+    private static boolean hasNewDirectory(Member member, JsonObject status) {
+        return status.has("dataDirectoryId") && !status.text("dataDirectoryId").equals(member.directoryId());
+    }
+
+    private List<Member> voters() {
+        return observations.members().stream().filter(Member::isVoter).toList();
+    }
+
     private MemberState withReport(Member member, JsonObject status) {
-        if (status.has("dataDirectoryId") && !status.text("dataDirectoryId").equals(member.directoryId())) {
+        if (hasNewDirectory(member, status)) {
             return behind(member, "the server has a new data directory, and cannot vote until it has caught up");
         }
         JsonObject progress = followers.get(member.id());
@@ -199,8 +225,7 @@ public final class HealthCheck {
     }
 
     private ClusterHealth verdict() {
-        List<Member> voters =
-                observations.members().stream().filter(Member::isVoter).toList();
+        List<Member> voters = voters();
         int up = (int) voters.stream()
                 .filter(voter -> states.get(voter.id()) == MemberState.UP)
                 .count();
@@ -221,8 +246,7 @@ public final class HealthCheck {
                     up >= majority
                             ? "An election usually takes less than a second. Run 'balsa"
                                     + " elections' to see why elections are failing."
-                            : "Start a majority of the voters. If they are running, " + observations.observer()
-                                    + " is partitioned from them, or is rejected as a copy: query another server."));
+                            : withoutMajority()));
             return result(
                     Verdict.UNAVAILABLE,
                     0,
@@ -233,6 +257,14 @@ public final class HealthCheck {
                 || states.values().stream().anyMatch(state -> state != MemberState.UP && state != MemberState.UNKNOWN);
         Verdict otherwise = states.containsValue(MemberState.UNKNOWN) ? Verdict.UNKNOWN : Verdict.HEALTHY;
         return result(isDegraded ? Verdict.DEGRADED : otherwise, tolerance, summary(tolerance));
+    }
+
+    private String withoutMajority() {
+        return "Restart the servers that are down. If they are running, " + observations.observer()
+                + " is partitioned from them, or is rejected as a copy: query another server."
+                + " Only if a majority has permanently lost its data, follow \"Recover from the loss of a majority\" in docs/operating/runbooks."
+                + " It begins with this dry run on each stopped survivor, here for " + observations.observer()
+                + ": balsa recover --data-dir DIR --raft " + observerAddress();
     }
 
     private String summary(int tolerance) {

@@ -28,6 +28,7 @@ import io.balsa.server.auth.TokenExpiry;
 import io.balsa.server.check.ExposureCheck;
 import io.balsa.server.check.StartupCheck;
 import io.balsa.server.cluster.AddressUpdater;
+import io.balsa.server.cluster.JoinGuard;
 import io.balsa.server.cluster.Peers;
 import io.balsa.server.cluster.RaftLeaderTransfer;
 import io.balsa.server.cluster.TransportJournals;
@@ -224,7 +225,8 @@ public final class Server implements AutoCloseable {
     }
 
     private Node guarded(Node node) {
-        return config.access().authEnabled() ? new AuthenticationGuard(node) : node;
+        Node joined = config.cluster().join() ? new JoinGuard(node) : node;
+        return config.access().authEnabled() ? new AuthenticationGuard(joined) : joined;
     }
 
     private Api api() {
@@ -235,7 +237,12 @@ public final class Server implements AutoCloseable {
                 node, transport.thread(), transport::linkTo, () -> queuedResultBytes() < QUEUED_RESULT_BYTES_MAX / 4));
         return new Api(
                 new ClusterView(store.directory()::clusterId, node, peers::httpUrlOf, peers::removedBy),
-                new LocalSettings(store.directory().id(), config.access().authEnabled(), tls::expiry),
+                new LocalSettings(
+                        store.directory().id(),
+                        config.access().authEnabled(),
+                        tls::expiry,
+                        listeners.raftAddress().toString(),
+                        config.sharedSettings()),
                 new StoreView(this::storeSizes, spaceMonitor)
                         .withQuotaBytes(config.store().space().quotaBytes())
                         .withMinFreeBytes(config.store().space().minFreeBytes()),

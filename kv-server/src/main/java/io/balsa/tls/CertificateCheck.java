@@ -10,8 +10,9 @@ import org.jspecify.annotations.Nullable;
  *
  * @param expiry when the port's own certificate expires
  * @param caExpiry when the last of the CA certificates expires; null without a CA file
+ * @param hosts the hosts for which the port's own certificate is valid
  */
-public record CertificateCheck(Instant expiry, @Nullable Instant caExpiry) {
+public record CertificateCheck(Instant expiry, @Nullable Instant caExpiry, CertificateHosts hosts) {
     /** Throws an IOException that names the file and the cause if the port cannot use its files. */
     public static CertificateCheck of(TlsConfig config) throws IOException {
         TlsCredentials credentials = TlsCredentials.of(TlsCredentials.Files.read(config), Instant.now());
@@ -20,7 +21,8 @@ public record CertificateCheck(Instant expiry, @Nullable Instant caExpiry) {
                 credentials.authorities().stream()
                         .map(ca -> ca.getNotAfter().toInstant())
                         .max(Comparator.naturalOrder())
-                        .orElse(null));
+                        .orElse(null),
+                CertificateHosts.of(credentials.certificate()));
     }
 
     /** Returns whether a certificate with this expiry time warrants a warning now. */

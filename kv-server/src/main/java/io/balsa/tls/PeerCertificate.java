@@ -11,7 +11,6 @@ import java.util.List;
 import java.util.Set;
 import javax.naming.InvalidNameException;
 import javax.naming.ldap.LdapName;
-import javax.naming.ldap.Rdn;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -31,23 +30,30 @@ public record PeerCertificate(List<String> names) {
     }
 
     static PeerCertificate of(X509Certificate certificate) {
-        Set<String> names = new LinkedHashSet<>();
+        Set<String> names = new LinkedHashSet<>(commonNames(certificate));
         try {
-            for (Rdn part : new LdapName(certificate.getSubjectX500Principal().getName()).getRdns()) {
-                if (part.getType().equalsIgnoreCase("CN")) {
-                    names.add(String.valueOf(part.getValue()));
-                }
-            }
             Collection<List<?>> alternatives = certificate.getSubjectAlternativeNames();
             for (List<?> alternative : alternatives == null ? List.<List<?>>of() : alternatives) {
                 if (STRING_NAME_TYPES.contains(alternative.get(0))) {
                     names.add(String.valueOf(alternative.get(1)));
                 }
             }
-        } catch (InvalidNameException | CertificateParsingException malformed) {
+        } catch (CertificateParsingException malformed) {
             // Use the names that could be parsed.
         }
         return new PeerCertificate(new ArrayList<>(names));
+    }
+
+    static List<String> commonNames(X509Certificate certificate) {
+        try {
+            return new LdapName(certificate.getSubjectX500Principal().getName())
+                    .getRdns().stream()
+                            .filter(part -> part.getType().equalsIgnoreCase("CN"))
+                            .map(part -> String.valueOf(part.getValue()))
+                            .toList();
+        } catch (InvalidNameException malformed) {
+            return List.of();
+        }
     }
 
     void attachTo(Channel channel) {

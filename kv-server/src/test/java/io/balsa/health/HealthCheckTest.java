@@ -125,6 +125,30 @@ class HealthCheckTest {
         assertThat(health().findings())
                 .hasSize(5)
                 .noneMatch(finding -> finding.mend().contains("member remove"));
+        assertThat(health().findings().get(4).mend()).containsSubsequence("Restart the servers", "balsa recover");
+    }
+
+    @Test
+    void leaderThatHasLostItsMajorityDoesNotAdviseRemovingAMember() {
+        for (String id : List.of("n4", "n5")) {
+            stop(id);
+            progress(id, 0, 9_000);
+        }
+        assertThat(health().findings()).allMatch(finding -> finding.mend().contains("member remove"));
+        status("n3").put("dataDirectoryId", "new");
+        assertThat(health().findings())
+                .hasSize(3)
+                .noneMatch(finding -> finding.mend().contains("member remove"));
+    }
+
+    @Test
+    void settingsAreComparedOnlyBetweenTheServersThatReportThem() {
+        status("n1").put("sharedSettings", new JsonObject(Map.of("quota-mb", "4096", "etcd-port", "on")));
+        status("n2").put("sharedSettings", new JsonObject(Map.of("quota-mb", "4096")));
+        assertThat(check()).isEqualTo("healthy 2 []");
+        status("n4").put("sharedSettings", new JsonObject(Map.of("quota-mb", "4096", "etcd-port", "off")));
+        assertThat(check()).isEqualTo("healthy 2 [settings-differ --etcd-port]");
+        assertThat(health().findings().get(0).what()).endsWith(": n1 on, n4 off");
     }
 
     @Test

@@ -21,6 +21,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -84,7 +85,7 @@ final class StartupCheckTest {
 
     private void issue(String name, int daysLeft) throws IOException {
         Instant end = Instant.now().plus(Duration.ofDays(daysLeft));
-        CA.issue("EC", end.minus(Duration.ofDays(30)), end, name).write(directory, name);
+        CA.issue("EC", end.minus(Duration.ofDays(30)), end, name, "127.0.0.1").write(directory, name);
     }
 
     @Test
@@ -112,6 +113,42 @@ final class StartupCheckTest {
         assertThat(doctor.exit()).isEqualTo(1);
         issue("n2", 9);
         assertThat(node.check(tls("n2", "n2")).output()).doesNotContain("--tls-cert");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "--advertise-http=https://10.0.0.4:8081,",
+        "--advertise-http=https://DB1.example.org,",
+        "--advertise-http=https://a.pods.example.org:8081/,",
+        "--advertise-http=https://[::ffff:10.0.0.4]:8081,",
+        "--advertise-http=https://10.0.0.14:8081, n1=10.0.0.14",
+        "--advertise-http=https://[fd00::4]:8081, n1=[fd00::4]",
+        "--advertise-http=https://a.b.pods.example.org, n1=a.b.pods.example.org",
+        "--advertise-http=https://pods.example.org, n1=pods.example.org",
+        "--advertise-http=https://n1, n1=n1",
+        "--advertise-http=https://10.0.0.4 --etcd-port=0 --advertise-etcd=https://etcd:2379, 'n1=10.0.0.4,etcd'",
+        "--tls-optional,"
+    })
+    void warnsUnlessTheCertificateCoversTheAdvertisedHosts(String options, @Nullable String renewal)
+            throws IOException {
+        CA.issue("n1", "10.0.0.4", "db1.example.org", "*.pods.example.org").write(directory, "n1");
+        String output = node.check(Stream.concat(Stream.of(tls("n1", "n1")), Stream.of(options.split(" ")))
+                        .toArray(String[]::new))
+                .output();
+        assertThat(output).contains("configuration is valid");
+        if (renewal == null) {
+            assertThat(output).doesNotContain("--tls-cert");
+        } else {
+            assertThat(output).containsOnlyOnce("warning: --tls-cert").contains("'balsa cert --renew " + renewal + "'");
+        }
+    }
+
+    @Test
+    void commonNameCountsAsAHostOnlyInACertificateWithoutHostNames() throws IOException {
+        CA.issue("db1", "10.0.0.4").write(directory, "n1");
+        assertThat(node.check(Map.of("BALSA_SERVER_ADVERTISE_HTTP", "https://db1"), tls("n1", "n1"))
+                        .output())
+                .doesNotContain("--tls-cert");
     }
 
     @Test

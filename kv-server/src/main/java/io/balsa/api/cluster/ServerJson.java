@@ -69,6 +69,10 @@ public final class ServerJson {
         json.field("commandVersion", status.membership().commandVersion());
         json.field("authentication", authentication());
         json.nullable("certificateExpiresAt", local.certificateExpiry().get());
+        json.nullable("raftAddress", local.raftAddress());
+        json.beginObject("sharedSettings");
+        local.shared().forEach(json::field);
+        json.endObject();
     }
 
     private String authentication() {

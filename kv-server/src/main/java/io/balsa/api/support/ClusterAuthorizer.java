@@ -60,10 +60,11 @@ public final class ClusterAuthorizer implements Routes.Guard {
 
     /**
      * Runs {@code next} if the watch is allowed. Before denying it, this server catches up with a linearizable read. A
-     * running watch rechecks its permissions itself.
+     * running watch rechecks its permissions itself. A server that is in no cluster has no permissions to check, and
+     * would never deliver a change, so it also needs that read to succeed.
      */
     public void authorizeWatch(Exchange exchange, Predicate<Access> allowed, Runnable next) {
-        if (allowed.test(responses.node.access())) {
+        if (!responses.node.status().members().isEmpty() && allowed.test(responses.node.access())) {
             next.run();
             return;
         }

@@ -1,6 +1,9 @@
 package io.balsa.api.support;
 
 import java.time.Instant;
+import java.util.Collections;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -9,6 +12,20 @@ import org.jspecify.annotations.Nullable;
  *
  * @param hasAuthSetting whether it was started with {@code --auth}
  * @param certificateExpiry when the first of its TLS certificates expires; null without TLS
+ * @param raftAddress the address that it advertises to other servers, or null if it is unknown
+ * @param shared the settings that must be equal on all members, by option name
  */
 public record LocalSettings(
-        String directoryId, boolean hasAuthSetting, Supplier<@Nullable Instant> certificateExpiry) {}
+        String directoryId,
+        boolean hasAuthSetting,
+        Supplier<@Nullable Instant> certificateExpiry,
+        @Nullable String raftAddress,
+        Map<String, String> shared) {
+    public LocalSettings {
+        shared = Collections.unmodifiableMap(new TreeMap<>(shared));
+    }
+
+    public LocalSettings(String directoryId, boolean hasAuthSetting, Supplier<@Nullable Instant> certificateExpiry) {
+        this(directoryId, hasAuthSetting, certificateExpiry, null, Map.of());
+    }
+}

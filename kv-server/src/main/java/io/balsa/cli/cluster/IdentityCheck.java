@@ -43,7 +43,7 @@ final class IdentityCheck {
                             + " separate clusters with the same id, each with its own data and locks",
                     "List only the servers of one cluster in --endpoints. To form a single"
                             + " cluster, choose one to keep, restart the other servers with --join and"
-                            + " a new data directory, and add them with 'balsa member add'."));
+                            + " a new data directory, and add each with 'balsa member add ID=HOST:PORT'."));
         }
         return duplicateIds(responding);
     }

@@ -15,11 +15,15 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** The responses of all queried servers, and the health verdict that follows from them. Sends no requests. */
 public final class Survey {
+    private static final Pattern HOST_MISMATCH = Pattern.compile("certificate is not valid for (\\S+)");
+
     private final List<Server> servers;
     private final Instant now;
     private final List<Finding> conflicts;
@@ -85,6 +89,10 @@ public final class Survey {
     /** Returns whether any server returned its member list. */
     public boolean hasCluster() {
         return source != null;
+    }
+
+    public boolean hasLeader() {
+        return cluster().has("leader");
     }
 
     /** Returns whether the servers contradict each other about which cluster or server they are. */
@@ -171,7 +179,7 @@ public final class Survey {
         findings.addAll(wrongUrls(own));
         List<Finding> outside = members().isEmpty()
                 ? List.of()
-                : outsiders().stream().map(Survey::outsider).toList();
+                : outsiders().stream().map(this::outsider).toList();
         findings.addAll(outside);
         boolean isDoubtful = own.verdict() == Verdict.HEALTHY && !outside.isEmpty();
         return new ClusterHealth(
@@ -193,7 +201,10 @@ public final class Survey {
         List<Finding> findings = up.stream()
                 .flatMap(member -> advertised(member).flatMap(server -> wrongUrl(member.text("id"), server)).stream())
                 .toList();
-        return findings.size() < 2 || findings.size() < up.size()
+        boolean isAnyCertificateWrong = up.stream()
+                .flatMap(member -> advertised(member).stream())
+                .anyMatch(server -> uncoveredHost(server).isPresent());
+        return findings.size() < 2 || findings.size() < up.size() || isAnyCertificateWrong
                 ? findings
                 : List.of(new Finding(
                         "url-silent",
@@ -213,21 +224,41 @@ public final class Survey {
                                 + (server.status().isOk()
                                         ? server.id() + " responds at that URL"
                                         : server.status().failure()),
-                        "Correct its --advertise-http, or allow clients to connect to that address."));
+                        uncoveredHost(server)
+                                .map(
+                                        host -> "Replace its certificate with 'balsa cert --renew " + id + "=" + host
+                                                + "' or through your CA. Append any other hosts that clients use, separated by commas. No restart is needed.")
+                                .orElse("Correct its --advertise-http, or allow clients to connect to that address.")));
     }
 
-    private static Finding outsider(Server server) {
-        return server.cluster().isOk()
-                ? new Finding(
-                        "not-a-member",
-                        server.name(),
-                        "the server is not a member of the cluster",
-                        "Add it with 'balsa member add', or remove it from --endpoints.")
-                : new Finding(
-                        Finding.NOT_CHECKED,
-                        server.name(),
-                        server.cluster().failure(),
-                        "If no member has this address any more, remove it from --endpoints.");
+    /** Returns the host of a server's URL if the server was rejected because its certificate is for other hosts. */
+    private static Optional<String> uncoveredHost(Server server) {
+        Matcher mismatch = HOST_MISMATCH.matcher(server.status().failure());
+        return mismatch.find() ? Optional.of(mismatch.group(1)) : Optional.empty();
+    }
+
+    private Finding outsider(Server server) {
+        if (!server.cluster().isOk()) {
+            return new Finding(
+                    Finding.NOT_CHECKED,
+                    server.name(),
+                    server.cluster().failure() + "; no member advertises this URL",
+                    "This is expected if you have yet to add a server at this address, as after a restore or recovery."
+                            + " If no server will use the address again, remove it from --endpoints.");
+        }
+        JsonObject status = server.status().body();
+        String add = "balsa member add " + server.id() + "="
+                + (status.has("raftAddress") ? status.text("raftAddress") : "HOST:PORT");
+        return new Finding(
+                "not-a-member",
+                server.name(),
+                "the server is not a member of the cluster",
+                "Remove it from --endpoints, or add it"
+                        + (hasLeader() ? "" : " once the cluster has a leader")
+                        + (server.members().isEmpty()
+                                ? ""
+                                : ", after restarting it with an empty data directory and --join")
+                        + ": " + add);
     }
 
     /** Builds the input for computing the health locally, because servers of earlier releases do not report it. */

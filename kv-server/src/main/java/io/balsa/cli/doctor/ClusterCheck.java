@@ -76,7 +76,9 @@ final class ClusterCheck {
                     "even-voters",
                     "the cluster",
                     voters.size() + " voters tolerate no more failures than " + (voters.size() - 1),
-                    "Use 'balsa member' to add or remove a server, so that the number of voters is odd.");
+                    survey.hasLeader()
+                            ? "To make the number of voters odd, add a server, or remove one with 'balsa member remove ID'."
+                            : "Once the cluster has a leader again, make the number of voters odd.");
         }
         Set<String> hosts = voters.stream()
                 .map(voter -> voter.text("raftAddress").replaceFirst(":[0-9]*$", ""))
@@ -102,7 +104,7 @@ final class ClusterCheck {
                     "plain-text",
                     String.join(", ", plain),
                     "traffic is not encrypted, so anyone on the network path can read data and tokens",
-                    "Create certificates with 'balsa cert', and enable TLS as described in docs/operating/security.md.");
+                    "Create a certificate for each server with 'balsa cert ID=HOST', and enable TLS as described in docs/operating/security.md.");
         }
         if (exposed.isEmpty()) {
             return;
@@ -113,7 +115,7 @@ final class ClusterCheck {
                     Finding.NOT_CHECKED,
                     responding.get(0).name(),
                     "the server did not report whether authentication is on: " + authentication.failure(),
-                    "Run 'balsa access status'.");
+                    "Check again when the cluster is healthy.");
         } else if (!authentication.body().isTrue("enabled")) {
             diagnosis.finding(
                     "open-access",

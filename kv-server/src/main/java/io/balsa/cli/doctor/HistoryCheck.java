@@ -13,6 +13,8 @@ final class HistoryCheck {
      */
     private static final double FULL = 0.75;
 
+    private static final long LIMIT_MIB_MAX = 4_096;
+
     private HistoryCheck() {}
 
     /** Checks the response of {@code /v1/history}, which is empty if the servers do not support history. */
@@ -30,7 +32,14 @@ final class HistoryCheck {
                     "the cluster",
                     "the history covers only about " + ageMillis / 1_000 + " s, because of its size limit of "
                             + (maxBytes >> 20) + " MiB; rollbacks and resumed watches cannot reach further back",
-                    "Raise the limit with 'balsa history on --max-mb N'.");
+                    advice(maxBytes >> 20));
         }
+    }
+
+    private static String advice(long limitMebibytes) {
+        return limitMebibytes < LIMIT_MIB_MAX
+                ? "Raise the limit, for example with 'balsa history on --max-mb "
+                        + Math.min(2 * limitMebibytes, LIMIT_MIB_MAX) + "'."
+                : "The limit cannot be raised further. Write less often, or write smaller values.";
     }
 }

@@ -96,7 +96,7 @@ final class HostCheck {
                         process.equals("self") ? "this shell" : "process " + process,
                         "the limit on open files is " + files
                                 + ", but a server accepts up to 12,000 client connections",
-                        "Run 'ulimit -n 65536' before starting the server, or set LimitNOFILE=65536 in its systemd unit.");
+                        "Raise the hard limit to 65536, with LimitNOFILE in the server's systemd unit, or with nofile in /etc/security/limits.conf or the container's settings.");
             }
         });
     }

@@ -85,7 +85,8 @@ final class MembershipCheck {
         }
         String problem = "lists " + peers + ", but the members are " + members
                 + ". The setting does not change the members of an existing cluster";
-        String advice = "Update or remove it. To change the members, use balsa member add and balsa member remove.";
+        String advice =
+                "Update or remove it. To change the members, use 'balsa member add ID=HOST:PORT' and 'balsa member remove ID'.";
         if (soleVoter || !unknownPeers.isEmpty()) {
             report.ignored("--peers", problem, advice);
         } else {

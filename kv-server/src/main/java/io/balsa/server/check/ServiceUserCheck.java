@@ -33,7 +33,7 @@ public final class ServiceUserCheck {
                         "unusable-file",
                         file.toString(),
                         "the file is not readable by " + user + ", the owner of the data directory",
-                        "Run chown " + user + " " + file + ", or repeat this check as the server's user.");
+                        "Run 'chown " + user + " " + file + "', or repeat this check as the server's user.");
             }
         }
     }

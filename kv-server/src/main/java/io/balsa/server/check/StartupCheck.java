@@ -8,12 +8,15 @@ import io.balsa.node.StorageException;
 import io.balsa.server.auth.OperatorToken;
 import io.balsa.server.check.StartupReport.Item;
 import io.balsa.server.check.StartupReport.Severity;
+import io.balsa.server.config.Listeners;
 import io.balsa.server.config.ServerConfig;
 import io.balsa.storage.Store;
 import io.balsa.storage.datadir.DataDirectory;
 import io.balsa.storage.datadir.DirectorySummary;
 import io.balsa.tls.CertificateCheck;
+import io.balsa.tls.CertificateHosts;
 import io.balsa.tls.TlsConfig;
+import io.vertx.core.net.HostAndPort;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
@@ -21,8 +24,10 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -125,13 +130,16 @@ public final class StartupCheck {
                     prefix + "cert",
                     tls.certificate(),
                     files.expiry(),
-                    "Renew it with balsa cert --renew, or at your CA. No restart is needed.");
+                    "Renew it with 'balsa cert --renew " + config.id() + "' or through your CA. No restart is needed.");
             expiry(
                     "ca-expires",
                     prefix + "ca",
                     tls.caFile(),
                     files.caExpiry(),
                     "Add a new CA certificate on all servers and clients, then replace their certificates.");
+            if (tls.equals(http)) { // Servers do not check each other's host names.
+                advertisedHosts(tls.certificate(), files.hosts());
+            }
         } catch (IOException unusable) {
             String problem = String.valueOf(unusable.getMessage());
             if (tlsProblems.add(problem)) {
@@ -143,6 +151,28 @@ public final class StartupCheck {
                     "--tls-client-auth",
                     "with --tls-optional, plain HTTP clients need no certificate",
                     "Remove --tls-optional once all clients use TLS.");
+        }
+    }
+
+    private void advertisedHosts(Path certificate, CertificateHosts covered) {
+        HostAndPort etcd = config.addresses().etcdAddress();
+        List<String> hosts = Stream.of(
+                        Listeners.httpUrl(config, config.addresses().http().port()),
+                        etcd == null ? "" : Listeners.etcdUrl(config, etcd.port()))
+                .filter(url -> url.matches("(?i)https://.+"))
+                .map(url -> Listeners.hostOf(url.toLowerCase(Locale.ROOT)))
+                .distinct()
+                .toList();
+        List<String> missing =
+                hosts.stream().filter(host -> !covered.covers(host)).toList();
+        if (!missing.isEmpty()) {
+            report.warning(
+                    "certificate-host",
+                    "--tls-cert",
+                    "clients are sent to " + String.join(" and ", missing) + ", but " + certificate
+                            + " is valid only for " + covered,
+                    "Replace it with 'balsa cert --renew " + config.id() + "=" + String.join(",", hosts)
+                            + "' or through your CA. Append any other hosts that clients use, separated by commas. No restart is needed.");
         }
     }
 

@@ -117,8 +117,13 @@ public final class Listeners implements AutoCloseable {
         if (url != null) {
             return url;
         }
-        String host = URL_HOST.matcher(httpUrl(config, port)).replaceFirst("$1");
+        String host = hostOf(httpUrl(config, port));
         return (isHttpsOnly(config) ? "https://" : "http://") + host + ":" + port;
+    }
+
+    /** Returns the host of a URL. An IPv6 address keeps its brackets. */
+    public static String hostOf(String url) {
+        return URL_HOST.matcher(url).replaceFirst("$1");
     }
 
     /** Releases the reserved ports. */

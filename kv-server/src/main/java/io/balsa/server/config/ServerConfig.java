@@ -9,6 +9,7 @@ import io.balsa.tls.TlsConfig;
 import io.vertx.core.net.HostAndPort;
 import java.nio.file.Path;
 import java.util.Collections;
+import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -41,6 +42,19 @@ public record ServerConfig(
         long slowCommitMillis,
         long watchBytes) {
     public static final long QUOTA_MIB_DEFAULT = 4096;
+
+    /** Returns the settings that must be equal on all members, by option name. Only the etcd port's number may differ. */
+    public Map<String, String> sharedSettings() {
+        return Map.of(
+                "auth", onOrOff(access.authEnabled()),
+                "etcd-port", onOrOff(addresses.etcd().port() != null),
+                "quota-mb", Long.toString(store.space().quotaBytes() >> 20),
+                "read-leases", onOrOff(readLeases));
+    }
+
+    private static String onOrOff(boolean isOn) {
+        return isOn ? "on" : "off";
+    }
 
     public ServerConfig withHttpPort(int port) {
         HostAndPort http = HostAndPort.create(addresses.http().host(), port);

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.health.JsonObject;
 import java.nio.charset.StandardCharsets;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 /** A short history is reported only if the size limit is the cause. */
@@ -22,5 +23,30 @@ final class HistoryCheckTest {
         assertThat(warns(990, 300, 86_400)).as("long enough").isFalse();
         assertThat(warns(100, 10, 86_400)).as("just turned on").isFalse();
         assertThat(warns(990, 60, 60)).as("limited by age").isFalse();
+    }
+
+    @Test
+    void neverAdvisesALimitAboveTheMaximum() {
+        assertThat(advice(3_000)).contains("--max-mb 4096'");
+        assertThat(advice(4_096)).doesNotContain("--max-mb");
+    }
+
+    private static String advice(long limitMebibytes) {
+        String bytes = Long.toString(limitMebibytes << 20);
+        Diagnosis diagnosis = new Diagnosis();
+        HistoryCheck.run(
+                new JsonObject(Map.of(
+                        "enabled",
+                        "true",
+                        "maxBytes",
+                        bytes,
+                        "bytes",
+                        bytes,
+                        "oldestAgeMillis",
+                        "1",
+                        "maxAgeMillis",
+                        "60000")),
+                diagnosis);
+        return diagnosis.findings().get(0).mend();
     }
 }
