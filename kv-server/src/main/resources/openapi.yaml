@@ -900,11 +900,13 @@ paths:
         - $ref: '#/components/parameters/forward'
         - $ref: '#/components/parameters/raftForward'
       requestBody:
-        description: The batch, at most 1.5 MiB. The content type is ignored.
+        description: The batch, at most 1.5 MiB. It is read as JSON unless the content type is `application/vnd.balsa.batch`.
         required: true
         content:
           application/json:
             schema: {$ref: '#/components/schemas/Batch'}
+          application/vnd.balsa.batch:
+            schema: {$ref: '#/components/schemas/BinaryBatch'}
       responses:
         '200':
           $ref: '#/components/responses/BatchResults'
@@ -3333,6 +3335,20 @@ components:
               - $ref: '#/components/schemas/BatchGet'
               - $ref: '#/components/schemas/BatchDelete'
               - $ref: '#/components/schemas/BatchKeepAlive'
+    BinaryBatch:
+      description: |
+        A batch whose values need no escaping or base64. The fields, limits and errors are those of `Batch`, and the response
+        is JSON. An older server rejects this form with 400 and applies nothing; send the batch again as JSON.
+
+        The body is the four ASCII characters `#BB1`, the number of operations (4 bytes), and the operations. An operation is
+        the number of its fields (1 byte) and the fields, in any order. A field is a tag (1 byte), the length of its content
+        (4 bytes), and the content. Numbers are big-endian.
+
+        The tags are 1 `op`, 2 `key`, 3 `value`, 4 `ifMatch`, 5 `ifNoneMatch`, 6 `idempotencyKey`, 7 `ttl`, 8 `lease` and
+        9 `fence`. `value` holds any bytes. `lease` is a number of 8 bytes. `ifMatch` and `ifNoneMatch` are a revision of
+        8 bytes, or empty for `*`. The other fields are UTF-8 text.
+      type: string
+      format: binary
     BatchPut:
       type: object
       additionalProperties: false

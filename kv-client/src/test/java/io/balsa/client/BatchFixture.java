@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import io.balsa.client.FakeServer.Answer;
 import io.balsa.client.FakeServer.Seen;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -80,7 +82,15 @@ abstract class BatchFixture {
                 : Answer.written(57);
     }
 
+    static boolean isBinary(Seen request) {
+        return request.header("Content-Type").equals(FakeServer.BINARY_BATCH);
+    }
+
     static int operations(Seen request) {
+        if (isBinary(request)) {
+            return ByteBuffer.wrap(request.body().getBytes(StandardCharsets.ISO_8859_1))
+                    .getInt(4);
+        }
         return request.method().equals("POST") ? request.body().split("\"op\":", -1).length - 1 : 1;
     }
 

@@ -19,8 +19,9 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(30)
 final class BatchTest extends BatchFixture {
     @Test
-    void callsStartedWhileOneIsInFlightAreBatchedInOrder() throws Exception {
-        FakeServer server = holdingTheFirst(BatchFixture::allWritten);
+    void callsStartedWhileOneIsInFlightAreBatchedInOrderInBothFormats() throws Exception {
+        FakeServer server = holdingTheFirst(request ->
+                isBinary(request) ? Answer.problem(400, "bad_request", "not_applied", false) : allWritten(request));
         BalsaClient client = client(server.url());
         CompletableFuture<PutResult> first = client.putAsync("k0", "v");
         firstIsThere.await();
@@ -36,9 +37,19 @@ final class BatchTest extends BatchFixture {
         for (CompletableFuture<?> other : others) {
             assertThat(other.get()).isEqualTo(new PutResult(false, 2, 1, 57));
         }
-        assertThat(server.seen()).extracting(Seen::method).containsExactly("PUT", "POST");
+        assertThat(server.seen()).extracting(Seen::method).containsExactly("PUT", "POST", "POST");
         assertThat(server.seen().get(1).target()).isEqualTo("/v1/batch");
+        String put = field(1, "put");
         assertThat(server.seen().get(1).body())
+                .isEqualTo("#BB1\0\0\0\5"
+                        + ("\3" + put + field(2, "k/1") + field(3, "say \"hi\"\n\\ \303\274"))
+                        + ("\3" + put + field(2, "k2") + field(3, "a\377\0"))
+                        + ("\4" + put + field(2, "k3") + field(3, "") + field(5, ""))
+                        + ("\4" + put + field(2, "k4") + field(3, "v") + field(4, ""))
+                        + ("\5" + put + field(2, "k5") + field(3, "v") + field(4, "\0\0\0\0\0\0\0\7")
+                                + field(6, "mine")));
+        assertThat(server.seen().get(2).header("Content-Type")).isEqualTo("application/json");
+        assertThat(server.seen().get(2).body())
                 .isEqualTo(
                         "{\"operations\":["
                                 + "{\"op\":\"put\",\"key\":\"k/1\",\"value\":\"say \\\"hi\\\"\\u000a\\\\ ü\"},"
@@ -46,6 +57,11 @@ final class BatchTest extends BatchFixture {
                                 + "{\"op\":\"put\",\"key\":\"k3\",\"value\":\"\",\"ifNoneMatch\":\"*\"},"
                                 + "{\"op\":\"put\",\"key\":\"k4\",\"value\":\"v\",\"ifMatch\":\"*\"},"
                                 + "{\"op\":\"put\",\"key\":\"k5\",\"value\":\"v\",\"ifMatch\":7,\"idempotencyKey\":\"mine\"}]}");
+    }
+
+    /** Returns a short field of a binary batch, with one character per byte. */
+    private static String field(int tag, String content) {
+        return (char) tag + "\0\0\0" + (char) content.length() + content;
     }
 
     @Test

@@ -21,6 +21,8 @@ import org.jspecify.annotations.Nullable;
 
 /** An HTTP server whose answers a test writes, and which remembers what it was asked. */
 final class FakeServer implements AutoCloseable {
+    static final String BINARY_BATCH = "application/vnd.balsa.batch";
+
     private static final List<Socket> REFUSING = new CopyOnWriteArrayList<>();
 
     static {
@@ -42,6 +44,7 @@ final class FakeServer implements AutoCloseable {
      * A request as it came.
      *
      * @param target path and query, not decoded
+     * @param body the text, or one character per byte of a binary batch
      */
     record Seen(String method, String target, Map<String, String> headers, String body) {
         String header(String name) {
@@ -139,7 +142,10 @@ final class FakeServer implements AutoCloseable {
         Map<String, String> headers = new LinkedHashMap<>();
         exchange.getRequestHeaders()
                 .forEach((name, values) -> headers.put(name.toLowerCase(Locale.ROOT), values.get(0)));
-        String body = new String(exchange.getRequestBody().readAllBytes(), StandardCharsets.UTF_8);
+        boolean isBinary = BINARY_BATCH.equals(headers.get("content-type"));
+        String body = new String(
+                exchange.getRequestBody().readAllBytes(),
+                isBinary ? StandardCharsets.ISO_8859_1 : StandardCharsets.UTF_8);
         Seen request =
                 new Seen(exchange.getRequestMethod(), exchange.getRequestURI().toString(), headers, body);
         seen.add(request);

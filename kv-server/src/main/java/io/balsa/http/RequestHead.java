@@ -102,8 +102,7 @@ public final class RequestHead {
         return fetchSite;
     }
 
-    @Nullable
-    String contentType() {
+    public @Nullable String contentType() {
         return contentType;
     }
 

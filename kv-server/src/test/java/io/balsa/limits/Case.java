@@ -1,6 +1,7 @@
 package io.balsa.limits;
 
 import io.balsa.client.BalsaClient;
+import java.nio.charset.StandardCharsets;
 import java.util.function.Consumer;
 import java.util.function.IntFunction;
 
@@ -10,6 +11,7 @@ import java.util.function.IntFunction;
  * @param route as the route table names it
  * @param target of each client, by its number
  * @param body of each client, by its number
+ * @param binaryType the content type of a binary body, which has one character per byte; empty for a text body
  * @param expected a regular expression for the outcomes that are correct, besides rejections by a budget
  * @param trigger runs once all clients have sent their requests
  */
@@ -18,6 +20,7 @@ record Case(
         String name,
         IntFunction<String> target,
         IntFunction<String> body,
+        String binaryType,
         String expected,
         Kind kind,
         Consumer<BalsaClient> trigger,
@@ -37,7 +40,7 @@ record Case(
     }
 
     static Case of(String route, String name, IntFunction<String> target) {
-        return new Case(route, name, target, client -> "", "20.", Kind.SMALL_RESPONSE, client -> {}, false);
+        return new Case(route, name, target, client -> "", "", "20.", Kind.SMALL_RESPONSE, client -> {}, false);
     }
 
     Case withBody(String text) {
@@ -45,23 +48,28 @@ record Case(
     }
 
     Case withBody(IntFunction<String> text) {
-        return new Case(route, name, target, text, expected, kind, trigger, atFollower);
+        return new Case(route, name, target, text, "", expected, kind, trigger, atFollower);
+    }
+
+    Case withBinaryBody(String contentType, byte[] bytes) {
+        String text = new String(bytes, StandardCharsets.ISO_8859_1);
+        return new Case(route, name, target, client -> text, contentType, expected, kind, trigger, atFollower);
     }
 
     Case expecting(String outcomes) {
-        return new Case(route, name, target, body, outcomes, kind, trigger, atFollower);
+        return new Case(route, name, target, body, binaryType, outcomes, kind, trigger, atFollower);
     }
 
     Case as(Kind other) {
-        return new Case(route, name, target, body, expected, other, trigger, atFollower);
+        return new Case(route, name, target, body, binaryType, expected, other, trigger, atFollower);
     }
 
     Case triggeredBy(Consumer<BalsaClient> action) {
-        return new Case(route, name, target, body, expected, kind, action, atFollower);
+        return new Case(route, name, target, body, binaryType, expected, kind, action, atFollower);
     }
 
     Case sentToAFollower() {
-        return new Case(route, name, target, body, expected, kind, trigger, true);
+        return new Case(route, name, target, body, binaryType, expected, kind, trigger, true);
     }
 
     String method() {

@@ -3,6 +3,7 @@ package io.balsa.limits;
 import static io.balsa.limits.Case.Kind.LARGE_RESPONSE;
 import static io.balsa.limits.Case.Kind.STREAM;
 
+import io.balsa.api.batch.BinaryBodies;
 import io.balsa.client.BalsaClient;
 import io.balsa.client.CallOption;
 import java.time.Instant;
@@ -70,6 +71,15 @@ public final class Cases {
         return batch(count, i -> "{\"op\":\"get\",\"key\":\"" + large(i) + "\"}");
     }
 
+    private static Case binaryPuts(String name, int count) {
+        byte[] value = new byte[1_400];
+        List<byte[]> puts = IntStream.range(0, count)
+                .mapToObj(i -> BinaryBodies.operation("op", "put", "key", "batch/" + i, "value", value))
+                .toList();
+        return Case.of("POST /v1/batch", name, "/v1/batch")
+                .withBinaryBody(BinaryBodies.CONTENT_TYPE, BinaryBodies.batch(puts));
+    }
+
     private static String txnOfGets(int count) {
         return "{\"then\":" + array(count, i -> "{\"get\":{\"key\":\"" + large(i) + "\"}}") + "}";
     }
@@ -121,6 +131,7 @@ public final class Cases {
                                 1_024,
                                 i -> "{\"op\":\"put\",\"key\":\"batch/" + i + "\",\"value\":\"" + "v".repeat(1_400)
                                         + "\"}")),
+                binaryPuts("1,024 binary puts", 1_024),
                 Case.of("POST /v1/batch", "1,024 failing conditions", "/v1/batch")
                         .withBody(batch(
                                 1_024, i -> "{\"op\":\"delete\",\"key\":\"" + large(i) + "\",\"ifMatch\":999999999}")),
@@ -253,6 +264,7 @@ public final class Cases {
                 Case.of("POST /v1/batch", "1,025 gets", "/v1/batch")
                         .withBody(batchOfGets(1_025))
                         .expecting(TOO_LARGE),
+                binaryPuts("1,025 binary puts", 1_025).expecting(TOO_LARGE),
                 Case.of("POST /v1/txn", "result too large", "/v1/txn")
                         .withBody(txnOfGets(2))
                         .expecting(TOO_LARGE),

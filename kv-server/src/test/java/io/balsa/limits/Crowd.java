@@ -50,8 +50,9 @@ final class Crowd {
         this.request = request;
     }
 
-    private static ByteBuffer encode(String body) {
-        byte[] bytes = body.getBytes(StandardCharsets.UTF_8);
+    private ByteBuffer encode(String body) {
+        byte[] bytes =
+                body.getBytes(request.binaryType().isEmpty() ? StandardCharsets.UTF_8 : StandardCharsets.ISO_8859_1);
         return ByteBuffer.allocateDirect(bytes.length).put(bytes).flip();
     }
 
@@ -103,9 +104,10 @@ final class Crowd {
             socket.connect(new InetSocketAddress(InetAddress.getLoopbackAddress(), port));
             key = socket.configureBlocking(false)
                     .register(selector, SelectionKey.OP_READ | SelectionKey.OP_WRITE, this);
-            ByteBuffer body = bodies.computeIfAbsent(request.body().apply(client), Crowd::encode);
+            ByteBuffer body = bodies.computeIfAbsent(request.body().apply(client), Crowd.this::encode);
             String head = request.method() + " " + request.target().apply(client)
                     + " HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\nContent-Length: " + body.remaining()
+                    + (request.binaryType().isEmpty() ? "" : "\r\nContent-Type: " + request.binaryType())
                     + "\r\n\r\n";
             unsent = new ByteBuffer[] {StandardCharsets.UTF_8.encode(head), body.duplicate()};
             open++;

@@ -29,6 +29,8 @@ final class BatchedCallsTest {
     private static final int REQUESTS_MAX = CALLS / 10;
     private static final Pattern REQUESTS = Pattern.compile(
             "balsa_http_requests_seconds_count\\{method=\"(?:PUT|GET|POST)\",route=\"(?:/v1/kv/\\{key}|/v1/batch)\".* ([0-9.]+)");
+    private static final Pattern REJECTED =
+            Pattern.compile("balsa_http_requests_seconds_count\\{.*route=\"/v1/batch\",status=\"400\".* ([0-9.]+)");
 
     private final HttpClient http = HttpClient.newHttpClient();
 
@@ -53,6 +55,7 @@ final class BatchedCallsTest {
             }
             assertThat(revisions).hasSize(CALLS);
             assertThat(requests(cluster) - before).isBetween(2.0, (double) REQUESTS_MAX);
+            assertThat(requests(cluster, REJECTED)).as("no fallback to JSON").isZero();
             List<Optional<KeyValue>> read = reads(client);
             assertThat(read)
                     .allSatisfy(
@@ -92,12 +95,16 @@ final class BatchedCallsTest {
 
     /** For single keys and batches, of all servers. */
     private double requests(ProcessCluster cluster) throws IOException, InterruptedException {
+        return requests(cluster, REQUESTS);
+    }
+
+    private double requests(ProcessCluster cluster, Pattern counter) throws IOException, InterruptedException {
         double sum = 0;
         for (ServerProcess server : cluster.servers()) {
             URI metrics = server.http().resolve("/metrics");
             String text = http.send(HttpRequest.newBuilder(metrics).build(), HttpResponse.BodyHandlers.ofString())
                     .body();
-            Matcher matcher = REQUESTS.matcher(text);
+            Matcher matcher = counter.matcher(text);
             while (matcher.find()) {
                 sum += Double.parseDouble(matcher.group(1));
             }

@@ -26,11 +26,11 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Builds a batch operation from JSON fields in any order, and is reused for the next one. Encodes the parser's
- * characters directly to bytes, without an intermediate String. Owned by one event loop.
+ * Builds a batch operation from JSON or binary fields in any order, and is reused for the next one. Encodes the JSON
+ * parser's characters directly to bytes, without an intermediate String. Owned by one event loop.
  */
 final class BatchOperationBuilder {
-    /** The JSON members of an operation. */
+    /** The members of an operation. */
     enum Member {
         OP("op"),
         KEY("key"),
@@ -92,13 +92,14 @@ final class BatchOperationBuilder {
     }
 
     private static final byte[] NOTHING = new byte[0];
+    private static final String BINARY_CONDITION = "must be a modRevision (8 bytes), or empty for \"*\"";
 
     private final Set<Member> seen = EnumSet.noneOf(Member.class);
     private Op op = Op.GET;
     /** The key in UTF-8. Like the next two fields, it is null if the JSON text has an unpaired surrogate. */
     private byte @Nullable [] key = NOTHING;
 
-    private byte @Nullable [] value = NOTHING;
+    private @Nullable ByteBuffer value;
     private byte @Nullable [] idempotencyKey = NOTHING;
     private String ttl = "";
     private String fence = "";
@@ -117,7 +118,7 @@ final class BatchOperationBuilder {
         impossibleRevision = false;
     }
 
-    /** Records that a JSON member was read, and returns false if it is a duplicate. */
+    /** Records that a member was read, and returns false if it is a duplicate. */
     boolean markSeen(Member member) {
         return seen.add(member);
     }
@@ -144,7 +145,10 @@ final class BatchOperationBuilder {
         }
         switch (member) {
             case KEY -> key = text(json);
-            case VALUE -> value = text(json);
+            case VALUE -> {
+                byte[] text = text(json);
+                value = text == null ? null : ByteBuffer.wrap(text);
+            }
             case IDEMPOTENCY_KEY -> idempotencyKey = text(json);
             case TTL -> ttl = json.getText();
             case FENCE -> fence = json.getText();
@@ -153,12 +157,55 @@ final class BatchOperationBuilder {
                 return base64 || json.getText().equals("utf8") ? null : "must be \"utf8\" or \"base64\"";
             }
             default -> {
-                Op named = named(json.getText());
-                op = named == null ? op : named;
-                return named == null ? "must be \"put\", \"get\", \"delete\" or \"keepalive\"" : null;
+                return readOp(json.getText());
             }
         }
         return null;
+    }
+
+    /** Reads the content of a binary field. Returns an error message ("must be …"), or null if it is valid. */
+    @Nullable
+    String read(Member member, ByteBuffer content) {
+        switch (member) {
+            case VALUE -> value = content;
+            case IF_MATCH -> {
+                ifMatch = condition(content);
+                return ifMatch == null ? BINARY_CONDITION : null;
+            }
+            case IF_NONE_MATCH -> {
+                ifNoneMatch = condition(content);
+                return ifNoneMatch == null ? BINARY_CONDITION : null;
+            }
+            case LEASE -> {
+                lease = content.remaining() == Long.BYTES ? content.getLong() : 0;
+                return lease > 0 ? null : "must be a lease id (8 bytes)";
+            }
+            default -> {
+                byte[] text = new byte[content.remaining()];
+                content.get(text);
+                return Utf8.isValid(text) ? readText(member, text) : "must be valid UTF-8";
+            }
+        }
+        return null;
+    }
+
+    private @Nullable String readText(Member member, byte[] text) {
+        switch (member) {
+            case KEY -> key = text;
+            case IDEMPOTENCY_KEY -> idempotencyKey = text;
+            case TTL -> ttl = new String(text, StandardCharsets.UTF_8);
+            case FENCE -> fence = new String(text, StandardCharsets.UTF_8);
+            default -> {
+                return readOp(new String(text, StandardCharsets.UTF_8));
+            }
+        }
+        return null;
+    }
+
+    private @Nullable String readOp(String name) {
+        Op named = named(name);
+        op = named == null ? op : named;
+        return named == null ? "must be \"put\", \"get\", \"delete\" or \"keepalive\"" : null;
     }
 
     private static @Nullable Op named(String text) {
@@ -177,13 +224,23 @@ final class BatchOperationBuilder {
 
     private @Nullable Precondition condition(JsonParser json) throws IOException {
         if (json.currentToken() == JsonToken.VALUE_NUMBER_INT) {
-            long revision = json.getLongValue();
-            impossibleRevision |= revision <= 0;
-            return revision <= 0 ? Precondition.NONE : new Precondition.ModRevision(revision);
+            return condition(json.getLongValue());
         }
         boolean any =
                 json.currentToken() == JsonToken.VALUE_STRING && json.getText().equals("*");
         return any ? Precondition.PRESENT : null;
+    }
+
+    private @Nullable Precondition condition(ByteBuffer content) {
+        if (content.remaining() == Long.BYTES) {
+            return condition(content.getLong());
+        }
+        return content.hasRemaining() ? null : Precondition.PRESENT;
+    }
+
+    private Precondition condition(long revision) {
+        impossibleRevision |= revision <= 0;
+        return revision <= 0 ? Precondition.NONE : new Precondition.ModRevision(revision);
     }
 
     /** Returns an error message if a member is missing or not allowed, otherwise null. */
@@ -230,10 +287,7 @@ final class BatchOperationBuilder {
             return write(checked, new Command.Delete(checked, condition, false), condition);
         }
         Precondition putCondition = ifNoneMatch == null ? condition : createCondition();
-        return write(
-                checked,
-                attached(new Command.Put(checked, ByteBuffer.wrap(bytes()), putCondition, false)),
-                putCondition);
+        return write(checked, attached(new Command.Put(checked, bytes(), putCondition, false)), putCondition);
     }
 
     private Command attached(Command.Put put) {
@@ -257,18 +311,17 @@ final class BatchOperationBuilder {
         return Precondition.ABSENT;
     }
 
-    private byte[] bytes() {
-        byte[] text = unicode(value, "the value");
-        byte[] bytes = text;
+    private ByteBuffer bytes() {
+        ByteBuffer bytes = unicode(value, "the value");
         if (base64) {
             try {
-                bytes = Base64.getDecoder().decode(text);
+                bytes = Base64.getDecoder().decode(bytes);
             } catch (IllegalArgumentException malformed) {
                 throw bad("the value is not valid base64: " + malformed.getMessage());
             }
         }
-        if (bytes.length > KeyService.VALUE_BYTES_MAX) {
-            throw new Refused(Problem.tooLarge("the value", KeyService.VALUE_BYTES_MAX, bytes.length));
+        if (bytes.remaining() > KeyService.VALUE_BYTES_MAX) {
+            throw new Refused(Problem.tooLarge("the value", KeyService.VALUE_BYTES_MAX, bytes.remaining()));
         }
         return bytes;
     }
@@ -288,7 +341,7 @@ final class BatchOperationBuilder {
         return new IdempotencyKey(new String(bytes, StandardCharsets.UTF_8));
     }
 
-    private static byte[] unicode(byte @Nullable [] text, String what) {
+    private static <T> T unicode(@Nullable T text, String what) {
         if (text == null) {
             throw bad(what + " is not valid Unicode: it contains an unpaired surrogate");
         }

@@ -81,7 +81,10 @@ public final class BatchService implements Service {
     private void start(Exchange exchange, ByteBuffer body) {
         long timeoutMillis = CommonParameters.timeoutMillis(exchange.parameters());
         Consistency consistency = CommonParameters.consistency(exchange.parameters());
-        List<BatchOperation> operations = BatchReader.read(body);
+        List<BatchOperation> operations =
+                BinaryBatchReader.accepts(exchange.head().contentType())
+                        ? BinaryBatchReader.read(body)
+                        : BatchReader.read(body);
         int more = Math.max(0, operations.size() - 1);
         if (operations.stream().allMatch(BatchOperation::isRenewal)) {
             exchange.admitMoreRenewals(more);

@@ -9,6 +9,7 @@ import io.balsa.kv.codec.CommandCodec;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.function.Function;
 import java.util.stream.Stream;
 
 /** The bodies of batches: refused, or operations whose commands every server can read. */
@@ -27,9 +28,13 @@ final class BatchFuzzTest implements FuzzTest {
 
     @Override
     public void check(byte[] input) throws Exception {
+        check(BatchReader::read, input);
+    }
+
+    static void check(Function<ByteBuffer, List<BatchOperation>> reader, byte[] input) throws Exception {
         List<BatchOperation> operations;
         try {
-            operations = BatchReader.read(ByteBuffer.wrap(input));
+            operations = reader.apply(ByteBuffer.wrap(input));
         } catch (Refused refused) {
             assertThat(refused.problem().code().status()).isBetween(400, 413);
             return;

@@ -3,6 +3,7 @@ package io.balsa.client.internal.call;
 import io.balsa.client.internal.net.Endpoint;
 import io.balsa.client.internal.net.HttpTransport;
 import io.balsa.client.internal.protocol.BatchEntry;
+import io.balsa.client.internal.protocol.BatchFormat;
 import io.balsa.client.internal.protocol.BatchResponse;
 import io.balsa.client.internal.support.Scheduler;
 import java.time.Duration;
@@ -55,6 +56,7 @@ public final class BatchLane {
     private final BatchingSender.Opener transport;
     private final Scheduler timer;
     private final BooleanSupplier stopped;
+    private final BatchFormatChoice formats;
 
     // Guarded by this.
     private final Deque<BatchedExchange> waiting = new ArrayDeque<>();
@@ -77,6 +79,7 @@ public final class BatchLane {
         this.transport = transport;
         this.timer = timer;
         this.stopped = stopped;
+        this.formats = new BatchFormatChoice(queue, System::nanoTime);
     }
 
     void enter(BatchedExchange exchange) {
@@ -224,6 +227,7 @@ public final class BatchLane {
         batchesUnsupported = true;
     }
 
+    /** Sends operations again that the server has not executed, ahead of those that are waiting. */
     private void requeue(List<BatchedExchange> left) {
         synchronized (this) {
             for (int i = left.size() - 1; i >= 0; i--) {
@@ -232,12 +236,16 @@ public final class BatchLane {
                 waitingBytes += left.get(i).batchEntry.bytesMax();
             }
         }
+        // Releasing the previous request's in-flight slot would send them too, but a timeout may have released the slot
+        // already.
+        sendPending();
     }
 
     /** One batch request and its operations. */
     private final class SentBatch implements BatchedExchange.Carrier {
         private final List<BatchedExchange> operations;
         private final Slot slot;
+        private final BatchFormat format = formats.next();
         private HttpTransport.@Nullable Exchange request;
 
         // Guarded by this.
@@ -252,7 +260,8 @@ public final class BatchLane {
         }
 
         void send() {
-            HttpTransport.Exchange opened = transport.open(endpoint, BatchRequest.of(queue, operations, this::body));
+            HttpTransport.Exchange opened =
+                    transport.open(endpoint, BatchRequest.of(queue, format, operations, this::body));
             request = opened;
             for (BatchedExchange operation : operations) {
                 if (!operation.assignBatch(this)) {
@@ -266,7 +275,7 @@ public final class BatchLane {
 
         private byte[] body() {
             List<BatchedExchange> alive = new ArrayList<>(operations.size());
-            byte[] body = BatchRequest.body(operations, alive);
+            byte[] body = BatchRequest.body(format, operations, alive);
             synchronized (this) {
                 written = alive;
             }
@@ -305,6 +314,8 @@ public final class BatchLane {
                 operations.forEach(operation -> operation.end(null, failure));
             } else if (reply.status() == 200) {
                 deliver(BatchResponse.of(reply, written().size()));
+            } else if (formats.fallBack(format, reply.status())) {
+                requeue(operations);
             } else if (isBatchRejected(reply.status())) {
                 operations.forEach(operation -> sendAlone(operation, null));
             } else {
@@ -324,9 +335,6 @@ public final class BatchLane {
             }
             if (!again.isEmpty()) {
                 requeue(again);
-                // Send now. Releasing this request's in-flight slot would do it too, but a timeout may have released
-                // the slot already.
-                sendPending();
             }
         }
 

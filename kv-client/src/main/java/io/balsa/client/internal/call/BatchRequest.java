@@ -2,11 +2,12 @@ package io.balsa.client.internal.call;
 
 import io.balsa.client.internal.net.HttpTransport;
 import io.balsa.client.internal.protocol.BatchEntry;
+import io.balsa.client.internal.protocol.BatchFormat;
 import io.balsa.client.internal.protocol.IdempotencyKey;
 import io.balsa.client.internal.protocol.Precondition;
 import io.balsa.client.internal.protocol.RequestTarget;
-import io.balsa.client.internal.support.JsonBytes;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -15,12 +16,11 @@ import java.util.function.Supplier;
 
 /** Builds a {@code POST /v1/batch} request. */
 final class BatchRequest {
-    private static final Map<String, String> HEADERS = Map.of("Content-Type", "application/json");
-
     private BatchRequest() {}
 
     /** Builds a request whose timeout is the longest of its operations' timeouts. */
-    static HttpTransport.Request of(BatchEntry.Queue queue, List<BatchedExchange> operations, Supplier<byte[]> body) {
+    static HttpTransport.Request of(
+            BatchEntry.Queue queue, BatchFormat format, List<BatchedExchange> operations, Supplier<byte[]> body) {
         Duration timeout = Duration.ZERO;
         for (BatchedExchange operation : operations) {
             Duration own = operation.batchEntry.timeout();
@@ -28,14 +28,14 @@ final class BatchRequest {
         }
         RequestTarget target =
                 RequestTarget.path("/v1/batch").with(queue.consistency).withTimeout(timeout);
-        return new HttpTransport.Request("POST", target.toString(), headers(operations), body);
+        return new HttpTransport.Request("POST", target.toString(), headers(format, operations), body);
     }
 
     /**
      * Returns the headers of a batch: the oldest {@code Idempotency-Since} revision of its operations, and the observer
      * headers of the first operation that has any.
      */
-    private static Map<String, String> headers(List<BatchedExchange> operations) {
+    private static Map<String, String> headers(BatchFormat format, List<BatchedExchange> operations) {
         long since = Long.MAX_VALUE;
         Map<String, String> added = Map.of();
         for (BatchedExchange operation : operations) {
@@ -44,10 +44,10 @@ final class BatchRequest {
             since = idempotencyKey == null ? since : Math.min(since, idempotencyKey.since());
         }
         if (since == Long.MAX_VALUE && added.isEmpty()) {
-            return HEADERS;
+            return format.headers();
         }
         Map<String, String> headers = new HashMap<>(added);
-        headers.putAll(HEADERS);
+        headers.putAll(format.headers());
         if (since != Long.MAX_VALUE) {
             headers.put(Precondition.SINCE, String.valueOf(since));
         }
@@ -55,26 +55,17 @@ final class BatchRequest {
     }
 
     /** Builds the body from the operations that have not been aborted, and adds those to {@code written}. */
-    static byte[] body(List<BatchedExchange> operations, List<BatchedExchange> written) {
-        long bytesMax = 32;
+    static byte[] body(BatchFormat format, List<BatchedExchange> operations, List<BatchedExchange> written) {
+        List<BatchEntry> entries = new ArrayList<>(operations.size());
         for (BatchedExchange operation : operations) {
-            bytesMax += operation.batchEntry.bytesMax() + 1;
-        }
-        JsonBytes json = new JsonBytes((int) Math.min(bytesMax, 2L * BatchLane.BYTES_MAX));
-        json.raw("{\"operations\":[");
-        for (BatchedExchange operation : operations) {
-            if (!written.isEmpty()) {
-                json.raw(",");
-            }
-            if (operation.writeTo(json)) {
+            if (operation.markWritten()) {
                 written.add(operation);
-            } else if (!written.isEmpty()) {
-                json.dropLast();
+                entries.add(operation.batchEntry);
             }
         }
-        if (written.isEmpty()) {
+        if (entries.isEmpty()) {
             throw new CancellationException("cancelled before it was sent");
         }
-        return json.raw("]}").toBytes();
+        return format.encode(entries);
     }
 }

@@ -4,7 +4,6 @@ import io.balsa.client.internal.net.HttpTransport;
 import io.balsa.client.internal.net.TransportException;
 import io.balsa.client.internal.protocol.BatchEntry;
 import io.balsa.client.internal.protocol.Operation;
-import io.balsa.client.internal.support.JsonBytes;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
@@ -65,13 +64,12 @@ final class BatchedExchange implements HttpTransport.Exchange {
         written = false;
     }
 
-    /** Writes this operation into a batch body. Returns false, and writes nothing, if it has been aborted. */
-    synchronized boolean writeTo(JsonBytes json) {
+    /** Marks this operation as part of a batch body. Returns false if it has been aborted and must be left out. */
+    synchronized boolean markWritten() {
         if (aborted) {
             return false;
         }
         written = true;
-        batchEntry.writeTo(json);
         return true;
     }
 

@@ -63,7 +63,7 @@ public record BatchEntry(
                 timeout);
     }
 
-    /** Returns an upper bound on the encoded size. Escaping expands a key byte to at most six bytes. */
+    /** Returns an upper bound on the size in either {@link BatchFormat}. Escaping expands a key byte to at most six bytes. */
     public int bytesMax() {
         int valueBytes = value == null ? 0 : value.length;
         int idBytes = idempotencyKey == null ? 0 : idempotencyKey.text.length();

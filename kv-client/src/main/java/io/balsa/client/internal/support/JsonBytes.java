@@ -100,10 +100,6 @@ public final class JsonBytes {
         put('"');
     }
 
-    public void dropLast() {
-        length--;
-    }
-
     public byte[] toBytes() {
         return Arrays.copyOf(bytes, length);
     }

@@ -1,0 +1,74 @@
+package io.balsa.client.internal.protocol;
+
+import io.balsa.client.internal.support.JsonBytes;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * Encodes operations on keys as a binary batch, copying each value once. Numbers are big-endian, and sizes are in bytes:
+ *
+ * <pre>
+ * batch      "#BB1" (4) | operation count (4) | operations
+ * operation  field count (1) | fields
+ * field      tag (1) | length (4) | content
+ * </pre>
+ */
+final class BinaryBatch {
+    private static final byte[] MAGIC = JsonBytes.ascii("#BB1");
+
+    private static final byte OP = 1;
+    private static final byte KEY = 2;
+    private static final byte VALUE = 3;
+    private static final byte IF_MATCH = 4;
+    private static final byte IF_NONE_MATCH = 5;
+    private static final byte IDEMPOTENCY_KEY = 6;
+
+    @SuppressWarnings("ArrayRecordComponent") // Never compared.
+    private record Field(byte tag, byte[] content) {}
+
+    private BinaryBatch() {}
+
+    static byte[] encode(List<BatchEntry> entries) {
+        List<List<Field>> operations = new ArrayList<>(entries.size());
+        int bytes = MAGIC.length + Integer.BYTES + entries.size();
+        for (BatchEntry entry : entries) {
+            List<Field> fields = fields(entry);
+            operations.add(fields);
+            for (Field field : fields) {
+                bytes += 1 + Integer.BYTES + field.content.length;
+            }
+        }
+        byte[] encoded = new byte[bytes];
+        ByteBuffer body = ByteBuffer.wrap(encoded).put(MAGIC).putInt(entries.size());
+        for (List<Field> fields : operations) {
+            body.put((byte) fields.size());
+            for (Field field : fields) {
+                body.put(field.tag).putInt(field.content.length).put(field.content);
+            }
+        }
+        return encoded;
+    }
+
+    private static List<Field> fields(BatchEntry entry) {
+        List<Field> fields = new ArrayList<>(5);
+        fields.add(new Field(OP, JsonBytes.ascii(entry.op())));
+        fields.add(new Field(KEY, entry.key()));
+        if (entry.value() != null) {
+            fields.add(new Field(VALUE, entry.value()));
+        }
+        Precondition condition = entry.condition();
+        if (condition.header() != null) {
+            byte[] revision = condition.modRevision() == 0
+                    ? new byte[0]
+                    : ByteBuffer.allocate(Long.BYTES)
+                            .putLong(condition.modRevision())
+                            .array();
+            fields.add(new Field(condition.header().equals("If-Match") ? IF_MATCH : IF_NONE_MATCH, revision));
+        }
+        if (entry.idempotencyKey() != null) {
+            fields.add(new Field(IDEMPOTENCY_KEY, JsonBytes.ascii(entry.idempotencyKey().text)));
+        }
+        return fields;
+    }
+}
