@@ -55,6 +55,8 @@ public final class Compare implements Callable<Integer> {
                     + " flight per connection; balsa-tls, etcd-tls: Java clients with TLS; balsa-other: see"
                     + " --other-balsa-jar; balsa-history: with history on; balsa-etcd: etcd's Java client on Balsa's"
                     + " etcd port; balsa-etcd-h2load: h2load on that port; balsa-other-etcd: balsa-etcd with the other jar;"
+                    + " etcd-light, balsa-etcd-light, balsa-other-etcd-light: a light gRPC client, which also runs"
+                    + " the kubernetes workloads;"
                     + " balsa-follower: writes forwarded by one follower; redis-alone:"
                     + " one unreplicated server that flushes each write; kafka (controllers), redis (with"
                     + " Sentinel), mongodb: only with --fail-over.")
@@ -349,6 +351,15 @@ public final class Compare implements Callable<Integer> {
                         balsa(name, balsaJar, balsaJavaOptions).with(Feature.ETCD_PORT),
                         DriverKind.JETCD_ON_BALSA,
                         Tool.H2LOAD);
+            case "balsa-etcd-light" ->
+                new MeasuredSystem(
+                        name,
+                        balsa(name, balsaJar, balsaJavaOptions).with(Feature.ETCD_PORT),
+                        DriverKind.LIGHT_GRPC_ON_BALSA,
+                        null);
+            case "balsa-other-etcd-light" ->
+                new MeasuredSystem(
+                        name, otherBalsa(name).with(Feature.ETCD_PORT), DriverKind.LIGHT_GRPC_ON_BALSA, null);
             case "balsa-other" -> new MeasuredSystem(name, otherBalsa(name), DriverKind.BALSA_CLIENT, null);
             case "balsa-other-etcd" ->
                 new MeasuredSystem(name, otherBalsa(name).with(Feature.ETCD_PORT), DriverKind.JETCD_ON_BALSA, null);
@@ -357,6 +368,7 @@ public final class Compare implements Callable<Integer> {
             case "balsa-http" -> new MeasuredSystem(name, balsa, DriverKind.BALSA_HTTP, null);
             case "balsa-wrk" -> new MeasuredSystem(name, balsa, DriverKind.BALSA_HTTP, Tool.WRK);
             case "etcd" -> new MeasuredSystem(name, etcd, DriverKind.JETCD, null);
+            case "etcd-light" -> new MeasuredSystem(name, etcd, DriverKind.LIGHT_GRPC, null);
             case "etcd-tls" ->
                 new MeasuredSystem(
                         name,

@@ -30,6 +30,8 @@ record MeasuredSystem(
                     JETCD,
                     JETCD_ON_BALSA,
                     JETCD_TLS,
+                    LIGHT_GRPC,
+                    LIGHT_GRPC_ON_BALSA,
                     ETCD_HTTP,
                     LETTUCE,
                     ZOOKEEPER_ASYNC -> false;

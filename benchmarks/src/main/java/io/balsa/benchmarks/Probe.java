@@ -1,6 +1,7 @@
 package io.balsa.benchmarks;
 
 import io.balsa.benchmarks.cluster.Cluster;
+import io.balsa.benchmarks.cluster.DiskWrites;
 import io.balsa.benchmarks.cluster.Usage;
 import io.balsa.benchmarks.load.Window;
 import java.io.IOException;
@@ -10,19 +11,21 @@ import org.jspecify.annotations.Nullable;
 /** Measures the resource usage of the servers and the load generator during one measurement window. */
 final class Probe implements Window {
     private final Cluster cluster;
+    private final DiskWrites disk;
     private @Nullable Usage serversBefore;
     private @Nullable Usage generatorBefore;
     private @Nullable Usage servers;
     private @Nullable Usage generator;
 
-    Probe(Cluster cluster) {
+    Probe(Cluster cluster) throws IOException {
+        this.disk = DiskWrites.of(cluster.directory());
         this.cluster = cluster;
     }
 
     @Override
     public void begins() {
         try {
-            serversBefore = cluster.usage();
+            serversBefore = cluster.usage().countedBy(disk);
             generatorBefore = Usage.ofThisProcess();
         } catch (IOException e) {
             throw new UncheckedIOException("a server exited", e);
@@ -35,7 +38,7 @@ final class Probe implements Window {
             throw new IllegalStateException("the measurement was not started");
         }
         try {
-            servers = cluster.usage().since(serversBefore);
+            servers = cluster.usage().countedBy(disk).since(serversBefore);
             generator = Usage.ofThisProcess().since(generatorBefore);
         } catch (IOException e) {
             throw new UncheckedIOException("a server exited", e);

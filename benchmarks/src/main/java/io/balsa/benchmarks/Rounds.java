@@ -6,6 +6,7 @@ import io.balsa.benchmarks.driver.DriverKind.Route;
 import io.balsa.benchmarks.load.Acks;
 import io.balsa.benchmarks.load.Driver;
 import io.balsa.benchmarks.load.DriverLoad;
+import io.balsa.benchmarks.load.Kind;
 import io.balsa.benchmarks.load.Load;
 import io.balsa.benchmarks.load.LoadGenerator;
 import io.balsa.benchmarks.load.LoadResult;
@@ -151,7 +152,7 @@ final class Rounds {
                     settle = ran ? Duration.ZERO : settle;
                 }
                 for (double rate : settings.rates()) {
-                    int clients = settings.mostClients();
+                    int clients = workload.clientsOf(settings.mostClients());
                     boolean ran = one(system, cluster, round, workload, clients, settings.keys(), rate, settle);
                     settle = ran ? Duration.ZERO : settle;
                 }
@@ -163,7 +164,7 @@ final class Rounds {
     void preload(MeasuredSystem system, Cluster cluster, long from, long end) throws IOException, InterruptedException {
         Route route = Route.toLeader(cluster.addresses(), cluster.awaitLeader());
         try (Driver driver = system.driver().open(route, PRELOAD_CLIENTS, new Values(settings.valueBytes()))) {
-            Preload.run(driver, PRELOAD_CLIENTS, from, end, PRELOAD_SECONDS_MAX);
+            Preload.run(driver, Kind.PUT, PRELOAD_CLIENTS, from, end, PRELOAD_SECONDS_MAX);
         }
     }
 
@@ -213,6 +214,7 @@ final class Rounds {
                     results.note(system.name() + " does not support the workload " + workload.name());
                     return false;
                 }
+                driver.prepare(load);
                 LoadGenerator generator = new DriverLoad(driver, load, rate, Acks.IGNORED);
                 result = generator.run(probe);
             }
@@ -239,7 +241,8 @@ final class Rounds {
         out.printf(
                 Locale.ROOT,
                 "  %-10s %4d clients%s %,9.0f ops/s  p50 %.2f  p99 %.2f (raw %.2f)  p99.9 %.1f ms"
-                        + "  cpu %.2f s/10k  generator %.2f s/10k  %.0f MiB  %,.0f B/op%s%s%n",
+                        + "  cpu %.2f s/10k  generator %.2f s/10k  %.0f MiB anonymous  %.0f MiB files"
+                        + "  %,.0f B/op%s%s%n",
                 run.workload(),
                 run.clients(),
                 run.offeredPerSecond() > 0 ? String.format(Locale.ROOT, " @%.0f/s", run.offeredPerSecond()) : "",
@@ -250,7 +253,8 @@ final class Rounds {
                 result.latencies().p999(),
                 run.serverCpuPer10k(),
                 run.generatorCpuPer10k(),
-                run.servers().residentBytes() / 1024.0 / 1024.0,
+                run.servers().anonymousBytes() / 1024.0 / 1024.0,
+                run.servers().fileBytes() / 1024.0 / 1024.0,
                 run.writtenBytesPerOperation(),
                 result.conflicts() > 0 ? "  conflicts " + result.conflicts() : "",
                 result.failures().isEmpty() ? "" : "  FAILURES " + result.failures());

@@ -37,7 +37,8 @@ record Settings(
     }
 
     List<Integer> clientsFor(Workload workload) {
-        return workload.name().equals("put") || everyCount ? clients : List.of(mostClients());
+        List<Integer> counts = workload.name().equals("put") || everyCount ? clients : List.of(mostClients());
+        return counts.stream().map(workload::clientsOf).distinct().toList();
     }
 
     boolean outOfTime() {

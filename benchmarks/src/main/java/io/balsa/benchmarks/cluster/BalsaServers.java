@@ -1,5 +1,7 @@
 package io.balsa.benchmarks.cluster;
 
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -68,6 +70,11 @@ public final class BalsaServers implements ServerKind {
     /** Returns the etcd API URL of a server that has {@link Feature#ETCD_PORT}. */
     public static String etcdUrl(Address member) {
         return "http://" + member.electionHostAndPort();
+    }
+
+    /** Returns the address in {@link #etcdUrl}. */
+    public static InetSocketAddress etcdSocket(Address member) {
+        return new InetSocketAddress(InetAddress.getLoopbackAddress(), member.electionPort());
     }
 
     @Override

@@ -8,25 +8,34 @@ import java.nio.file.Path;
  * The resource usage of processes, read from {@code /proc}.
  *
  * @param cpuSeconds the total user and kernel time
- * @param residentBytes the current resident memory
- * @param writtenBytes the total bytes written to storage
+ * @param anonymousBytes the resident memory that no file backs, such as heaps and stacks
+ * @param fileBytes the resident pages of mapped files and shared memory
+ * @param writtenBytes the total bytes written to storage; see {@link DiskWrites}
  */
-public record Usage(double cpuSeconds, long residentBytes, long writtenBytes) {
+public record Usage(double cpuSeconds, long anonymousBytes, long fileBytes, long writtenBytes) {
     /** The kernel counts in hundredths of a second on every Linux that Java runs on. */
     private static final double TICKS_PER_SECOND = 100;
 
     private static final int UTIME_INDEX_AFTER_NAME = 11;
     private static final long KIB = 1024;
 
-    static final Usage NONE = new Usage(0, 0, 0);
+    public static final Usage NONE = new Usage(0, 0, 0, 0);
 
     /** Reads the usage of a running process. */
     public static Usage of(long pid) throws IOException {
         Path proc = Path.of("/proc", Long.toString(pid));
+        return parse(
+                Files.readString(proc.resolve("stat")),
+                Files.readString(proc.resolve("status")),
+                Files.readString(proc.resolve("io")));
+    }
+
+    static Usage parse(String stat, String status, String io) {
         return new Usage(
-                cpuSeconds(Files.readString(proc.resolve("stat"))),
-                field(Files.readString(proc.resolve("status")), "VmRSS:") * KIB,
-                field(Files.readString(proc.resolve("io")), "write_bytes:"));
+                cpuSeconds(stat),
+                field(status, "RssAnon:") * KIB,
+                (field(status, "RssFile:") + field(status, "RssShmem:")) * KIB,
+                field(io, "write_bytes:"));
     }
 
     /** Reads the usage of this JVM, which runs the load generator. */
@@ -50,13 +59,26 @@ public record Usage(double cpuSeconds, long residentBytes, long writtenBytes) {
                 .orElse(0);
     }
 
-    Usage plus(Usage other) {
+    public long residentBytes() {
+        return anonymousBytes + fileBytes;
+    }
+
+    /** Returns a copy whose written bytes come from the disk's counter. */
+    public Usage countedBy(DiskWrites disk) throws IOException {
+        return new Usage(cpuSeconds, anonymousBytes, fileBytes, disk.bytes(this));
+    }
+
+    public Usage plus(Usage other) {
         return new Usage(
-                cpuSeconds + other.cpuSeconds, residentBytes + other.residentBytes, writtenBytes + other.writtenBytes);
+                cpuSeconds + other.cpuSeconds,
+                anonymousBytes + other.anonymousBytes,
+                fileBytes + other.fileBytes,
+                writtenBytes + other.writtenBytes);
     }
 
     /** Returns the usage since an earlier sample. Memory is the current value, not a difference. */
     public Usage since(Usage earlier) {
-        return new Usage(cpuSeconds - earlier.cpuSeconds, residentBytes, writtenBytes - earlier.writtenBytes);
+        return new Usage(
+                cpuSeconds - earlier.cpuSeconds, anonymousBytes, fileBytes, writtenBytes - earlier.writtenBytes);
     }
 }

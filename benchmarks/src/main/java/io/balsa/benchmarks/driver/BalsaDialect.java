@@ -48,7 +48,7 @@ final class BalsaDialect implements HttpDialect {
 
     @Override
     public boolean supports(Kind kind) {
-        return true;
+        return !kind.isKubernetes();
     }
 
     @Override
@@ -64,6 +64,7 @@ final class BalsaDialect implements HttpDialect {
             case STALE_GET ->
                 key(into.put(GET), key).put(STALE).put(VERSION_AND_HOST).put(END);
             case RANGE -> key(into.put(PAGE), key).put(VERSION_AND_HOST).put(END);
+            case UPDATE, LIST -> throw new IllegalArgumentException("not supported");
             case CAS -> {
                 into.put(PUT).put(HOT).put(VERSION_AND_HOST);
                 if (hotRevision > 0) {

@@ -52,7 +52,7 @@ final class BalsaDriver implements Driver, Reader {
 
     @Override
     public boolean supports(Kind kind) {
-        return true;
+        return !kind.isKubernetes();
     }
 
     @Override
@@ -62,6 +62,7 @@ final class BalsaDriver implements Driver, Reader {
             case GET -> Outcomes.report(client.getAsync(key(key)), completion);
             case LEASE_GET -> Outcomes.report(client.getAsync(key(key), LEASE), completion);
             case STALE_GET -> Outcomes.report(client.getAsync(key(key), STALE), completion);
+            case UPDATE, LIST -> completion.failed("not supported");
             case RANGE ->
                 Outcomes.report(
                         client.listPageAsync(

@@ -4,6 +4,7 @@ import io.balsa.benchmarks.cluster.Address;
 import io.balsa.benchmarks.cluster.BalsaServers;
 import io.balsa.benchmarks.cluster.Certificates;
 import io.balsa.benchmarks.cluster.EtcdServers;
+import io.balsa.benchmarks.grpc.LightEtcdDriver;
 import io.balsa.benchmarks.load.Driver;
 import io.balsa.benchmarks.load.Values;
 import io.balsa.client.BalsaClient;
@@ -100,6 +101,28 @@ public enum DriverKind {
         @Override
         public Reader openReader(Route route) {
             return encryptedEtcd(route, NOTHING);
+        }
+    },
+    LIGHT_GRPC {
+        @Override
+        public Driver open(Route route, int clients, Values values) throws IOException, InterruptedException {
+            return light(route, route.preferred().get(0).client(), values);
+        }
+
+        @Override
+        public Reader openReader(Route route) throws IOException, InterruptedException {
+            return JETCD.openReader(route);
+        }
+    },
+    LIGHT_GRPC_ON_BALSA {
+        @Override
+        public Driver open(Route route, int clients, Values values) throws IOException, InterruptedException {
+            return light(route, BalsaServers.etcdSocket(route.preferred().get(0)), values);
+        }
+
+        @Override
+        public Reader openReader(Route route) {
+            return etcdOnBalsa(route, NOTHING);
         }
     },
     ETCD_HTTP {
@@ -223,6 +246,14 @@ public enum DriverKind {
     private static EtcdDriver etcdOnBalsa(Route route, Values values) {
         return new EtcdDriver(
                 route.preferred().stream().map(BalsaServers::etcdUrl).toList(), null, values);
+    }
+
+    private static Driver light(Route route, InetSocketAddress server, Values values)
+            throws IOException, InterruptedException {
+        if (route.failOver()) {
+            throw new IOException("the light gRPC client does not reconnect, so it cannot measure failover");
+        }
+        return new LightEtcdDriver(server, values);
     }
 
     private static EtcdDriver encryptedEtcd(Route route, Values values) {

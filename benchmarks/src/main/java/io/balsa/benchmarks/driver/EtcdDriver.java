@@ -63,7 +63,7 @@ final class EtcdDriver implements Driver, Reader {
 
     @Override
     public boolean supports(Kind kind) {
-        return kind != Kind.LEASE_GET;
+        return kind != Kind.LEASE_GET && !kind.isKubernetes();
     }
 
     @Override
@@ -71,7 +71,7 @@ final class EtcdDriver implements Driver, Reader {
         switch (kind) {
             case PUT -> Outcomes.report(kv.put(key(key), value()), completion);
             case GET -> Outcomes.report(kv.get(key(key), LINEARIZABLE), completion);
-            case LEASE_GET -> completion.failed("not supported");
+            case LEASE_GET, UPDATE, LIST -> completion.failed("not supported");
             case STALE_GET -> Outcomes.report(kv.get(key(key), STALE), completion);
             case RANGE -> Outcomes.report(kv.get(key(key), PAGE), completion);
             case CAS -> compareAndSet(completion);

@@ -38,7 +38,7 @@ final class EmbeddedReport {
                 .toList();
     }
 
-    static String method(Hosts.Launch launch, int rounds, int seconds) throws IOException {
+    static String method(Hosts.Launch launch, int rounds, Durations durations) throws IOException {
         String template;
         try (InputStream file =
                 Objects.requireNonNull(EmbeddedReport.class.getResourceAsStream("method.md.template"))) {
@@ -51,9 +51,9 @@ final class EmbeddedReport {
                 rounds,
                 launch.ttlSeconds(),
                 launch.ttlSeconds() / 4,
-                seconds,
-                Trials.WARM_UP_FACTOR * seconds,
-                Trials.IDLE_FACTOR * seconds);
+                durations.loadSeconds(),
+                durations.warmUpSeconds(),
+                durations.idleSeconds());
     }
 
     static String csv(List<Sample> samples) {

@@ -10,7 +10,8 @@ enum Metric {
     RESIDENT("Added resident memory per idle host, MiB"),
     RESIDENT_AFTER_GC("Added resident memory per idle host after a full GC, MiB"),
     HEAP("Added live heap per idle host, MiB"),
-    RESIDENT_AFTER_LOAD("Added resident memory per host after the load and a full GC, MiB"),
+    ANONYMOUS_AFTER_LOAD("Added anonymous memory per host after the load and a full GC, MiB"),
+    FILE_BACKED_AFTER_LOAD("Added file-backed memory per host after the load and a full GC, MiB"),
     IDLE_CPU("Added idle CPU per host, % of one core"),
     WRITTEN("Disk writes of all hosts per lock/unlock pair, 1 thread per host, KiB");
 

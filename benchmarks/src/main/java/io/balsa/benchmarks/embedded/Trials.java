@@ -1,6 +1,7 @@
 package io.balsa.benchmarks.embedded;
 
 import io.balsa.benchmarks.cluster.Cluster;
+import io.balsa.benchmarks.cluster.DiskWrites;
 import io.balsa.benchmarks.cluster.Usage;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -15,8 +16,9 @@ import java.util.concurrent.TimeUnit;
 /** The measurements. Each uses new hosts, whose directory is kept only if it fails. */
 final class Trials {
     static final int MANY_THREADS = 16;
-    static final int WARM_UP_FACTOR = 3;
-    static final int IDLE_FACTOR = 2;
+    /** The warm-up runs in steps, so that no command exceeds the hosts' reply timeout. */
+    private static final int WARM_UP_STEP_SECONDS = 30;
+
     private static final double KIB = 1024;
     private static final double MIB = 1024 * KIB;
     private static final double NANOS_PER_SECOND = 1e9;
@@ -25,13 +27,13 @@ final class Trials {
 
     private final Hosts.Launch launch;
     private final Path work;
-    private final int seconds;
+    private final Durations durations;
     private final List<Sample> samples = new ArrayList<>();
 
-    Trials(Hosts.Launch launch, Path work, int seconds) {
+    Trials(Hosts.Launch launch, Path work, Durations durations) {
         this.launch = launch;
         this.work = work;
-        this.seconds = seconds;
+        this.durations = durations;
     }
 
     /** Returns the measurements so far. Memory and CPU are totals, from which the report subtracts the empty host. */
@@ -73,16 +75,19 @@ final class Trials {
         try (Hosts hosts = new Hosts(library, launch, directory)) {
             if (library != Library.EMPTY) {
                 electLeader(hosts);
-                TimeUnit.SECONDS.sleep(seconds);
+                TimeUnit.SECONDS.sleep(durations.warmUpSeconds());
             } else {
                 Thread.sleep(SETTLE_MILLIS);
             }
-            idle(library, hosts, library == Library.EMPTY ? 1 : IDLE_FACTOR * seconds);
+            idle(library, hosts, library == Library.EMPTY ? 1 : durations.idleSeconds());
             if (library != Library.EMPTY) {
                 load(library, hosts);
             }
             collectGarbage(hosts);
-            addResident(library, Metric.RESIDENT_AFTER_LOAD, hosts);
+            for (Usage usage : hosts.usage()) {
+                add(library, Metric.ANONYMOUS_AFTER_LOAD, usage.anonymousBytes() / MIB);
+                add(library, Metric.FILE_BACKED_AFTER_LOAD, usage.fileBytes() / MIB);
+            }
         }
         Cluster.delete(directory);
     }
@@ -105,7 +110,10 @@ final class Trials {
     }
 
     private void load(Library library, Hosts hosts) throws IOException, InterruptedException {
-        cycle(hosts, MANY_THREADS, WARM_UP_FACTOR * seconds);
+        for (int left = durations.warmUpSeconds(); left > 0; left -= WARM_UP_STEP_SECONDS) {
+            cycle(hosts, MANY_THREADS, Math.min(left, WARM_UP_STEP_SECONDS));
+        }
+        int seconds = durations.loadSeconds();
         add(library, Metric.PAIRS_MANY_THREADS, cycle(hosts, MANY_THREADS, seconds) / seconds);
         long before = writtenBytes(hosts);
         double pairs = cycle(hosts, 1, seconds);
@@ -141,8 +149,8 @@ final class Trials {
         return liveBytes;
     }
 
-    private static long writtenBytes(Hosts hosts) throws IOException {
-        return hosts.usage().stream().mapToLong(Usage::writtenBytes).sum();
+    private long writtenBytes(Hosts hosts) throws IOException {
+        return DiskWrites.of(work).bytes(hosts.usage().stream().reduce(Usage.NONE, Usage::plus));
     }
 
     private void addResident(Library library, Metric metric, Hosts hosts) throws IOException {

@@ -1,6 +1,7 @@
 package io.balsa.benchmarks.load;
 
 import io.balsa.cli.load.Completion;
+import java.io.IOException;
 
 /**
  * Runs operations using one system's protocol. Each numbered client has at most one operation in flight: starting
@@ -9,6 +10,9 @@ import io.balsa.cli.load.Completion;
 public interface Driver extends AutoCloseable {
     /** Returns whether the system supports this operation. Unsupported workloads are skipped and noted. */
     boolean supports(Kind kind);
+
+    /** Creates whatever a supported load needs besides the preloaded keys, and waits for it. */
+    default void prepare(Load load) throws IOException, InterruptedException {}
 
     /**
      * Starts an operation and returns without waiting for it.

@@ -15,5 +15,14 @@ public enum Kind {
     /** Atomically writes a key and its {@link Keys#neighbour}, if the key exists. */
     TXN,
     /** Reads {@link Keys#PAGE} keys with their values, in order, starting at a given key. */
-    RANGE
+    RANGE,
+    /** Replaces a Kubernetes object if it is unchanged since this process last saw it. A watch receives the change. */
+    UPDATE,
+    /** Reads all Kubernetes objects, in pages of one revision. */
+    LIST;
+
+    /** Returns whether this operation imitates Kubernetes, which only the light etcd client does. */
+    public boolean isKubernetes() {
+        return this == UPDATE || this == LIST;
+    }
 }

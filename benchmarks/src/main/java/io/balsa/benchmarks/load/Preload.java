@@ -12,6 +12,7 @@ public final class Preload {
     private static final long MILLIS_PER_FAILURE = 2;
 
     private final Driver driver;
+    private final Kind kind;
     private final int clients;
     private final AtomicLong next;
     private final long end;
@@ -19,8 +20,9 @@ public final class Preload {
     private final CountDownLatch running;
     private volatile String lastFailure = "";
 
-    private Preload(Driver driver, int clients, long from, long end) {
+    private Preload(Driver driver, Kind kind, int clients, long from, long end) {
         this.driver = driver;
+        this.kind = kind;
         this.clients = clients;
         this.next = new AtomicLong(from);
         this.end = end;
@@ -28,9 +30,9 @@ public final class Preload {
     }
 
     /** Writes the keys from {@code from} to {@code end}, exclusive. Throws on a timeout or too many failures. */
-    public static void run(Driver driver, int clients, long from, long end, long secondsMax)
+    public static void run(Driver driver, Kind kind, int clients, long from, long end, long secondsMax)
             throws IOException, InterruptedException {
-        new Preload(driver, clients, from, end).run(secondsMax);
+        new Preload(driver, kind, clients, from, end).run(secondsMax);
     }
 
     private void run(long secondsMax) throws IOException, InterruptedException {
@@ -57,7 +59,7 @@ public final class Preload {
     }
 
     private void put(int client, long key) {
-        driver.start(client, Kind.PUT, key, new Completion() {
+        driver.start(client, kind, key, new Completion() {
             @Override
             public void done() {
                 more(client);

@@ -1,8 +1,10 @@
 package io.balsa.benchmarks.load;
 
+import java.util.Collections;
 import java.util.List;
 import java.util.Set;
 import java.util.SplittableRandom;
+import java.util.stream.Stream;
 
 /**
  * The mix of operations that the clients run.
@@ -13,6 +15,9 @@ import java.util.SplittableRandom;
  */
 public record Workload(String name, List<Kind> kinds, int valueBytes) {
     private static final int KIB = 1024;
+    private static final int UPDATES_PER_LIST = 5_000;
+    /** Each page of a list takes megabytes, so hundreds of concurrent lists would only measure overload. */
+    private static final int LISTING_CLIENTS_MAX = 4;
 
     public static final List<Workload> ALL = List.of(
             new Workload("put", List.of(Kind.PUT), 0),
@@ -27,12 +32,20 @@ public record Workload(String name, List<Kind> kinds, int valueBytes) {
             new Workload("put-4k", List.of(Kind.PUT), 4 * KIB),
             new Workload("put-16k", List.of(Kind.PUT), 16 * KIB),
             new Workload("put-256k", List.of(Kind.PUT), 256 * KIB),
-            new Workload("put-1m", List.of(Kind.PUT), 1024 * KIB));
+            new Workload("put-1m", List.of(Kind.PUT), 1024 * KIB),
+            new Workload("kubernetes", updatesAndOneList(), Pods.MEAN_BYTES),
+            new Workload("kubernetes-update", List.of(Kind.UPDATE), Pods.MEAN_BYTES),
+            new Workload("kubernetes-list", List.of(Kind.LIST), Pods.MEAN_BYTES));
 
     /** Limits the total size of all values, so that large ones stay within every system's default quota and heap. */
     private static final long LIVE_BYTES_MAX = 256L * KIB * KIB;
 
     private static final Set<Kind> ANY_SERVER = Set.of(Kind.STALE_GET, Kind.RANGE);
+
+    private static List<Kind> updatesAndOneList() {
+        return Stream.concat(Collections.nCopies(UPDATES_PER_LIST, Kind.UPDATE).stream(), Stream.of(Kind.LIST))
+                .toList();
+    }
 
     /** Returns the workload with this name, or throws {@link IllegalArgumentException} listing the valid names. */
     public static Workload named(String name) {
@@ -55,6 +68,11 @@ public record Workload(String name, List<Kind> kinds, int valueBytes) {
     /** Returns the key count {@code given}, reduced if this workload's values would take too much space. */
     public long keysOf(long given) {
         return valueBytes == 0 ? given : Math.min(given, LIVE_BYTES_MAX / valueBytes);
+    }
+
+    /** Returns the client count {@code given}, reduced if this workload only lists. */
+    public int clientsOf(int given) {
+        return kinds.equals(List.of(Kind.LIST)) ? Math.min(given, LISTING_CLIENTS_MAX) : given;
     }
 
     /** Returns whether clients should be spread over all servers instead of connecting to the leader. */

@@ -8,7 +8,7 @@ final class Csv {
     private static final String RUNS_HEADER = "system,round,workload,clients,nodes,keys,valueBytes,offeredPerSecond,"
             + "seconds,done,conflicts,failed,donePerSecond,p50Millis,p99Millis,p999Millis,maxMillis,"
             + "rawP50Millis,rawP99Millis,rawP999Millis,serverCpuSecondsPer10k,generatorCpuSecondsPer10k,"
-            + "residentBytes,writtenBytesPerOperation";
+            + "residentBytes,anonymousBytes,fileBytes,writtenBytesPerOperation";
 
     private Csv() {}
 
@@ -42,6 +42,8 @@ final class Csv {
                     run.serverCpuPer10k(),
                     run.generatorCpuPer10k(),
                     run.servers().residentBytes(),
+                    run.servers().anonymousBytes(),
+                    run.servers().fileBytes(),
                     run.writtenBytesPerOperation());
         }
         return csv.toString();

@@ -1,5 +1,6 @@
 package io.balsa.benchmarks.report;
 
+import io.balsa.benchmarks.cluster.DiskWrites;
 import io.balsa.benchmarks.cluster.Shell;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -33,6 +34,7 @@ public final class Machine {
                         store.name(),
                         flushMillis(work),
                         FLUSHES),
+                "disk writes: " + DiskWrites.of(work).source(),
                 "JVM of the load generator: " + Runtime.version() + " " + System.getProperty("java.vm.name"));
     }
 

@@ -100,7 +100,8 @@ public final class Report {
                 "raw p99 ms",
                 "server CPU s/10k",
                 "generator CPU s/10k",
-                "resident MiB",
+                "anonymous MiB",
+                "file-backed MiB",
                 "disk B/op");
         results.cases().forEach((of, rounds) -> {
             if (of.workload().equals(workload) && of.offeredPerSecond() == 0) {
@@ -121,7 +122,8 @@ public final class Report {
                         median(rounds, run -> run.result().latencies().rawP99()),
                         median(rounds, Run::serverCpuPer10k),
                         median(rounds, Run::generatorCpuPer10k),
-                        median(rounds, run -> run.servers().residentBytes() / MIB),
+                        median(rounds, run -> run.servers().anonymousBytes() / MIB),
+                        median(rounds, run -> run.servers().fileBytes() / MIB),
                         median(rounds, Run::writtenBytesPerOperation));
             }
         });

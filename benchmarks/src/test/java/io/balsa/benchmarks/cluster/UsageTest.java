@@ -19,6 +19,15 @@ final class UsageTest {
     }
 
     @Test
+    void separatesAnonymousFromFileBackedMemory() {
+        String status = "VmRSS:\t 7 kB\nRssAnon:\t 1 kB\nRssFile:\t 2 kB\nRssShmem:\t 4 kB\n";
+        Usage usage = Usage.parse("1 (a) S 0 0 0 0 0 0 0 0 0 0 100 0 0", status, "write_bytes: 9\n");
+        assertThat(usage).isEqualTo(new Usage(1, 1024, 6 * 1024, 9));
+        assertThat(usage.residentBytes()).isEqualTo(7 * 1024);
+        assertThat(usage.plus(usage).since(usage)).isEqualTo(new Usage(1, 2 * 1024, 12 * 1024, 9));
+    }
+
+    @Test
     void measuresCpuAndMemoryOfThisProcess() throws IOException {
         Usage usage = Usage.ofThisProcess();
         assertThat(usage.cpuSeconds()).isPositive();

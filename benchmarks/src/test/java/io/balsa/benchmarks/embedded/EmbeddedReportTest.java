@@ -2,10 +2,21 @@ package io.balsa.benchmarks.embedded;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.io.IOException;
+import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
 final class EmbeddedReportTest {
+    @Test
+    void methodStatesTheWarmUpOfBothMeasurements() throws IOException {
+        Hosts.Launch launch = new Hosts.Launch(Path.of("jars"), List.of(), 4);
+        assertThat(EmbeddedReport.method(launch, 1, Durations.of(null, null)))
+                .contains("One run of 4 s after a warm-up of 120 s", "over 8 s, starting 120 s after the election");
+        assertThat(Durations.of(1, null)).isEqualTo(new Durations(1, 3));
+        assertThat(Durations.of(10, 90)).isEqualTo(new Durations(10, 90));
+    }
+
     @Test
     void baselineIsSubtractedOnlyWhereItWasMeasured() {
         String table = EmbeddedReport.table(List.of(
