@@ -345,6 +345,9 @@
           <configuration>
             <groups>${balsa.tags}</groups>
             <runOrder>alphabetical</runOrder>
+            <!-- Prints only failures and totals. The output of each class is in target/surefire-reports. -->
+            <printSummary>false</printSummary>
+            <redirectTestOutputToFile>true</redirectTestOutputToFile>
             <argLine>@{balsa.coverageAgent} ${balsa.opens} ${balsa.jvmArgs} -Xmx1g -XX:ReservedCodeCacheSize=240m</argLine>
             <trimStackTrace>false</trimStackTrace>
             <!-- Without a locale, a JVM cannot open the non-ASCII file names of some tests. -->

@@ -14,6 +14,8 @@ import org.w3c.dom.NodeList;
  * test, and appends one row per class to TABLE: seconds, class, step, tests, failures, errors, skips.
  */
 final class TestReports {
+    private static final int DETAIL_LINES_MAX = 60;
+
     public static void main(String[] args) throws Exception {
         DocumentBuilder parser = DocumentBuilderFactory.newInstance().newDocumentBuilder();
         List<String> rows = new ArrayList<>();
@@ -48,7 +50,25 @@ final class TestReports {
                     suite.getAttribute("name"),
                     test.getAttribute("name"),
                     message.strip().replaceAll("\\s+", " "));
+            if (!tag.equals("skipped")) {
+                printDetails(outcome, test);
+            }
         }
         return outcomes.getLength();
+    }
+
+    /** Prints the start of a failure's stack trace and of the test's output, which has the seed of a random test. */
+    private static void printDetails(Element failure, Element test) {
+        printStart(failure);
+        for (String stream : List.of("system-out", "system-err")) {
+            NodeList output = test.getElementsByTagName(stream);
+            if (output.getLength() > 0) {
+                printStart((Element) output.item(0));
+            }
+        }
+    }
+
+    private static void printStart(Element text) {
+        text.getTextContent().strip().lines().limit(DETAIL_LINES_MAX).forEach(line -> System.out.printf("    %.300s%n", line));
     }
 }

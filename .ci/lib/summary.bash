@@ -15,6 +15,7 @@ print_maven_results() {
   local name lines
   for name; do
     lines=$(plain_log "$name" | grep -aE -e '^\[[A-Z]+\] Tests run: .*Skipped: [0-9]+$' -e '^Ran [0-9]+ tests' \
+      -e '^The default tier took ' \
       -e '^\[INFO\] (BUILD |Total time|.* (SUCCESS|FAILURE) \[)' | grep -av 'Tests run: 0,') || continue
     printf '\n== Maven results: %s\n%s\n' "$name" "$lines"
   done
