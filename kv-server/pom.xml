@@ -6,7 +6,7 @@
   <parent>
     <groupId>io.balsa</groupId>
     <artifactId>balsa</artifactId>
-    <version>0.1.0-SNAPSHOT</version>
+    <version>0.2.0</version>
   </parent>
   <artifactId>kv-server</artifactId>
   <name>Balsa server</name>
@@ -83,6 +83,31 @@
     <!-- The plain jar, which other modules compile against; kv-server.jar is the executable one. -->
     <finalName>kv-server-classes</finalName>
     <plugins>
+      <plugin>
+        <!-- Records the commit for the version option. A build outside a git repository has none. -->
+        <groupId>io.github.git-commit-id</groupId>
+        <artifactId>git-commit-id-maven-plugin</artifactId>
+        <version>9.2.0</version>
+        <executions>
+          <execution>
+            <id>commit</id>
+            <goals>
+              <goal>revision</goal>
+            </goals>
+            <configuration>
+              <abbrevLength>8</abbrevLength>
+              <failOnNoGitDirectory>false</failOnNoGitDirectory>
+              <failOnUnableToExtractRepoInfo>false</failOnUnableToExtractRepoInfo>
+              <generateGitPropertiesFile>true</generateGitPropertiesFile>
+              <generateGitPropertiesFilename>${project.build.outputDirectory}/io/balsa/cli/commit.properties</generateGitPropertiesFilename>
+              <includeOnlyProperties>
+                <includeOnlyProperty>^git.commit.id.abbrev$</includeOnlyProperty>
+                <includeOnlyProperty>^git.dirty$</includeOnlyProperty>
+              </includeOnlyProperties>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-surefire-plugin</artifactId>

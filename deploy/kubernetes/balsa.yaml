@@ -195,7 +195,7 @@ spec:
               app.kubernetes.io/instance: balsa
       containers:
         - name: balsa
-          image: "balsa:0.1.0"
+          image: "balsa:0.2.0"
           imagePullPolicy: IfNotPresent
           securityContext:
             allowPrivilegeEscalation: false
