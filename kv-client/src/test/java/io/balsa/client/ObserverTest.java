@@ -144,7 +144,7 @@ final class ObserverTest extends BatchFixture {
                 .extracting((Seen seen) -> seen.header("traceparent"))
                 .containsExactly("one", "two");
         Seen batch = server.seen().get(1);
-        assertThat(batch.header("Content-Type")).isEqualTo("application/json");
+        assertThat(batch.header("Content-Type")).isEqualTo("application/vnd.balsa.batch");
         assertThat(batch.header("Idempotency-Since")).isNotEmpty();
         assertThat(batch.headers()).doesNotContainKeys("authorization", "if-match", "a", "c");
     }
