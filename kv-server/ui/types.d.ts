@@ -17,7 +17,14 @@ interface Cluster {
   members: Member[];
   health?: 'healthy' | 'degraded' | 'unavailable' | 'unknown';
   healthSummary?: string;
-  findings?: { name: string; where: string; what: string; mend: string }[];
+  findings?: Finding[];
+}
+
+interface Finding {
+  name: string;
+  where: string;
+  what: string;
+  mend: string;
 }
 
 interface Status {

@@ -5,8 +5,11 @@ import { after, before, test } from 'node:test';
 import { browser, fitsItsWidth, isAccessible, open } from './browser.js';
 import { ask, cluster, put, roles, urlOf, valueOf } from './cluster.js';
 import { checkBinaryKeys } from './binary-keys.js';
+import { checkBrokenJson } from './broken-json.js';
 import { checkFailedPreVote } from './failed-pre-vote.js';
+import { checkFindings } from './findings.js';
 import { checkHiddenPage } from './hidden-page.js';
+import { checkScrolling } from './scrolling.js';
 import { checkUnsavedEdits } from './unsaved-edits.js';
 import { checkVersions } from './versions.js';
 
@@ -57,6 +60,8 @@ test('the first view says who leads, what may fail, and how leadership went', as
 
 test('a failed pre-vote does not hide when the leader was elected', () => checkFailedPreVote(follower));
 
+test('findings are listed one by one, the most urgent first', () => checkFindings(follower));
+
 test('the header and the tab name the cluster', async () => {
   const { page, close } = await open(`${urlOf(follower)}/ui/#locks`);
   const { clusterId } = await ask(follower, 'GET', '/version');
@@ -83,6 +88,10 @@ test('free space is the smaller of free quota and free disk', async () => {
 });
 
 test('unsaved edits are discarded only after confirmation', () => checkUnsavedEdits(follower));
+
+test('invalid JSON replaces valid JSON only after a warning', () => checkBrokenJson(follower));
+
+test('a long list of keys keeps its scroll position', () => checkScrolling(follower));
 
 test('keys are browsed, changed through any server, and watched', async () => {
   const { page, picture, close } = await open(`${urlOf(follower)}/ui/#keys`);
@@ -229,6 +238,8 @@ test('a leader is killed while the page is open, then another server', async () 
   await cluster('kill', other);
   await page.getByRole('heading', { name: 'No leader' }).waitFor();
   await page.getByText('There is no leader. Voters up: 1 of 3; needed: 2.').waitFor();
+  assert.match(await page.locator('.findings li').first().innerText(), /^the cluster: /);
+  assert.equal(await page.locator('.findings li', { hasText: /^n\d: no response/ }).count(), 2);
   await isAccessible(page);
   await picture('nobody-leads');
   await page.getByRole('link', { name: 'Keys' }).click();

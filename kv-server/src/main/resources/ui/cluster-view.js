@@ -4,6 +4,7 @@ import { Refused, Silent, get } from './api.js';
 import { curve } from './curve.js';
 import { el, fill, text } from './dom.js';
 import { electionList } from './elections.js';
+import { findingList } from './findings.js';
 import { duration, number, time } from './format.js';
 import { healthOf } from './health.js';
 import { OperationHistory } from './operations.js';
@@ -116,7 +117,8 @@ function headlineOf() {
   const since = el('p', { class: 'since' });
   const detail = el('p', { class: 'detail', 'aria-live': 'polite' });
   const advice = el('p', { class: 'advice' });
-  const node = el('div', { class: 'headline' }, title, since, detail, advice);
+  const findings = findingList();
+  const node = el('div', { class: 'headline' }, title, since, detail, advice, findings.node);
   return {
     node,
     /**
@@ -130,6 +132,7 @@ function headlineOf() {
       text(since, when);
       text(detail, health.detail);
       text(advice, health.advice ?? '');
+      findings.update(health.findings ?? []);
     },
     /** @param {unknown} failure */
     fail(failure) {
@@ -140,6 +143,7 @@ function headlineOf() {
         text(since, '');
         text(detail, 'Showing the last known state. Retrying automatically.');
         text(advice, 'Use the links in the table to open the dashboard of another server.');
+        findings.update([]);
       } else if (failure instanceof Refused && failure.status !== 401) {
         node.dataset.tone = 'risk';
         text(detail, `Health could not be checked: ${failure.message}.`);

@@ -5,7 +5,8 @@
  * @property {'well' | 'risk' | 'down'} tone
  * @property {string} title
  * @property {string} detail
- * @property {string | null} advice
+ * @property {string} [advice]
+ * @property {Finding[]} [findings]
  */
 
 /**
@@ -19,6 +20,6 @@ export function healthOf({ leader, health, healthSummary = 'This server does not
     tone: health === 'unavailable' ? 'down' : health === 'healthy' && findings.length === 0 ? 'well' : 'risk',
     title: leader !== null ? `${leader} is the leader` : health === 'unavailable' ? 'No leader' : 'Leader unknown',
     detail: healthSummary,
-    advice: findings.map(({ where, what, mend }) => `${where}: ${what}. ${mend}`).join('\n'),
+    findings,
   };
 }

@@ -2,6 +2,7 @@
 
 import { el, fill } from './dom.js';
 import { number } from './format.js';
+import { jsonWarning } from './json-warning.js';
 import { confirmDiscard, trackEdits } from './unsaved.js';
 import { showValue, withLineEnds } from './value.js';
 import { put } from './writing.js';
@@ -13,17 +14,10 @@ import { put } from './writing.js';
  */
 export function keyEditor(key, item, done) {
   let seen = item;
-  const area = el('textarea', { id: 'editor', rows: 8, spellcheck: 'false', autocomplete: 'off', onkeydown: (/** @type {KeyboardEvent} */ event) => {
-    if (event.key === 'Enter' && (event.ctrlKey || event.metaKey)) {
-      form.requestSubmit();
-    } else if (event.key === 'Escape') {
-      cancelByKey(event, done);
-    }
-  } });
-  area.value = item?.value ?? '';
-  trackEdits(area);
+  const area = textArea(item?.value ?? '', done);
   const save = el('button', { class: 'main' }, 'Save');
   const notice = el('div', { class: 'notice', role: 'alert', hidden: true });
+  const warning = jsonWarning(area, save);
   const form = el(
     'form', { class: 'editor', onsubmit: (/** @type {Event} */ event) => {
       event.preventDefault();
@@ -32,10 +26,14 @@ export function keyEditor(key, item, done) {
     notice,
     el('label', { for: 'editor' }, item ? 'New value' : 'Value'),
     area,
+    warning.node,
     el('div', { class: 'actions' }, save, el('button', { type: 'button', onclick: done }, 'Cancel'), el('span', { class: 'note' }, el('kbd', {}, 'Ctrl'), ' ', el('kbd', {}, 'Enter'), ' to save')),
   );
 
   async function submit() {
+    if (!warning.allows(seen)) {
+      return;
+    }
     save.disabled = true;
     const result = await put(key, seen, withLineEnds(area.value, item));
     save.disabled = false;
@@ -78,6 +76,23 @@ export function keyEditor(key, item, done) {
       }
     },
   };
+}
+
+/**
+ * @param {string} value
+ * @param {() => void} cancel
+ */
+function textArea(value, cancel) {
+  const area = el('textarea', { id: 'editor', rows: 8, spellcheck: 'false', autocomplete: 'off', onkeydown: (/** @type {KeyboardEvent} */ event) => {
+    if (event.key === 'Enter' && (event.ctrlKey || event.metaKey)) {
+      area.form?.requestSubmit();
+    } else if (event.key === 'Escape') {
+      cancelByKey(event, cancel);
+    }
+  } });
+  area.value = value;
+  trackEdits(area);
+  return area;
 }
 
 /**

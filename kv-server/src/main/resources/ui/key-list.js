@@ -10,16 +10,19 @@ const PAGE = 100;
 const FLASH_MILLIS = 1_500;
 
 /** @typedef {{ key: string, item: KeyValue | null }} Entry without an item: a folder */
+/** @typedef {{ pages: number, top: number }} Position stored in the browser's history, so that Back returns to it */
 
 /** @param {string} prefix */
 export function keyList(prefix) {
-  const items = el('ul', { class: 'keys' });
+  /** @type {Position | null} */
+  let returnTo = history.state;
+  const items = el('ul', { class: 'keys', onclick: () => history.replaceState({ pages, top: scrollY }, '') });
   const note = el('p', { class: 'note' });
   const more = el('button', { type: 'button', class: 'quiet', hidden: true, onclick: () => {
     pages++;
     void load();
   } }, 'Show more');
-  let pages = 1;
+  let pages = returnTo?.pages ?? 1;
 
   /** @param {boolean} [stale] */
   async function read(stale) {
@@ -52,6 +55,10 @@ export function keyList(prefix) {
     fill(note, isStale
       ? 'No leader is available, so this list may be out of date.'
       : isEmpty && (prefix ? `No keys start with “${line(prefix)}”.` : 'There are no keys yet. Create one here or with “balsa put”.'));
+    if (returnTo && items.isConnected) {
+      scrollTo({ top: returnTo.top });
+      returnTo = null;
+    }
   }
 
   return { node: el('div', {}, note, items, more), load };

@@ -1,0 +1,53 @@
+/** The cluster's findings, one by one, with the most urgent first. */
+
+import { el, rows, text } from './dom.js';
+
+/** Findings that affect requests, fault tolerance or security now, from the most urgent down. */
+const URGENT = ['no-leader', 'out-of-room', 'certificate-expired', 'member-down', 'member-cut-off', 'duplicate-server', 'authentication-off'];
+/** Findings that can wait. Those in neither list, such as the findings of a newer release, come between the two. */
+const MINOR = ['certificate-expires', 'member-behind', 'not-checked'];
+
+export function findingList() {
+  const node = el('ol', { class: 'findings', 'aria-label': 'Findings', hidden: true });
+  return {
+    node,
+    /** @param {Finding[]} findings */
+    update(findings) {
+      const sorted = [...findings].sort((one, other) => rank(one) - rank(other));
+      rows(node, sorted, (finding) => keyOf(finding, sorted), row);
+      node.hidden = findings.length === 0;
+    },
+  };
+}
+
+/** @param {Finding} finding */
+function rank({ name }) {
+  return URGENT.includes(name) ? URGENT.indexOf(name) : URGENT.length + 1 + MINOR.indexOf(name);
+}
+
+/**
+ * Identifies a finding across updates. Its text cannot, because it may count seconds.
+ *
+ * @param {Finding} finding
+ * @param {Finding[]} all
+ */
+function keyOf(finding, all) {
+  const alike = all.filter(({ name, where }) => name === finding.name && where === finding.where);
+  return `${finding.name} ${finding.where} ${alike.indexOf(finding)}`;
+}
+
+/**
+ * @param {Finding} finding
+ * @returns {import('./dom.js').Row<Finding>}
+ */
+function row({ name, where }) {
+  const problem = el('span');
+  const advice = el('p', { class: 'advice' });
+  return {
+    node: el('li', { class: URGENT.includes(name) && 'urgent' }, el('p', {}, el('strong', {}, `${where}: `), problem), advice),
+    update({ what, mend }) {
+      text(problem, `${what}.`);
+      text(advice, mend);
+    },
+  };
+}

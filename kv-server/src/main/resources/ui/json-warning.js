@@ -1,0 +1,60 @@
+/** Warns before the editor replaces a JSON document with invalid JSON. */
+
+import { el, fill } from './dom.js';
+
+/**
+ * @param {HTMLTextAreaElement} area
+ * @param {HTMLButtonElement} save is relabeled while the warning is visible
+ */
+export function jsonWarning(area, save) {
+  const node = el('p', { class: 'notice', role: 'alert', hidden: true });
+  let label = save.textContent;
+
+  function dismiss() {
+    if (!node.hidden) {
+      node.hidden = true;
+      save.textContent = label;
+    }
+  }
+
+  area.addEventListener('input', dismiss);
+  return {
+    node,
+    /**
+     * Returns whether the edit may be saved, and shows the warning if not. Saving the same text again confirms it.
+     *
+     * @param {KeyValue | null} stored
+     */
+    allows(stored) {
+      const error = node.hidden && isDocument(stored) ? syntaxError(area.value) : null;
+      if (error === null) {
+        dismiss();
+        return true;
+      }
+      fill(node, el('strong', {}, 'Not saved: the stored value is JSON, but your edit is not valid JSON. '), error);
+      node.hidden = false;
+      label = save.textContent;
+      save.textContent = 'Save anyway';
+      return false;
+    },
+  };
+}
+
+/**
+ * Only objects and arrays count. Other values, such as `5`, may be JSON by accident.
+ *
+ * @param {KeyValue | null} item
+ */
+function isDocument(item) {
+  return item?.encoding === 'utf8' && /^\s*[{[]/.test(item.value) && syntaxError(item.value) === null;
+}
+
+/** @param {string} json */
+function syntaxError(json) {
+  try {
+    JSON.parse(json);
+    return null;
+  } catch (failure) {
+    return /** @type {SyntaxError} */ (failure).message;
+  }
+}
