@@ -111,8 +111,8 @@ interface KeyPage {
 }
 
 type KeyVersion =
-  | ({ type: 'put'; revision: number; leaseEnded?: true } & KeyValue)
-  | { type: 'delete'; revision: number; key: string; expired?: true };
+  | ({ type: 'put'; revision: number; time?: string; leaseEnded?: true } & KeyValue)
+  | { type: 'delete'; revision: number; time?: string; key: string; expired?: true };
 
 interface VersionPage {
   items: KeyVersion[];

@@ -1,10 +1,11 @@
-/** The versions of a key: the hint, the diff, paging, and the safety rules of restoring. */
+/** The versions of a key: the hint, times, the diff, paging, and the safety rules of restoring. */
 
 import assert from 'node:assert/strict';
 import { fitsItsWidth, isAccessible, open } from './browser.js';
 import { ask, put, urlOf, valueOf } from './cluster.js';
 
 const KEY = 'versioned';
+const ZONE = 'Asia/Kolkata';
 const GOOD = 'host: db1\nport: 5432\npool: 10\na\nb\nc\nd\ne\ntls: <b>on</b>';
 const BAD = GOOD.replace('db1', 'db2').replace('pool: 10', 'pool: 0');
 const BYTES = Uint8Array.from([0xff, 0, 0xfe, 13]);
@@ -13,7 +14,7 @@ const BYTES = Uint8Array.from([0xff, 0, 0xfe, 13]);
 export async function checkVersions(server) {
   const setHistory = (/** @type {boolean} */ enabled) => ask(server, 'PUT', '/v1/history', JSON.stringify({ enabled }));
   const good = await put(KEY, GOOD);
-  const { page, picture, close } = await open(`${urlOf(server)}/ui/#keys?key=${KEY}`);
+  const { page, picture, close } = await open(`${urlOf(server)}/ui/#keys?key=${KEY}`, { timezoneId: ZONE });
   const row = (/** @type {{ modRevision: number }} */ version) => page.locator('.versions li', { has: page.locator('summary', { hasText: new RegExp(`^Revision ${version.modRevision.toLocaleString('en')} `) }) });
   const isCurrent = (/** @type {{ modRevision: number }} */ version) => row(version).locator('summary', { hasText: 'current' }).waitFor();
   const askToRestore = async (/** @type {{ modRevision: number }} */ version) => {
@@ -26,6 +27,10 @@ export async function checkVersions(server) {
     await setHistory(true);
     const bad = await put(KEY, BAD);
     await isCurrent(bad);
+    const shown = await row(bad).locator('time:visible').innerText();
+    const { items } = await ask(server, 'GET', `/v1/versions?key=${KEY}`);
+    assert.equal(shown.slice(-8), new Date(items[0].time).toLocaleTimeString('en-GB', { timeZone: ZONE }));
+    assert.equal(await row(good).locator('time:visible').count(), 0, 'this version is older than the history');
     await row(bad).locator('summary').click();
     await row(bad).getByText('… 4 unchanged lines').waitFor();
     assert.deepEqual(await row(bad).locator('del, ins').allInnerTexts(), ['- host: db1', '+ host: db2', '- pool: 10', '+ pool: 0']);

@@ -6,6 +6,8 @@ import { number } from './format.js';
 import { versionRow } from './version-row.js';
 
 const PAGE_SIZE = 20;
+/** The time of a version is recorded a moment after its write. Old versions never get one, so the reloads are limited. */
+const RELOADS_FOR_TIME = 5;
 
 export class KeyVersions {
   node = el('div', { class: 'versions' });
@@ -24,6 +26,7 @@ export class KeyVersions {
   /** @type {boolean | null} whether history is on; null: not known yet */
   #isEnabled = null;
   #keyRevision = 0;
+  #reloadsLeft = 0;
   #pending = Promise.resolve();
   #waiting = 0;
 
@@ -70,7 +73,10 @@ export class KeyVersions {
       this.#loaded = this.#loadedAt = null;
       fill(this.node, this.#heading, ...(enabled ? [this.#outcome, this.#list, this.#footer] : [hint()]));
     }
-    if (enabled && modRevision !== this.#loadedAt) {
+    const isChanged = modRevision !== this.#loadedAt;
+    const lacksTime = this.#reloadsLeft > 0 && this.#loaded?.items[0]?.time === undefined;
+    if (enabled && (isChanged || lacksTime)) {
+      this.#reloadsLeft = isChanged ? RELOADS_FOR_TIME : this.#reloadsLeft - 1;
       this.#show(withOlder(await this.#fetchPage(null), this.#loaded));
       this.#loadedAt = modRevision;
     }

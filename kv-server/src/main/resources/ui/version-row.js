@@ -2,7 +2,7 @@
 
 import { diff } from './diff.js';
 import { el, fill, text } from './dom.js';
-import { number } from './format.js';
+import { number, time } from './format.js';
 import { preview, showValue } from './value.js';
 import { restore } from './writing.js';
 
@@ -22,10 +22,11 @@ export function versionRow(initial, mayWrite, finished) {
   let context = initial;
   let isConfirming = false;
   const { version } = initial;
+  const when = el('time', { class: 'note', hidden: true });
   const tag = el('span', { class: 'note' });
   const what = version.type === 'put' ? el('span', { class: 'preview' }, preview(version)) : el('span', { class: 'note' }, version.expired ? 'expired' : 'deleted');
   const body = el('div', { class: 'version' });
-  const summary = el('summary', {}, `Revision ${number(version.revision)} `, tag, ' ', what);
+  const summary = el('summary', {}, `Revision ${number(version.revision)} `, when, ' ', tag, ' ', what);
   const details = el('details', { ontoggle: render }, summary, body);
 
   /** The diff is computed only for an open row. */
@@ -74,12 +75,25 @@ export function versionRow(initial, mayWrite, finished) {
     update(next) {
       const isDifferent = next.older?.revision !== context.older?.revision || next.current?.modRevision !== context.current?.modRevision;
       context = next;
+      showTime(when, next.version);
       text(tag, version.revision === next.current?.modRevision ? 'current' : '');
       if (isDifferent && !isConfirming) {
         render();
       }
     },
   };
+}
+
+/**
+ * @param {HTMLTimeElement} into
+ * @param {KeyVersion} version
+ */
+function showTime(into, version) {
+  if (version.time) {
+    const date = new Date(version.time);
+    Object.assign(into, { hidden: false, dateTime: version.time, title: date.toLocaleString('en', { dateStyle: 'long', timeStyle: 'long', hourCycle: 'h23' }) });
+    text(into, time(date));
+  }
 }
 
 /** @param {Context} context */
