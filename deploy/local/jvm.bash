@@ -98,7 +98,8 @@ launch_code() {
   if [[ $1 == server ]]; then server_flags; else command_flags; fi
   if [[ -n $LOCALE_FLAG ]]; then
     echo '{ export LC_ALL=C.UTF-8; } 2>/dev/null'
-    [[ $1 != lock && $1 != elect ]] || FLAGS+=("$LOCALE_FLAG")
+    # After an option, the command may be either of the two.
+    [[ $1 != lock && $1 != elect && $1 != -* ]] || FLAGS+=("$LOCALE_FLAG")
   fi
   printf '%q ' exec "$JAVA" "${FLAGS[@]}" -jar "$JAR"
 }

@@ -3,7 +3,9 @@ package io.balsa;
 import io.balsa.cli.Balsa;
 import io.balsa.cli.settings.Settings;
 import io.balsa.cli.support.RawArguments;
+import io.balsa.cli.support.StandardOutput;
 import io.balsa.launch.DoctorCommand;
+import io.balsa.launch.FastStartup;
 import io.balsa.launch.RecoverCommand;
 import io.balsa.launch.RestoreCommand;
 import io.balsa.launch.ServerCommand;
@@ -40,7 +42,9 @@ public final class Main {
     }
 
     private static int serve(String... args) {
-        CommandLine server = Balsa.forSingleCommand(new ServerCommand()).setExpandAtFiles(true);
+        // The log keeps System.out, so that a failure to write it does not change the exit code.
+        CommandLine server = Balsa.forSingleCommand(new ServerCommand(), StandardOutput.ofProcess())
+                .setExpandAtFiles(true);
         try {
             Settings.apply(server, List.of(args), System.getenv());
             return server.execute(args);
@@ -64,6 +68,8 @@ public final class Main {
             return serve(Arrays.copyOfRange(args, 1, args.length));
         }
         Logging.forClientCommand();
+        FastStartup.configure();
+        System.setOut(StandardOutput.ofProcess());
         return Balsa.commandLine(LOCAL_COMMANDS, args).execute(args);
     }
 }

@@ -4,6 +4,7 @@ import io.balsa.client.internal.net.TokenSource;
 import io.balsa.client.internal.protocol.Operation;
 import io.balsa.client.internal.protocol.Outcome;
 import io.balsa.client.internal.protocol.Problem;
+import io.balsa.client.internal.routing.Attempts;
 import io.balsa.client.internal.support.OneLine;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -11,10 +12,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Builds the exception for a failed call.
  *
- * @param tried the attempts, formatted for the message
  * @param maybeApplied whether a finished attempt may have applied the write
  */
-record CallFailure(Operation<?> operation, List<Attempt> attempts, String tried, boolean maybeApplied) {
+record CallFailure(Operation<?> operation, List<Attempt> attempts, boolean maybeApplied) {
     private static final String NOT_APPLIED = "not applied";
 
     BalsaException failure(String code, String why, @Nullable Throwable cause) {
@@ -65,6 +65,6 @@ record CallFailure(Operation<?> operation, List<Attempt> attempts, String tried,
     }
 
     private String message(String outcome, String why) {
-        return operation.name() + ": " + outcome + ": " + OneLine.of(why) + tried;
+        return operation.name() + ": " + outcome + ": " + OneLine.of(why) + Attempts.describe(attempts, why);
     }
 }

@@ -32,7 +32,11 @@ record CallOptions(
         LongSupplier newestRevision) {
     private static final Duration DEADLINE_MAX = Duration.ofHours(1);
     private static final int RANDOM_KEY_BYTES = 16;
-    private static final SecureRandom RANDOM = new SecureRandom();
+
+    /** Holds the generator, so that a client that only reads does not spend time on loading the security providers. */
+    private static final class Keys {
+        static final SecureRandom RANDOM = new SecureRandom();
+    }
 
     CallOptions with(CallOption... options) {
         Duration chosenDeadline = deadline;
@@ -84,7 +88,7 @@ record CallOptions(
 
     private static String randomKey() {
         byte[] key = new byte[RANDOM_KEY_BYTES];
-        RANDOM.nextBytes(key);
+        Keys.RANDOM.nextBytes(key);
         return HexFormat.of().formatHex(key);
     }
 }

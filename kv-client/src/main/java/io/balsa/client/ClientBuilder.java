@@ -304,7 +304,7 @@ public final class ClientBuilder {
     private Tls tls(PlaintextPolicy plainText) {
         Tls tls = new Tls(tlsFiles, plainText);
         // Load the TLS context now if it will be needed. Otherwise, it is loaded on the first redirect to HTTPS.
-        if (!tlsFiles.equals(TlsFiles.NONE) || plainText.configured().stream().anyMatch(Endpoint::isTls)) {
+        if (!tlsFiles.isEmpty() || plainText.configured().stream().anyMatch(Endpoint::isTls)) {
             try {
                 tls.read();
             } catch (UncheckedIOException unusable) {

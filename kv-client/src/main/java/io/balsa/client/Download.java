@@ -104,7 +104,7 @@ final class Download {
     }
 
     private CallFailure callFailure() {
-        return new CallFailure(operation, attempts.list(), attempts.toString(), false);
+        return new CallFailure(operation, attempts.list(), false);
     }
 
     /** Returns the error text of a response, or throws if the error is a rejection that ends the download. */

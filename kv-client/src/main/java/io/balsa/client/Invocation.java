@@ -625,6 +625,6 @@ final class Invocation<T> {
     }
 
     private synchronized CallFailure callFailure() {
-        return new CallFailure(operation, attempts.list(), attempts.toString(), maybeApplied);
+        return new CallFailure(operation, attempts.list(), maybeApplied);
     }
 }

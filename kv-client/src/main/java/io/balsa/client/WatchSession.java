@@ -206,7 +206,7 @@ final class WatchSession implements Watch {
                 attempts.add(currentEndpoint, refused.text());
             }
             Operation<?> watch = Operation.read(toString(), RequestTarget.path(""), unused -> "");
-            throw new CallFailure(watch, attempts.list(), attempts.toString(), false)
+            throw new CallFailure(watch, attempts.list(), false)
                     .refusal(refused.problem().code(), refused, watches.credentials);
         }
         throw new IOException(Outcome.text(reply));

@@ -1,18 +1,19 @@
 package io.balsa.cli;
 
 import io.balsa.cli.support.ExitCodes;
+import io.balsa.cli.support.StandardOutput;
 import io.balsa.cli.support.StandardStreams;
 import java.io.Console;
 import java.io.InputStream;
 import java.io.PrintStream;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 import java.util.Map;
 import java.util.function.BooleanSupplier;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.ParameterException;
-import picocli.CommandLine.UnmatchedArgumentException;
+import picocli.CommandLine.ParseResult;
 
 /** The top-level command, {@code balsa}. {@link #commandLine} adds its {@link Commands} and error handling. */
 @Command(
@@ -27,11 +28,9 @@ import picocli.CommandLine.UnmatchedArgumentException;
             "  balsa get greeting",
             "",
             "Exit codes: 0 success, 1 not found, 2 usage error, 3 condition not met, 4 not applied"
-                    + " (rejected, permission denied or no server available), 5 outcome unknown."
+                    + " (rejected, permission denied or no server available), 5 outcome unknown, 6 output not written."
         })
 public final class Balsa implements StandardStreams {
-    private static final String DOUBLE_DASH_HINT = "; put -- before a key or value that starts with a hyphen";
-
     private final InputStream in;
     private final PrintStream out;
     private final BooleanSupplier isTerminal;
@@ -103,19 +102,26 @@ public final class Balsa implements StandardStreams {
      * annotations of all other commands at startup. Execute it with the arguments that follow the subcommand's name.
      */
     public static CommandLine forSingleCommand(Object command) {
-        CommandLine commandLine = new CommandLine(command);
-        commandLine.setCommandName("balsa " + commandLine.getCommandName());
-        return prepared(commandLine, System.out, System.err);
+        return forSingleCommand(command, System.out);
     }
 
-    /** Returns whether the unknown option may have been meant as a key or a value. */
-    private static boolean isValue(ParameterException error) {
-        return error instanceof UnmatchedArgumentException unmatched
-                && unmatched.isUnknownOption()
-                && !error.getCommandLine()
-                        .getCommandSpec()
-                        .positionalParameters()
-                        .isEmpty();
+    public static CommandLine forSingleCommand(Object command, PrintStream out) {
+        CommandLine commandLine = new CommandLine(command);
+        commandLine.setCommandName("balsa " + commandLine.getCommandName());
+        return prepared(commandLine, out, System.err);
+    }
+
+    /** Runs the command, and turns its success into a failure if its output was lost. */
+    private static int execute(ParseResult parsed, PrintStream out) {
+        CommandLine commandLine = parsed.commandSpec().commandLine();
+        int exitCode = new CommandLine.RunLast().execute(parsed);
+        commandLine.getOut().flush();
+        String loss = StandardOutput.loss(out);
+        if (loss == null) {
+            return exitCode;
+        }
+        commandLine.getErr().println("balsa: " + loss);
+        return exitCode == ExitCodes.OK ? ExitCodes.OUTPUT_LOST : exitCode;
     }
 
     private static CommandLine prepared(CommandLine commandLine, PrintStream out, PrintStream err) {
@@ -123,12 +129,13 @@ public final class Balsa implements StandardStreams {
         commandLine.setErr(new PrintWriter(err, true, StandardCharsets.UTF_8));
         commandLine.setCaseInsensitiveEnumValuesAllowed(true);
         commandLine.setExpandAtFiles(false); // A value may begin with @.
+        LeadingOptions.allow(commandLine);
+        commandLine.setExecutionStrategy(parsed -> execute(parsed, out));
         commandLine.setParameterExceptionHandler((error, arguments) -> {
             CommandLine where = error.getCommandLine();
             String name = where.getCommandSpec().qualifiedName();
-            where.getErr()
-                    .println("balsa: " + ExitCodes.oneLine(error.getMessage())
-                            + (isValue(error) ? DOUBLE_DASH_HINT : "") + " (see " + name + " --help)");
+            String explanation = Suggestions.explain(error, List.of(arguments));
+            where.getErr().println("balsa: " + ExitCodes.oneLine(explanation) + " (see " + name + " --help)");
             return ExitCodes.USAGE;
         });
         commandLine.setExecutionExceptionHandler((error, command, parsed) -> {

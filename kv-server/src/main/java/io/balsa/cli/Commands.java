@@ -28,8 +28,11 @@ import io.balsa.cli.lease.LockCommand;
 import io.balsa.cli.transfer.ExportCommand;
 import io.balsa.cli.transfer.ImportCommand;
 import io.balsa.cli.verify.VerifyCommand;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import picocli.CommandLine;
 
 /**
@@ -78,14 +81,22 @@ final class Commands {
         byName.values().forEach(balsa::addSubcommand);
     }
 
-    /** Adds only the named command, none for {@code --version}, and all for help or an unknown command. */
+    /**
+     * Adds only the named command, none for {@code --version}, and all for help or an unknown command. If options come
+     * first, any argument may be the command.
+     */
     void addTo(CommandLine balsa, String... arguments) {
         String first = arguments.length == 0 ? "" : arguments[0];
-        Class<?> command = byName.get(first);
-        if (command != null && !first.equals(HELP)) {
-            balsa.addSubcommand(command);
-        } else if (!first.equals("--version") && !first.equals("-V")) {
+        if (first.equals("--version") || first.equals("-V")) {
+            return;
+        }
+        Set<String> names = new HashSet<>(first.startsWith("-") ? List.of(arguments) : List.of(first));
+        boolean wantsHelp = names.contains(HELP) || names.contains("--help") || names.contains("-h");
+        names.retainAll(byName.keySet());
+        if (wantsHelp || names.isEmpty()) {
             addTo(balsa);
+        } else {
+            names.forEach(name -> balsa.addSubcommand(byName.get(name)));
         }
     }
 }

@@ -12,6 +12,7 @@
  *   <li>3: a precondition failed, and nothing changed
  *   <li>4: not applied: the request was rejected or denied, or no server was available
  *   <li>5: unknown outcome: the write may have been applied, or may still be
+ *   <li>6: the command succeeded, but its output could not be written
  * </ul>
  *
  * <p>{@code lock} and {@code elect} return the exit code of the command that they run, and use 123 to 127 for their own

@@ -46,7 +46,19 @@ final class BalsaTest {
     void failedConditionExitsWithThree() {
         terminal.problem(412, "precondition_failed", "not_applied");
         assertThat(terminal.run("put", "k", "v", "--if-revision", "3")).isEqualTo(3);
-        assertThat(terminal.err()).hasLineCount(1).contains("precondition_failed");
+        assertThat(terminal.err())
+                .hasLineCount(1)
+                .containsOnlyOnce("precondition_failed")
+                .endsWith("; tried " + terminal.url() + "\n");
+    }
+
+    @Test
+    void etcdPortIsRecognizedWithoutRetrying() {
+        terminal.answer(404, "{\"error\":\"Not Found\",\"code\":5,\"message\":\"Not Found\"}");
+        assertThat(terminal.run("get", "k", "--timeout", "20s")).isEqualTo(4);
+        assertThat(terminal.run("put", "k", "v")).isEqualTo(4);
+        assertThat(terminal.err().lines()).hasSize(2).allMatch(line -> line.contains("this is an etcd port"));
+        assertThat(terminal.seen()).hasSize(2);
     }
 
     @Test

@@ -28,12 +28,14 @@ public final class Terminal implements BeforeEachCallback, AfterEachCallback {
     private final HttpServer server;
     private volatile int status = 200;
     private volatile byte[] answer = new byte[0];
-    private final Deque<String> first = new ConcurrentLinkedDeque<>();
+    private final Deque<Answer> first = new ConcurrentLinkedDeque<>();
 
     private final List<String> seen = new CopyOnWriteArrayList<>();
     private final ByteArrayOutputStream out = new ByteArrayOutputStream();
     private final ByteArrayOutputStream err = new ByteArrayOutputStream();
     private String typed = "";
+
+    private record Answer(int status, String body) {}
 
     public Terminal() {
         try {
@@ -75,7 +77,12 @@ public final class Terminal implements BeforeEachCallback, AfterEachCallback {
 
     /** One of the next requests is answered this, in the order of the calls, before {@link #answer} holds again. */
     public void answerOnce(String body) {
-        first.add(body);
+        answerOnce(0, body);
+    }
+
+    /** The same with a status of its own. With 0, the status is that of {@link #answer}. */
+    public void answerOnce(int onceStatus, String body) {
+        first.add(new Answer(onceStatus, body));
     }
 
     /** What standard input has. */
@@ -144,9 +151,9 @@ public final class Terminal implements BeforeEachCallback, AfterEachCallback {
             request.append(" Idempotency-Key");
         }
         seen.add(request.toString());
-        String once = first.poll();
-        byte[] bytes = once == null ? answer : once.getBytes(StandardCharsets.UTF_8);
-        exchange.sendResponseHeaders(status, bytes.length);
+        Answer once = first.poll();
+        byte[] bytes = once == null ? answer : once.body().getBytes(StandardCharsets.UTF_8);
+        exchange.sendResponseHeaders(once == null || once.status() == 0 ? status : once.status(), bytes.length);
         exchange.getResponseBody().write(bytes);
         exchange.close();
     }

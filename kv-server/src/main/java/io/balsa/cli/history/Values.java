@@ -1,16 +1,14 @@
 package io.balsa.cli.history;
 
+import io.balsa.cli.support.Table;
 import io.balsa.client.KeyValue;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
-import java.util.HexFormat;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /** Converts stored data to text that is safe to print on a terminal. */
 final class Values {
-    private static final int HEX_BYTES_MAX = 24;
-
     private Values() {}
 
     /** Returns the value as text, or null if it is not valid UTF-8. */
@@ -24,11 +22,7 @@ final class Values {
 
     /** Describes a binary value by its size and first bytes. */
     static String binary(KeyValue entry) {
-        int size = entry.value().remaining();
-        byte[] start = new byte[Math.min(size, HEX_BYTES_MAX)];
-        entry.value().get(start);
-        return "(binary, " + count(size, "byte") + ": " + HexFormat.of().formatHex(start)
-                + (size > start.length ? "…)" : ")");
+        return Table.binary(entry);
     }
 
     /** Escapes control characters other than tabs, and invisible ones, which could hide a difference. */

@@ -10,7 +10,6 @@ import io.balsa.client.RevisionView;
 import java.io.IOException;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Option;
 
 /** {@code balsa count}. */
 @Command(
@@ -18,12 +17,12 @@ import picocli.CommandLine.Option;
         mixinStandardHelpOptions = true,
         description = "Print the number of keys.",
         footerHeading = "%nExample:%n",
-        footer = {"  balsa count --prefix sessions/", "  balsa count --prefix sessions/ --revision 57"})
+        footer = {"  balsa count sessions/", "  balsa count sessions/ --revision 57"})
 public final class CountCommand extends ClientCommand {
     private static final int PAGE_SIZE = 1_000;
 
-    @Option(names = "--prefix", paramLabel = "PREFIX", description = "Count only keys with this prefix.")
-    private String prefix = "";
+    @Mixin
+    private final PrefixArgument prefix = new PrefixArgument();
 
     @Mixin
     private final RevisionOption revision = new RevisionOption();
@@ -37,7 +36,7 @@ public final class CountCommand extends ClientCommand {
 
     /** Counts the keys. If there are more than the servers count in one request, lists them instead. */
     private long count(BalsaClient client) {
-        ListQuery query = ListQuery.prefix(prefix).withoutValues().withPageSize(PAGE_SIZE);
+        ListQuery query = ListQuery.prefix(prefix.value()).withoutValues().withPageSize(PAGE_SIZE);
         RevisionView view = revision.view(client);
         KeyCount count = view == null ? client.count(query) : view.count(query);
         if (!count.capped()) {

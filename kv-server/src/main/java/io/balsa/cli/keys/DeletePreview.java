@@ -25,7 +25,7 @@ record DeletePreview(BalsaClient client, PrintWriter out, PrintWriter err, boole
                         ListQuery.prefix(prefix).withoutValues().withPageSize(PAGE_SIZE))
                 .iterator();
         long count = 0;
-        for (; keys.hasNext(); count++) {
+        for (; !out.checkError() && keys.hasNext(); count++) {
             print(keys.next());
         }
         if (count > KEYS_MAX) {

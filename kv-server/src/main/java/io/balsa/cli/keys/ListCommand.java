@@ -30,13 +30,12 @@ import picocli.CommandLine.Spec;
         description = "List keys in sorted order. With --output json, prints one JSON object per line.",
         footerHeading = "%nExample:%n",
         footer = {
-            "  balsa list --prefix config/",
-            "  balsa list --prefix config/ --keys-only --limit 10",
-            "  balsa list --prefix config/ --revision now"
+            "  balsa list config/",
+            "  balsa list config/ --keys-only --limit 10",
+            "  balsa list config/ --revision now"
         })
 public final class ListCommand implements Callable<Integer> {
     private static final int PAGE_SIZE = 500;
-    private static final int VALUE_CHARS_MAX = 80;
 
     @Spec
     private @Nullable CommandSpec spec;
@@ -44,8 +43,8 @@ public final class ListCommand implements Callable<Integer> {
     @Mixin
     private final ClientOptions options = new ClientOptions();
 
-    @Option(names = "--prefix", paramLabel = "PREFIX", description = "List only keys with this prefix.")
-    private String prefix = "";
+    @Mixin
+    private final PrefixArgument prefix = new PrefixArgument();
 
     @Option(names = "--limit", paramLabel = "N", description = "Maximum number of keys to list. Default: no limit")
     private long limit = Long.MAX_VALUE;
@@ -65,7 +64,7 @@ public final class ListCommand implements Callable<Integer> {
             throw new IllegalArgumentException("--limit must be at least 1");
         }
         CommandLine line = Objects.requireNonNull(spec).commandLine();
-        ListQuery query = ListQuery.prefix(prefix).withPageSize((int) Math.min(limit, PAGE_SIZE));
+        ListQuery query = ListQuery.prefix(prefix.value()).withPageSize((int) Math.min(limit, PAGE_SIZE));
         query = keysOnly ? query.withoutValues() : query;
         query = reverse ? query.reversed() : query;
         long left = limit;
@@ -80,7 +79,7 @@ public final class ListCommand implements Callable<Integer> {
                 left -= items.size();
                 first = false;
                 query = query.from(page.cursor());
-            } while (page.more() && left > 0);
+            } while (page.more() && left > 0 && !line.getOut().checkError());
         }
         return ExitCodes.OK;
     }
@@ -99,7 +98,7 @@ public final class ListCommand implements Callable<Integer> {
                         item.key().toString(),
                         Long.toString(item.modRevision()),
                         Long.toString(item.version()),
-                        Table.cell(item.valueText(), VALUE_CHARS_MAX));
+                        Table.value(item));
             }
             table.print(out);
         }

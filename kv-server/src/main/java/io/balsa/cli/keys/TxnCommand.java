@@ -44,8 +44,6 @@ import picocli.CommandLine.Spec;
             "    \"else\":[{\"get\":{\"key\":\"a\"}}]}' | balsa txn"
         })
 public final class TxnCommand implements Callable<Integer> {
-    private static final int VALUE_CHARS_MAX = 80;
-
     @Spec
     private @Nullable CommandSpec spec;
 
@@ -92,7 +90,7 @@ public final class TxnCommand implements Callable<Integer> {
                         text(result, i, step));
                 if (step.kind() == TxnFile.Kind.LIST) {
                     for (KeyValue item : result.list(i).items()) {
-                        table.row("", item.key().toString(), Table.cell(item.valueText(), VALUE_CHARS_MAX));
+                        table.row("", item.key().toString(), Table.value(item));
                     }
                 }
             }
@@ -105,10 +103,7 @@ public final class TxnCommand implements Callable<Integer> {
         return switch (step.kind()) {
             case PUT -> result.put(index).created() ? "created" : "updated";
             case DELETE -> result.deleted(index) ? "deleted" : "no such key";
-            case GET ->
-                result.get(index)
-                        .map(found -> Table.cell(found.valueText(), VALUE_CHARS_MAX))
-                        .orElse("no such key");
+            case GET -> result.get(index).map(found -> Table.value(found)).orElse("no such key");
             case INCR -> Long.toString(result.number(index));
             case LIST -> result.list(index).count() + " found";
             case DELETE_PREFIX -> result.deletedKeys(index) + " deleted";

@@ -45,8 +45,6 @@ import picocli.CommandLine.Spec;
             "  balsa watch config/ --from 58"
         })
 public final class WatchCommand implements Callable<Integer> {
-    private static final int VALUE_CHARS_MAX = 80;
-
     @Spec
     private @Nullable CommandSpec spec;
 
@@ -185,11 +183,9 @@ public final class WatchCommand implements Callable<Integer> {
         String key = Table.cell(change.key().toString(), Integer.MAX_VALUE);
         KeyValue now = change.now().orElse(null);
         return change.revision()
-                + (now == null
-                        ? "  delete  " + key
-                        : "  put     " + key + "  " + Table.cell(now.valueText(), VALUE_CHARS_MAX))
+                + (now == null ? "  delete  " + key : "  put     " + key + "  " + Table.value(now))
                 + change.previous()
-                        .map(old -> "  (was: " + Table.cell(old.valueText(), VALUE_CHARS_MAX) + ")")
+                        .map(old -> "  (was: " + Table.value(old) + ")")
                         .orElse("");
     }
 }

@@ -12,6 +12,7 @@ import io.balsa.client.LeaseInfo;
 import io.balsa.client.LeasePage;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.HexFormat;
 import java.util.concurrent.ExecutionException;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -99,6 +100,9 @@ public final class LeaseCommand {
         /** Fixed widths, so that each page can be printed as it arrives. */
         private static final String ROW = "%-16s  %-9s  %-9s  %-5s  %-12s  %s%n";
 
+        @Option(names = "--hex", description = "Print the ids in the table in hexadecimal, as etcdctl needs them.")
+        private boolean hex;
+
         @Override
         protected int call(BalsaClient client) throws IOException {
             String cursor = null;
@@ -128,7 +132,7 @@ public final class LeaseCommand {
                 line().getOut()
                         .printf(
                                 ROW,
-                                lease.id(),
+                                hex ? hex(lease.id()) : lease.id(),
                                 seconds(lease.ttl()),
                                 seconds(lease.remaining()),
                                 lease.keys(),
@@ -149,15 +153,16 @@ public final class LeaseCommand {
                 "Renew a lease until interrupted with Ctrl-C. The lease then expires after its TTL.",
                 "If a server fails, renewal continues on another server. Exits with 1 if the lease is lost."
             })
-    static final class KeepAlive extends ClientCommand {
-        @Parameters(paramLabel = "ID", description = "Lease id.")
-        private long id;
-
+    static final class KeepAlive extends NativeLeaseCommand {
         @Option(names = "--once", description = "Renew the lease once and exit.")
         private boolean once;
 
+        KeepAlive() {
+            super("keep-alive");
+        }
+
         @Override
-        protected int call(BalsaClient client) throws IOException, InterruptedException {
+        int call(BalsaClient client, long id) throws IOException, InterruptedException {
             Lease lease = client.keepAlive(id); // Not closed, because that would revoke it.
             print(
                     "lease " + id + (once ? " was renewed" : " will be renewed until you press Ctrl-C"),
@@ -176,12 +181,13 @@ public final class LeaseCommand {
     }
 
     @Command(name = "revoke", mixinStandardHelpOptions = true, description = "Revoke a lease and delete its keys.")
-    static final class Revoke extends ClientCommand {
-        @Parameters(paramLabel = "ID", description = "Lease id.")
-        private long lease;
+    static final class Revoke extends NativeLeaseCommand {
+        Revoke() {
+            super("revoke");
+        }
 
         @Override
-        protected int call(BalsaClient client) throws IOException {
+        int call(BalsaClient client, long lease) throws IOException {
             long deleted = client.endLease(lease);
             print("revoked the lease and deleted " + keys(deleted), json -> {
                 json.writeNumberField("lease", lease);
@@ -196,6 +202,10 @@ public final class LeaseCommand {
         json.writeNumberField("ttlMillis", info.ttl().toMillis());
         json.writeNumberField("remainingMillis", info.remaining().toMillis());
         json.writeNumberField("keys", info.keys());
+    }
+
+    static String hex(long id) {
+        return HexFormat.of().toHexDigits(id);
     }
 
     private static String seconds(Duration time) {

@@ -14,6 +14,8 @@ public final class ExitCodes {
     public static final int CONDITION_FAILED = 3;
     public static final int NOT_APPLIED = 4;
     public static final int UNKNOWN = 5;
+    /** The command succeeded, and any write was applied, but its output could not be written. */
+    public static final int OUTPUT_LOST = 6;
 
     // For commands that run another command. These codes are high, to stay clear of that command's own.
     public static final int LOST = 123;

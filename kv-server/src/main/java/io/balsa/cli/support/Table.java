@@ -1,11 +1,17 @@
 package io.balsa.cli.support;
 
+import io.balsa.client.KeyValue;
+import io.balsa.client.internal.support.Utf8;
 import java.io.PrintWriter;
 import java.util.ArrayList;
+import java.util.HexFormat;
 import java.util.List;
 
 /** Prints rows in aligned columns. */
 public final class Table {
+    private static final int VALUE_CHARS_MAX = 80;
+    private static final int HEX_BYTES_MAX = 24;
+
     private final List<String[]> rows = new ArrayList<>();
 
     /** Creates a table with these column headings. Without headings, it has no header row. */
@@ -23,7 +29,7 @@ public final class Table {
         rows.add(row);
     }
 
-    /** Formats text for a single line: replaces control characters, and truncates it after {@code charsMax}. */
+    /** Formats text for a single line: escapes control characters, and truncates it after {@code charsMax}. */
     public static String cell(String text, int charsMax) {
         int length = Math.min(text.length(), charsMax);
         if (length < text.length() && Character.isHighSurrogate(text.charAt(length - 1))) {
@@ -31,9 +37,31 @@ public final class Table {
         }
         StringBuilder cell = new StringBuilder(length + 1);
         for (int i = 0; i < length; i++) {
-            cell.append(Character.isISOControl(text.charAt(i)) ? '\uFFFD' : text.charAt(i));
+            char c = text.charAt(i);
+            switch (c) {
+                case '\n' -> cell.append("\\n");
+                case '\r' -> cell.append("\\r");
+                case '\t' -> cell.append("\\t");
+                default ->
+                    cell.append(
+                            Character.isISOControl(c) ? "\\u" + HexFormat.of().toHexDigits(c) : c);
+            }
         }
         return length < text.length() ? cell.append('…').toString() : cell.toString();
+    }
+
+    /** Formats the start of a value for a single line. */
+    public static String value(KeyValue entry) {
+        return Utf8.isValid(entry.valueBytes()) ? cell(entry.valueText(), VALUE_CHARS_MAX) : binary(entry);
+    }
+
+    /** Describes a binary value by its size and first bytes. */
+    public static String binary(KeyValue entry) {
+        int size = entry.value().remaining();
+        byte[] start = new byte[Math.min(size, HEX_BYTES_MAX)];
+        entry.value().get(start);
+        return "(binary, " + size + (size == 1 ? " byte: " : " bytes: ")
+                + HexFormat.of().formatHex(start) + (size > start.length ? "…)" : ")");
     }
 
     public void print(PrintWriter out) {

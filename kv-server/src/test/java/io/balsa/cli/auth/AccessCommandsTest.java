@@ -47,7 +47,7 @@ final class AccessCommandsTest {
                 .isZero();
         assertThat(terminal.out()).isEqualTo("""
                         ROLE  CLUSTER  RIGHTS      PREFIX
-                        app   view     read,write  a\uFFFD/
+                        app   view     read,write  a\\n/
                         app   view     lock        (all)
                         """);
         assertThat(terminal.seen())

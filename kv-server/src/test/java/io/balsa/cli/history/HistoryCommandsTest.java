@@ -83,6 +83,7 @@ final class HistoryCommandsTest {
     @Test
     void commandsExplainHowToEnableHistoryWhileItIsOff() {
         assertThat(ok("history off")).startsWith("history is off");
+        assertThat(server.run("history off").err()).contains("an etcd port, it turns history on again");
         for (String command : new String[] {
             "get a --revision 0",
             "list --revision now",
@@ -129,7 +130,7 @@ final class HistoryCommandsTest {
                         "REVISION CHANGE VERSION VALUE",
                         (created + 2) + " delete",
                         (created + 1) + " put 2 (binary, 2 bytes: ff00)",
-                        created + " put 1 one\uFFFDtwo");
+                        created + " put 1 one\\ntwo");
         assertThat(ok("versions versions/a --limit 1 -o json"))
                 .isEqualTo("{\"type\":\"delete\",\"revision\":" + (created + 2) + ",\"key\":\"versions/a\",\"time\":\""
                         + client.history().timeOf(created + 2).orElseThrow() + "\"}\n");

@@ -20,7 +20,7 @@ final class ListCommandTest {
                 200, "{\"items\":[{" + GREETING + ",\"value\":\"two\\nlines\",\"encoding\":\"utf8\"}],\"more\":false}");
         assertThat(terminal.run("list", "--prefix", "g")).isZero();
         assertThat(terminal.out())
-                .isEqualTo("KEY       REVISION  VERSION  VALUE\ngreeting  57        3        two\uFFFDlines\n");
+                .isEqualTo("KEY       REVISION  VERSION  VALUE\ngreeting  57        3        two\\nlines\n");
         terminal.clear();
         assertThat(terminal.run("list", "--keys-only", "--limit", "7")).isZero();
         assertThat(terminal.out()).isEqualTo("greeting\n");
@@ -29,6 +29,22 @@ final class ListCommandTest {
         assertThat(terminal.out()).isEqualTo("{" + GREETING + "}\n");
         assertThat(terminal.seen().get(0)).isEqualTo("GET /v1/kv?prefix=g&limit=500 ");
         assertThat(terminal.seen().get(1)).isEqualTo("GET /v1/kv?limit=7&keys ");
+    }
+
+    @Test
+    void prefixMayBeAParameter() {
+        terminal.answer(200, "{\"items\":[],\"more\":false}");
+        assertThat(terminal.run("list", "app")).isZero();
+        assertThat(terminal.run("list", "app", "--prefix", "other")).isEqualTo(2);
+        assertThat(terminal.seen()).containsExactly("GET /v1/kv?prefix=app&limit=500 ");
+    }
+
+    @Test
+    void binaryValueIsShownInHexadecimal() {
+        terminal.answer(
+                200, "{\"items\":[{" + GREETING + ",\"value\":\"/wA=\",\"encoding\":\"base64\"}],\"more\":false}");
+        assertThat(terminal.run("list")).isZero();
+        assertThat(terminal.out()).endsWith("  (binary, 2 bytes: ff00)\n");
     }
 
     @Test

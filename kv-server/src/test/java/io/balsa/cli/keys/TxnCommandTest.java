@@ -107,7 +107,7 @@ final class TxnCommandTest {
         assertThat(run(FILE.getBytes(StandardCharsets.UTF_8))).isEqualTo(3);
         assertThat(text(out)).isEqualTo("""
                 else at revision 60
-                get  a  now\uFFFDhere
+                get  a  now\\nhere
                 get  b  no such key
                 """);
     }

@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import com.sun.net.httpserver.HttpServer;
 import io.balsa.cli.Balsa;
+import io.balsa.cli.support.StandardOutput;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -63,8 +64,8 @@ final class WatchCommandTest {
     void textOutputPrintsOneLinePerChange() {
         assertThat(linesOf(3, "app/", "--initial"))
                 .containsExactly(
-                        "40  put     app/a  1\uFFFD2\uFFFD[31m",
-                        "58  put     app/\uFFFD\uFFFDb  \uFFFD",
+                        "40  put     app/a  1\\n2\\u001b[31m",
+                        "58  put     app/\\r\\nb  (binary, 1 byte: ff)",
                         "59  delete  app/a");
         assertThat(seen).containsExactly("/v1/watch?prefix=app%2F&initial");
     }
@@ -155,7 +156,7 @@ final class WatchCommandTest {
         return CompletableFuture.supplyAsync(
                 () -> Balsa.commandLine(
                                 new ByteArrayInputStream(new byte[0]),
-                                new PrintStream(out, true, StandardCharsets.UTF_8),
+                                new StandardOutput(out),
                                 new PrintStream(err, true, StandardCharsets.UTF_8))
                         .execute(all.toArray(String[]::new)),
                 threads);

@@ -86,6 +86,29 @@ final class LeaseCommandTest {
     }
 
     @Test
+    void changingALeaseOfTheEtcdPortNamesTheEtcdctlCommand() {
+        String missing = "{\"code\":\"lease_not_found\",\"outcome\":\"not_applied\"}";
+        terminal.answer(200, "{\"lease\":255,\"ttlMillis\":9000,\"remainingMillis\":2000,\"keys\":0}");
+        terminal.answerOnce(404, missing);
+        assertThat(terminal.run("lease", "revoke", "255")).isEqualTo(1);
+        terminal.answerOnce(404, missing);
+        assertThat(terminal.run("lease", "keepalive", "255")).isEqualTo(1);
+        assertThat(terminal.err().lines())
+                .containsExactly(
+                        "balsa: lease 255 was granted through the etcd port; try 'etcdctl lease revoke 00000000000000ff'",
+                        "balsa: lease 255 was granted through the etcd port; try 'etcdctl lease keep-alive 00000000000000ff'");
+    }
+
+    @Test
+    void listPrintsHexadecimalIdsOnRequest() {
+        terminal.answer(
+                200,
+                "{\"items\":[{\"lease\":255,\"ttlMillis\":9000,\"remainingMillis\":2000,\"keys\":0}],\"more\":false}");
+        assertThat(terminal.run("lease", "list", "--hex")).isZero();
+        assertThat(terminal.out()).contains("\n00000000000000ff  9s ");
+    }
+
+    @Test
     void invalidArgumentsExitWithTwo() {
         for (List<String> wrong : List.of(
                 List.of("grant", "30"),

@@ -7,6 +7,7 @@ import io.balsa.client.internal.protocol.Operation;
 import io.balsa.client.internal.support.Scheduler;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
 
 /** Combines concurrent operations into batch requests. */
 public final class BatchingSender implements Sender {
@@ -16,7 +17,18 @@ public final class BatchingSender implements Sender {
 
     private volatile boolean stopped;
 
-    private record LaneKey(Endpoint endpoint, BatchEntry.Queue queue) {}
+    private record LaneKey(Endpoint endpoint, BatchEntry.Queue queue) {
+        // Written by hand for a faster first call, as in Endpoint.
+        @Override
+        public boolean equals(@Nullable Object other) {
+            return other instanceof LaneKey key && endpoint.equals(key.endpoint) && queue == key.queue;
+        }
+
+        @Override
+        public int hashCode() {
+            return 31 * endpoint.hashCode() + queue.hashCode();
+        }
+    }
 
     /** Opens an exchange, through one of the {@code open} methods of {@link HttpTransport}. */
     public interface Opener {

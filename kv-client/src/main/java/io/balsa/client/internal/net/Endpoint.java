@@ -158,6 +158,18 @@ public record Endpoint(String url) {
         return port() == (isTls() ? TLS_PORT : PLAIN_PORT) ? host : host + ":" + port();
     }
 
+    // Written by hand, because linking the generated methods of a record slows down the first call by tens of
+    // milliseconds.
+    @Override
+    public boolean equals(@Nullable Object other) {
+        return other instanceof Endpoint endpoint && url.equals(endpoint.url);
+    }
+
+    @Override
+    public int hashCode() {
+        return url.hashCode();
+    }
+
     @Override
     public String toString() {
         return url;

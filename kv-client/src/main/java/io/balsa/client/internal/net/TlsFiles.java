@@ -26,6 +26,10 @@ public record TlsFiles(
 
     public static final TlsFiles NONE = new TlsFiles(null, null, null);
 
+    public boolean isEmpty() {
+        return authorities == null && certificate == null && key == null;
+    }
+
     /**
      * Returns a fingerprint of each file for change detection. It follows symbolic links, because Kubernetes updates a
      * secret by replacing a link.

@@ -60,6 +60,9 @@ public sealed interface Outcome {
         if (rejectedByProxy && !isLimitExceeded(status)) {
             return wrongServer(reply);
         }
+        if (isEtcdPort(status, problem.code())) {
+            return new WrongServer("http_" + status, "this is an etcd port; use the server's --http address");
+        }
         if (status == 400 && problem.detail().startsWith(WANTS_TLS)) {
             return new WrongServer("tls_failed", problem.detail());
         }
@@ -69,6 +72,11 @@ public sealed interface Outcome {
             return new Refused(problem, text, retryable, retryAfter(reply), leader);
         }
         return new Unknown(problem.code().isEmpty() ? "http_" + status : problem.code(), text);
+    }
+
+    /** Returns whether a response is an etcd port's rejection of an unknown path, with gRPC's code for "not found". */
+    private static boolean isEtcdPort(int status, String code) {
+        return status == 404 && code.equals("5");
     }
 
     /** Returns whether the status reports a size or rate limit, which another endpoint would probably enforce too. */

@@ -5,7 +5,7 @@ import io.balsa.client.internal.net.Endpoint;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Collectors;
+import java.util.StringJoiner;
 
 /** Records the attempts of one call, with one entry per endpoint. Not thread-safe. */
 public final class Attempts {
@@ -47,12 +47,24 @@ public final class Attempts {
         return List.copyOf(byEndpoint.values());
     }
 
-    /** Returns a message suffix such as {@code ; tried A (error), B (error)}, or empty if there was no attempt. */
+    /**
+     * Returns a message suffix such as {@code ; tried A (error), B (error)}, or empty if there was no attempt.
+     *
+     * @param stated the message so far; if it ends with the error of the only endpoint, that is not repeated
+     */
+    public static String describe(List<Attempt> attempts, String stated) {
+        StringJoiner tried = new StringJoiner(", ", "; tried ", "").setEmptyValue("");
+        for (Attempt attempt : attempts) {
+            tried.add(
+                    attempts.size() == 1 && stated.endsWith(attempt.lastError())
+                            ? attempt.endpoint() + (attempt.tries() > 1 ? " (" + attempt.tries() + " tries)" : "")
+                            : attempt.toString());
+        }
+        return tried.toString();
+    }
+
     @Override
     public String toString() {
-        return byEndpoint.isEmpty()
-                ? ""
-                : "; tried "
-                        + byEndpoint.values().stream().map(Attempt::toString).collect(Collectors.joining(", "));
+        return describe(list(), "");
     }
 }
