@@ -130,6 +130,13 @@ final class FakeServer implements AutoCloseable {
         return List.copyOf(seen);
     }
 
+    /** Returns the requests except status queries, which the client sends whenever a call happens to be slow. */
+    List<Seen> calls() {
+        return seen.stream()
+                .filter(request -> !request.target().equals("/v1/status"))
+                .toList();
+    }
+
     String url() {
         return (server instanceof HttpsServer ? "https" : "http") + "://127.0.0.1:" + port();
     }

@@ -36,10 +36,10 @@ final class RetryTest {
         BalsaClient client = client(follower.url());
         client.compareAndSet("k", "first", 3);
         client.put("k", "second");
-        assertThat(follower.seen()).hasSize(1);
-        assertThat(leader.seen()).extracting(FakeServer.Seen::body).containsExactly("first", "second");
-        assertThat(leader.seen().get(0).method()).isEqualTo("PUT");
-        assertThat(leader.seen().get(0).header("If-Match")).isEqualTo("\"3\"");
+        assertThat(follower.calls()).hasSize(1);
+        assertThat(leader.calls()).extracting(FakeServer.Seen::body).containsExactly("first", "second");
+        assertThat(leader.calls().get(0).method()).isEqualTo("PUT");
+        assertThat(leader.calls().get(0).header("If-Match")).isEqualTo("\"3\"");
     }
 
     @Test
@@ -67,7 +67,7 @@ final class RetryTest {
         assertThat(failure).hasMessageContaining("not applied");
         assertThat(failure.limit()).isEqualTo(100);
         assertThat(failure.actual()).isEqualTo(120);
-        assertThat(full.seen()).hasSize(1);
+        assertThat(full.calls()).hasSize(1);
     }
 
     @Test
@@ -77,7 +77,7 @@ final class RetryTest {
         UnknownOutcomeException failure = catchThrowableOfType(
                 UnknownOutcomeException.class, () -> client(full.url()).put("k", "v", CallOption.exactlyOnce()));
         assertThat(failure.code()).isEqualTo("space_quota");
-        assertThat(full.seen()).hasSize(2);
+        assertThat(full.calls()).hasSize(2);
     }
 
     @Test
@@ -143,7 +143,7 @@ final class RetryTest {
         // Idempotent, since the connection may die after the request left.
         assertThat(client.put("k", "v", CallOption.exactlyOnce()).modRevision()).isEqualTo(58);
         assertThat(client.put("k", "v").modRevision()).isEqualTo(58);
-        assertThat(follower.seen()).hasSize(2);
+        assertThat(follower.calls()).hasSize(2);
     }
 
     @Test
@@ -155,7 +155,7 @@ final class RetryTest {
         old.script(request -> Answer.problem(503, "no_leader", "not_applied", true));
         follower.script(request -> Answer.written(58));
         assertThat(client.put("k", "v").modRevision()).isEqualTo(58);
-        assertThat(old.seen()).hasSize(2);
+        assertThat(old.calls()).hasSize(2);
     }
 
     @Test
@@ -167,7 +167,7 @@ final class RetryTest {
         assertThatThrownBy(() -> client.put("k", "v", CallOption.deadline(Duration.ofMillis(700))))
                 .isInstanceOf(BalsaException.class)
                 .hasMessageContaining("redirected to");
-        assertThat(one.seen().size() + two.seen().size()).isBetween(5, 60);
+        assertThat(one.calls().size() + two.seen().size()).isBetween(5, 60);
     }
 
     @Test
@@ -178,7 +178,9 @@ final class RetryTest {
             BalsaClient client = client(FakeServer.refusedUrl(), FakeServer.refusedUrl(), alive.url());
             assertThat(client.put("k", "v").modRevision()).isEqualTo(57);
         }
-        assertThat(alive.seen()).filteredOn(seen -> seen.method().equals("PUT")).hasSize(6);
+        assertThat(alive.calls())
+                .filteredOn(seen -> seen.method().equals("PUT"))
+                .hasSize(6);
     }
 
     @Test
@@ -190,7 +192,7 @@ final class RetryTest {
             default -> Answer.written(57);
         });
         assertThat(client(server.url()).put("k", "v").modRevision()).isEqualTo(57);
-        assertThat(server.seen()).hasSize(3);
+        assertThat(server.calls()).hasSize(3);
     }
 
     @Test
@@ -220,7 +222,7 @@ final class RetryTest {
         client.put("k", "warm");
         long begin = System.nanoTime();
         client.put("k", "v");
-        assertThat(server.seen()).hasSize(3);
+        assertThat(server.calls()).hasSize(3);
         return Duration.ofNanos(System.nanoTime() - begin);
     }
 
@@ -230,7 +232,7 @@ final class RetryTest {
         BalsaClient client = client(server.url());
         var failure = catchThrowableOfType(NotAppliedException.class, () -> client.put("k", "v"));
         assertThat(failure.code()).isEqualTo("too_large");
-        assertThat(server.seen()).hasSize(1);
+        assertThat(server.calls()).hasSize(1);
     }
 
     @Test
@@ -246,7 +248,7 @@ final class RetryTest {
             assertThatThrownBy(() -> client.put("k", "v")).isInstanceOf(UnknownOutcomeException.class);
             assertThatThrownBy(() -> client.delete("k")).isInstanceOf(UnknownOutcomeException.class);
             assertThatThrownBy(() -> client.compareAndSet("k", "v", 3)).isInstanceOf(UnknownOutcomeException.class);
-            assertThat(server.seen()).as(answer.toString()).hasSize(3);
+            assertThat(server.calls()).as(answer.toString()).hasSize(3);
         }
     }
 
@@ -260,7 +262,7 @@ final class RetryTest {
         assertThatThrownBy(() -> client.put(
                         "k", "v", CallOption.idempotencyKey("mine"), CallOption.deadline(Duration.ofMillis(300))))
                 .isInstanceOf(UnknownOutcomeException.class);
-        assertThat(server.seen().size()).isGreaterThan(1);
+        assertThat(server.calls().size()).isGreaterThan(1);
     }
 
     @Test
