@@ -5,6 +5,9 @@ import org.jspecify.annotations.Nullable;
 
 /** Opens the state for a backup. */
 public interface Backups {
+    /** Makes a checkpoint of everything applied so far start within 5 seconds. Does not block. */
+    void requestCheckpoint();
+
     /** Opens the state at its last checkpoint, or returns null if another backup is in progress. Blocks. */
     @Nullable
     Reading open();

@@ -232,6 +232,15 @@ public final class ServerCommand implements Callable<Integer> {
     private long watchMib;
 
     @Option(
+            names = "--write-buffer-mb",
+            paramLabel = "MIB",
+            description = "Off-heap memory that absorbs heavy overwriting of values from 2 KiB, so that fewer of them"
+                    + " are written to disk twice. Allocated on demand; 0 turns it off. Limited to 1/16 of"
+                    + " --log-map-gb and --state-map-gb. Default: 256, or less if the JVM or its container has"
+                    + " little memory")
+    private @Nullable Long writeBufferMib;
+
+    @Option(
             names = "--compact-entries",
             defaultValue = "" + Compaction.Limits.ENTRIES_DEFAULT,
             paramLabel = "N",
@@ -404,7 +413,10 @@ public final class ServerCommand implements Callable<Integer> {
                 scrub(),
                 new Store.MapBytes(gib("--log-map-gb", logMapGib), gib("--state-map-gb", stateMapGib)),
                 space(),
-                within("--snapshot-mb-per-s", snapshotMibPerSecond, 1, 100_000) << 20);
+                within("--snapshot-mb-per-s", snapshotMibPerSecond, 1, 100_000) << 20,
+                writeBufferMib == null
+                        ? WriteBufferSize.ofThisJvm()
+                        : within("--write-buffer-mb", writeBufferMib, 0, 4096) << 20);
     }
 
     private boolean scrub() {

@@ -15,6 +15,11 @@ final class StoreBackups implements Backups {
     }
 
     @Override
+    public void requestCheckpoint() {
+        store.requestCheckpoint();
+    }
+
+    @Override
     public @Nullable Reading open() {
         LmdbSnapshots.Backup backup = store.openBackup();
         return backup == null ? null : new OfStore(backup);

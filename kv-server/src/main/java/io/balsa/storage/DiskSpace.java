@@ -36,6 +36,12 @@ public final class DiskSpace implements SpaceStatus {
      */
     private static final int FILE_SYSTEM_FREE_DIVISOR = 4;
 
+    /**
+     * The free space beyond the minimum, in multiples of the write buffer, that allows deferring checkpoints. It covers
+     * the longer log and the larger checkpoints, for which both files grow permanently.
+     */
+    private static final int AMPLE_BUFFERS = 8;
+
     private static final long LOG_SPARE_BYTES_MIN = 8 << 20;
     private static final long STATE_SPARE_BYTES_MIN = 2 * LmdbState.TABLE_BYTES_DEFAULT;
 
@@ -103,6 +109,7 @@ public final class DiskSpace implements SpaceStatus {
                     "cannot determine the free space in " + directory.path() + ": " + failure, failure);
         }
         reserve.update(free, limits.minFreeBytes());
+        state.setAmpleSpace(free - limits.minFreeBytes() >= AMPLE_BUFFERS * state.bufferBytes());
         long stateReusable = Math.max(0, state.usedBytes() - state.liveBytes());
         long logReusable = Math.max(0, log.usedBytes() - log.liveBytes());
         // Free pages in the log's file cannot hold state data. They therefore count as free space only up to a quarter

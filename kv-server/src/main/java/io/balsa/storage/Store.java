@@ -44,8 +44,21 @@ public final class Store implements AutoCloseable {
      * @param scrub whether to verify all stored data before opening it
      * @param space the quota and the minimum free space
      * @param snapshotBytesPerSecond the combined rate limit for sending snapshots to all followers
+     * @param writeBufferBytes the off-heap memory for large values that await a checkpoint; reduced to suit the maps
      */
-    public record Config(boolean scrub, MapBytes mapBytes, DiskSpace.Limits space, long snapshotBytesPerSecond) {}
+    public record Config(
+            boolean scrub,
+            MapBytes mapBytes,
+            DiskSpace.Limits space,
+            long snapshotBytesPerSecond,
+            long writeBufferBytes) {
+        /** Both files grow to several times the write buffer, and a full map halts the server. */
+        private static final int BUFFERS_PER_MAP = 16;
+
+        public Config {
+            writeBufferBytes = Math.min(writeBufferBytes, Math.min(mapBytes.log(), mapBytes.state()) / BUFFERS_PER_MAP);
+        }
+    }
 
     /** The corrupt stores that were quarantined in {@code directory}, oldest first. */
     public record QuarantinedStores(Path directory, List<QuarantinedStore> stores) {
@@ -55,7 +68,7 @@ public final class Store implements AutoCloseable {
     }
 
     private static final Config OFFLINE_CONFIG =
-            new Config(false, MapBytes.DEFAULT, new DiskSpace.Limits(Long.MAX_VALUE, 0), 1);
+            new Config(false, MapBytes.DEFAULT, new DiskSpace.Limits(Long.MAX_VALUE, 0), 1, 0);
 
     private final DataDirectory directory;
     private final LmdbLog log;
@@ -104,7 +117,12 @@ public final class Store implements AutoCloseable {
                 observer.scrubbed(Scrub.run(directory));
             }
             log = LmdbLog.open(directory, config.mapBytes().log(), observer);
-            state = LmdbState.open(directory, config.mapBytes().state(), LmdbState.TABLE_BYTES_DEFAULT, observer);
+            state = LmdbState.open(
+                    directory,
+                    config.mapBytes().state(),
+                    LmdbState.TABLE_BYTES_DEFAULT,
+                    config.writeBufferBytes(),
+                    observer);
             return new Store(directory, log, state, config, observer);
         } catch (RuntimeException | Error failure) {
             closeAfter(failure, state, log, directory);
@@ -232,6 +250,11 @@ public final class Store implements AutoCloseable {
     /** Resets the log if a crash occurred after a snapshot replaced the state but before the log was reset. */
     public void finishInstall() {
         log.finishInstall(state.installed());
+    }
+
+    /** See {@link LmdbState#requestCheckpoint}. Thread-safe. */
+    public void requestCheckpoint() {
+        state.requestCheckpoint();
     }
 
     /** Blocks until everything applied is durable. For offline tools. */

@@ -10,9 +10,18 @@ final class TestBackups implements Backups {
     static final int RECORDS = 20_000;
 
     private boolean busy;
+    private boolean requested;
+
+    @Override
+    public synchronized void requestCheckpoint() {
+        requested = true;
+    }
 
     @Override
     public synchronized @Nullable Reading open() {
+        if (!requested) {
+            throw new IllegalStateException("a backup must request its checkpoint, which may be deferred otherwise");
+        }
         if (busy) {
             return null;
         }

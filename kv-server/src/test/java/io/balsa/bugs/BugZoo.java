@@ -26,6 +26,7 @@ public final class BugZoo {
         bugs.addAll(stateMachine());
         bugs.addAll(TransactionBugs.all());
         bugs.addAll(SnapshotBugs.all());
+        bugs.addAll(WriteBufferBugs.all());
         bugs.addAll(DigestBugs.all());
         bugs.addAll(MembershipBugs.changes());
         bugs.addAll(MembershipBugs.wipedDisks());

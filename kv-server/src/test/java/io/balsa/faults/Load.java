@@ -22,6 +22,9 @@ final class Load implements AutoCloseable {
     /** Few enough that many keys are written, and enough that a key has a history. */
     private static final int WRITES_A_KEY_MAX = 40;
 
+    /** With large values, each writer alternates among this many keys, so that the servers defer their checkpoints. */
+    private static final int LARGE_KEYS = 16;
+
     private static final int READ_AMONG_KEYS = 200;
 
     /** Not to fill the disks while nothing is learnt from it, and no spin at a server that refuses. */
@@ -73,13 +76,20 @@ final class Load implements AutoCloseable {
     }
 
     private void write() {
+        int keys = valueBytes > Trial.SMALL_VALUE_BYTES ? LARGE_KEYS : 1;
+        Register[] registers = new Register[keys];
+        int[] writesLeft = new int[keys];
         while (!stopped) {
-            Register register = history.begin(valueBytes);
-            for (int i = 0; i < WRITES_A_KEY_MAX && register.isOpen() && !stopped; i++) {
-                Outcome outcome = kv.put(anyServer().http(), register.key(), register.write());
-                register.wrote(outcome);
-                LockSupport.parkNanos(PAUSE_NANOS);
+            int key = ThreadLocalRandom.current().nextInt(keys);
+            if (writesLeft[key] == 0 || !registers[key].isOpen()) {
+                registers[key] = history.begin(valueBytes);
+                writesLeft[key] = WRITES_A_KEY_MAX;
             }
+            writesLeft[key]--;
+            Register register = registers[key];
+            Outcome outcome = kv.put(anyServer().http(), register.key(), register.write());
+            register.wrote(outcome);
+            LockSupport.parkNanos(PAUSE_NANOS);
         }
     }
 

@@ -5,6 +5,11 @@ import java.io.IOException;
 
 /** The power of all servers fails at once. */
 final class PowerCutOfAll implements Scenario {
+    private static final int LARGE_VALUE_BYTES = 64 << 10;
+
+    /** Enough for a first checkpoint, after which overwritten values are kept in the write buffer. */
+    private static final int LARGE_WRITES = 400;
+
     @Override
     public String name() {
         return "power-cut-all";
@@ -28,12 +33,19 @@ final class PowerCutOfAll implements Scenario {
     @Override
     public void round(Trial trial, int number) throws IOException, InterruptedException {
         Cluster cluster = trial.cluster();
-        trial.load().awaitAcknowledged(100);
+        boolean isLarge = number % 2 == 1;
+        if (isLarge) {
+            trial.load(LARGE_VALUE_BYTES);
+        }
+        trial.load().awaitAcknowledged(isLarge ? LARGE_WRITES : 100);
         LoopDisk.cutPower(cluster.disks());
         cluster.servers().forEach(ServerProcess::killSoon);
         cluster.servers().forEach(ServerProcess::awaitExit);
         for (LoopDisk disk : cluster.disks()) {
             disk.restorePower();
+        }
+        if (isLarge) {
+            trial.load(Trial.SMALL_VALUE_BYTES);
         }
         cluster.startAll();
         trial.load().awaitAcknowledged(50);

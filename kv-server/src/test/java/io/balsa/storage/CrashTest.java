@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -30,7 +31,6 @@ import org.junit.jupiter.api.io.TempDir;
  */
 final class CrashTest {
     private static final int KILLS = 5;
-    private static final int KEYS = 500;
     private static final long MAP_BYTES = 1L << 30;
     private static final long TABLE_BYTES = 30_000;
     private static final Pattern SAID = Pattern.compile("(written|checkpointed) (\\d+) \\.");
@@ -39,15 +39,51 @@ final class CrashTest {
     @TempDir
     Path directory;
 
+    private enum Load {
+        SMALL(500, 50, 0),
+        LARGE(60, 4_000, 1 << 20);
+
+        final int keys;
+        final int valueBytesMin;
+        final long bufferBytes;
+
+        Load(int keys, int valueBytesMin, long bufferBytes) {
+            this.keys = keys;
+            this.valueBytesMin = valueBytesMin;
+            this.bufferBytes = bufferBytes;
+        }
+
+        byte[] key(long index) {
+            int number = Math.floorMod(index, keys);
+            return ("k".repeat(number % 10 == 0 ? 8 * number : 0) + "key " + number).getBytes(StandardCharsets.UTF_8);
+        }
+
+        ByteBuffer command(long index) {
+            byte[] bytes = new byte[(int) (valueBytesMin + index % 300)];
+            new Random(index).nextBytes(bytes);
+            return ByteBuffer.wrap(bytes);
+        }
+    }
+
     @Test
     void acknowledgedWritesSurviveAKill() throws Exception {
+        killRepeatedly(Load.SMALL);
+    }
+
+    @Test
+    @Tag("slow")
+    void overwritesOfLargeValuesSurviveAKill() throws Exception {
+        killRepeatedly(Load.LARGE);
+    }
+
+    private void killRepeatedly(Load load) throws Exception {
         long seed = System.nanoTime();
-        System.out.println("acknowledgedWritesSurviveAKill: seed " + seed);
+        System.out.println("CrashTest: seed " + seed);
         Random random = new Random(seed);
         long written = 0;
         long checkpointed = 0;
         for (int kill = 0; kill < KILLS; kill++) {
-            Process child = ChildJvm.start(Writer.class, List.of(directory.toString()));
+            Process child = ChildJvm.start(Writer.class, List.of(directory.toString(), load.name()));
             try (BufferedReader lines = ChildJvm.lines(child)) {
                 int linesUntilKill = 5 + random.nextInt(40);
                 String line;
@@ -64,13 +100,13 @@ final class CrashTest {
                 }
             }
             assertThat(child.waitFor()).isEqualTo(128 + 9);
-            verify(written, checkpointed);
+            verify(load, written, checkpointed);
         }
         assertThat(written).isPositive();
         assertThat(checkpointed).isPositive();
     }
 
-    private void verify(long written, long checkpointed) {
+    private void verify(Load load, long written, long checkpointed) {
         try (DataDirectory opened = DataDirectory.open(directory, "crash", NODE);
                 LmdbLog log = LmdbLog.open(opened, MAP_BYTES, CommitObserver.NONE);
                 LmdbState state = LmdbState.open(opened, MAP_BYTES, TABLE_BYTES, CheckpointObserver.NONE)) {
@@ -80,30 +116,19 @@ final class CrashTest {
             List<LogEntry> entries = log.read(1, log.last().index(), Long.MAX_VALUE);
             assertThat(entries).hasSize((int) log.last().index());
             for (LogEntry entry : entries) {
-                assertThat(entry.command()).isEqualTo(command(entry.index()));
+                assertThat(entry.command()).isEqualTo(load.command(entry.index()));
             }
-            for (int key = 0; key < KEYS; key++) {
-                long latest = state.lastApplied() - Math.floorMod(state.lastApplied() - key, KEYS);
-                byte[] expected = latest < 1 ? null : command(latest).array();
-                assertThat(state.get(key(key))).isEqualTo(expected);
+            for (int key = 0; key < load.keys; key++) {
+                long latest = state.lastApplied() - Math.floorMod(state.lastApplied() - key, load.keys);
+                byte[] expected = latest < 1 ? null : load.command(latest).array();
+                assertThat(state.get(load.key(key))).isEqualTo(expected);
             }
             List<byte[]> listed = new ArrayList<>();
             state.scan(new byte[0], null, false, (key, value) -> listed.add(key));
             assertThat(listed)
-                    .hasSize((int) Math.min(KEYS, state.lastApplied()))
+                    .hasSize((int) Math.min(load.keys, state.lastApplied()))
                     .isSortedAccordingTo(Arrays::compareUnsigned);
         }
-    }
-
-    private static byte[] key(long index) {
-        int number = Math.floorMod(index, KEYS);
-        return ("k".repeat(number % 10 == 0 ? 8 * number : 0) + "key " + number).getBytes(StandardCharsets.UTF_8);
-    }
-
-    private static ByteBuffer command(long index) {
-        byte[] bytes = new byte[(int) (50 + index % 300)];
-        new Random(index).nextBytes(bytes);
-        return ByteBuffer.wrap(bytes);
     }
 
     /** The process that is killed: writes, applies what it wrote, and says so after it is durable. */
@@ -111,13 +136,16 @@ final class CrashTest {
         private Writer() {}
 
         public static void main(String[] args) throws IOException {
+            Load load = Load.valueOf(args[1]);
             try (DataDirectory opened = DataDirectory.open(Path.of(args[0]), "crash", NODE);
                     LmdbLog log = LmdbLog.open(opened, MAP_BYTES, CommitObserver.NONE);
-                    LmdbState state = LmdbState.open(opened, MAP_BYTES, TABLE_BYTES, CheckpointObserver.NONE)) {
+                    LmdbState state =
+                            LmdbState.open(opened, MAP_BYTES, TABLE_BYTES, load.bufferBytes, CheckpointObserver.NONE)) {
+                state.setAmpleSpace(true);
                 if (state.lastApplied() < log.last().index()) {
                     for (LogEntry entry :
                             log.read(state.lastApplied() + 1, log.last().index(), Long.MAX_VALUE)) {
-                        apply(state, entry.index());
+                        apply(load, state, entry.index());
                     }
                 }
                 Random random = new Random();
@@ -128,12 +156,12 @@ final class CrashTest {
                     int count = 1 + random.nextInt(40);
                     for (int i = 1; i <= count; i++) {
                         long index = log.last().index() + i;
-                        entries.add(new LogEntry(index, term, command(index)));
+                        entries.add(new LogEntry(index, term, load.command(index)));
                     }
                     log.write(new HardState(term, NODE), entries);
                     System.out.println("written " + log.last().index() + " .");
                     for (LogEntry entry : entries) {
-                        apply(state, entry.index());
+                        apply(load, state, entry.index());
                     }
                     if (state.durableIndex() != checkpointed) {
                         checkpointed = state.durableIndex();
@@ -143,11 +171,15 @@ final class CrashTest {
             }
         }
 
-        private static void apply(LmdbState state, long index) {
+        private static void apply(Load load, LmdbState state, long index) {
             while (!state.hasCapacity()) {
                 Thread.onSpinWait();
             }
-            state.put(key(index), command(index).array());
+            if (load == Load.LARGE) {
+                // An overwrite, which defers the checkpoint and must never be visible after a crash.
+                state.put(load.key(index), new byte[load.valueBytesMin]);
+            }
+            state.put(load.key(index), load.command(index).array());
             state.applied(index);
         }
     }

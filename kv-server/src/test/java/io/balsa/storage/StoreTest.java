@@ -24,7 +24,7 @@ final class StoreTest {
     private static final NodeId SELF = new NodeId(1);
     private static final List<NodeId> THREE = List.of(SELF, new NodeId(2), new NodeId(3));
     private static final Store.Config CONFIG =
-            new Store.Config(true, new Store.MapBytes(1 << 28, 1 << 28), new DiskSpace.Limits(1 << 28, 0), 1 << 20);
+            new Store.Config(true, new Store.MapBytes(1 << 28, 1 << 28), new DiskSpace.Limits(1 << 28, 0), 1 << 20, 0);
 
     @TempDir
     Path directory;

@@ -179,8 +179,9 @@ public final class NodeBuilder {
     }
 
     /**
-     * Sets the memory budget for request bodies, unread responses and the watch history. The default is 64 MiB,
-     * whatever the size of the heap. Memory is allocated on demand, and requests beyond the budget are rejected.
+     * Sets the memory budget for request bodies, unread responses, the watch history and the write buffer. The default
+     * is 64 MiB, whatever the size of the heap. Memory is allocated on demand, and requests beyond the budget are
+     * rejected.
      *
      * @param mib the budget in MiB
      * @return this builder

@@ -78,13 +78,15 @@ public final class BackupService implements Service {
                             } else {
                                 // The node's status is updated once per tick, so wait until its applied index reflects
                                 // the read.
-                                routes.after(POLL_MILLIS, () -> await(exchange, routes, appliedIndex(), deadline));
+                                routes.after(POLL_MILLIS, () -> checkpoint(exchange, routes, deadline));
                             }
                         }));
     }
 
-    private long appliedIndex() {
-        return responses.node.status().state().appliedIndex();
+    private void checkpoint(Exchange exchange, Routes routes, long deadline) {
+        long index = responses.node.status().state().appliedIndex();
+        backups.requestCheckpoint();
+        await(exchange, routes, index, deadline);
     }
 
     private void await(Exchange exchange, Routes routes, long index, long deadline) {

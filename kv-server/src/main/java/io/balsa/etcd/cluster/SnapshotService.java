@@ -57,10 +57,14 @@ public final class SnapshotService implements Service {
             node.require(
                     call,
                     Role.ClusterPermission.BACKUP,
-                    () -> call.after(
-                            POLL_MILLIS,
-                            () -> awaitCheckpoint(call, node.status().state().appliedIndex(), deadline)));
+                    () -> call.after(POLL_MILLIS, () -> checkpoint(call, deadline)));
         });
+    }
+
+    private void checkpoint(Call<SnapshotResponse> call, long deadline) {
+        long index = node.status().state().appliedIndex();
+        backups.requestCheckpoint();
+        awaitCheckpoint(call, index, deadline);
     }
 
     private void awaitCheckpoint(Call<SnapshotResponse> call, long index, long deadline) {

@@ -19,13 +19,15 @@ import org.lmdbjava.BufferProxy;
  * {@code --add-opens}, which an application that embeds a server should not have to set. {@code sun.misc.Unsafe} is
  * called through constant method handles, because the compiler's warning about it cannot be suppressed.
  */
-final class DirectBuffers extends BufferProxy<ByteBuffer> {
+public final class DirectBuffers extends BufferProxy<ByteBuffer> {
     private static final Object UNSAFE = unsafe();
     private static final MethodHandle GET_LONG = method("getLong", methodType(long.class, Object.class, long.class));
     private static final MethodHandle PUT_LONG =
             method("putLong", methodType(void.class, Object.class, long.class, long.class));
     private static final MethodHandle PUT_INT =
             method("putInt", methodType(void.class, Object.class, long.class, int.class));
+    private static final MethodHandle INVOKE_CLEANER =
+            method("invokeCleaner", methodType(void.class, ByteBuffer.class));
     private static final long ADDRESS = offset("address");
     private static final long CAPACITY = offset("capacity");
 
@@ -60,6 +62,15 @@ final class DirectBuffers extends BufferProxy<ByteBuffer> {
             return (long) offset.invokeExact(Buffer.class.getDeclaredField(field));
         } catch (Throwable denied) {
             throw new IllegalStateException("LMDB needs the JVM option --sun-misc-unsafe-memory-access=allow", denied);
+        }
+    }
+
+    /** Frees a buffer from {@link ByteBuffer#allocateDirect} immediately. Any later access may crash the process. */
+    public static void free(ByteBuffer buffer) {
+        try {
+            INVOKE_CLEANER.invokeExact(buffer);
+        } catch (Throwable impossible) {
+            throw new LinkageError("invokeCleaner", impossible);
         }
     }
 

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * durable LMDB transaction: a change of term or vote, a truncation after a conflict, compaction, or an append that does
  * not fit in the write-ahead log. That transaction also moves the write-ahead log's entries into LMDB.
  * {@link LogPreallocator} extends LMDB's file in advance, because a flush that must also record a new file length takes
- * about twice as long.
+ * about twice as long. Both cost disk bandwidth, so a {@link BulkLoad} avoids most of their writes.
  *
  * <p>All data read from disk is verified. A corrupt entry causes a {@link StorageException} that names it. It is never
  * silently truncated, because it may have been acknowledged.
@@ -33,11 +33,15 @@ public final class LmdbLog implements Storage, AutoCloseable {
 
     private static final long NOTHING_TRIMMED = 0;
 
+    /** During a bulk load, larger appends go straight to LMDB, which saves a copy but needs a second flush. */
+    private static final long BULK_WAL_BYTES_MAX = 64 << 10;
+
     private final Path file;
     private final CommitObserver observer;
     private final LogTree tree;
     private final WriteAheadLog wal;
     private final LogPreallocator preallocator;
+    private final BulkLoad bulkLoad = new BulkLoad(System::nanoTime);
 
     private long trimTarget;
     private boolean trimDue;
@@ -207,7 +211,7 @@ public final class LmdbLog implements Storage, AutoCloseable {
         failed = true; // Stays set if the write throws.
         EntryCodec.Head newHead = hardState == null ? tree.head() : tree.head().with(hardState);
         long bytes;
-        if (newHead.equals(tree.head()) && onlyAppends(newEntries) && !trimDue && wal.hasCapacityFor(newEntries)) {
+        if (newHead.equals(tree.head()) && onlyAppends(newEntries) && !trimDue && suitsWal(newEntries)) {
             bytes = wal.append(newEntries, tree.head().seal(tree.lastCommit()));
         } else {
             bytes = newEntries.isEmpty() ? 0 : EntryCodec.sizeOf(newEntries);
@@ -215,7 +219,13 @@ public final class LmdbLog implements Storage, AutoCloseable {
         }
         failed = false;
         observer.committed(System.nanoTime() - start, newEntries.size(), bytes);
+        bulkLoad.written(newEntries.size(), bytes);
         updateSize();
+    }
+
+    private boolean suitsWal(List<LogEntry> newEntries) {
+        return wal.hasCapacityFor(newEntries)
+                && !(bulkLoad.isActive() && EntryCodec.sizeOf(newEntries) > BULK_WAL_BYTES_MAX);
     }
 
     private boolean onlyAppends(List<LogEntry> newEntries) {
@@ -298,7 +308,11 @@ public final class LmdbLog implements Storage, AutoCloseable {
     @Override
     public void prepare() {
         checkOpen();
-        preallocator.preallocateStep(usedBytes);
+        if (bulkLoad.isActive()) {
+            preallocator.reserveStep(usedBytes);
+        } else {
+            preallocator.preallocateStep(usedBytes);
+        }
     }
 
     private void checkOpen() {

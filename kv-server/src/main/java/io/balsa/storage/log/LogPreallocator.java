@@ -91,6 +91,23 @@ final class LogPreallocator implements AutoCloseable {
         }
     }
 
+    /**
+     * Like {@link #preallocateStep}, but only reserves the space if the system allows that. Commits then need a metadata
+     * update, but no disk bandwidth is spent on zeros, and they still succeed on a full disk.
+     */
+    void reserveStep(long usedBytes) {
+        if (filledBytes >= usedBytes + aheadBytes || aheadBytes == 0) {
+            return;
+        }
+        long start = Math.max(filledBytes, usedBytes);
+        long end = usedBytes + aheadBytes + STEP_BYTES;
+        if (!wasDiskFull && Fallocate.reserve(path, start, end - start)) {
+            filledBytes = end;
+        } else {
+            preallocateStep(usedBytes);
+        }
+    }
+
     /** Appends one batch of zeros, and returns false if that fails, as it does on a full disk. */
     private boolean step(long usedBytes) {
         long start = Math.max(filledBytes, usedBytes);

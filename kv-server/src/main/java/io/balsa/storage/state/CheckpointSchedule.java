@@ -10,7 +10,7 @@ import java.util.random.RandomGenerator;
  * <p>Used only by the state's thread.
  */
 final class CheckpointSchedule {
-    private static final long AGE_NANOS_MAX = TimeUnit.SECONDS.toNanos(5);
+    static final long AGE_NANOS_MAX = TimeUnit.SECONDS.toNanos(5);
 
     /**
      * A checkpoint is due once the bytes written reach this multiple of the memtable size. Overwriting a few keys never
@@ -56,6 +56,11 @@ final class CheckpointSchedule {
                 || changedBytes >= factor * CHANGED_TABLES * tableBytes
                 || ageNanos >= factor * AGE_NANOS_MAX
                 || (!absorbsOverwrites && heldBytes >= factor * SLICE_BYTES && ageNanos >= factor * SLICE_NANOS_MIN);
+    }
+
+    /** Returns the random factor for the thresholds of the next checkpoint. */
+    double factor() {
+        return factor;
     }
 
     /** Picks the thresholds for the next checkpoint. */

@@ -34,6 +34,15 @@ final class Checkpointer {
     private static final int COMMITS_UNTIL_REUSE = 3;
 
     /**
+     * Limits the live records that one checkpoint copies to this multiple of the memtable size. LMDB keeps them in memory
+     * until the commit, in addition to the changes.
+     */
+    private static final int COPIED_TABLES_MAX = 6;
+
+    /** The average size of a change from which the file is not preallocated. */
+    private static final int LARGE_CHANGE_BYTES = 4 << 10;
+
+    /**
      * The result of one checkpoint transaction.
      *
      * @param complete whether the memtable was written; otherwise it must be submitted again
@@ -118,7 +127,7 @@ final class Checkpointer {
         if (!space.fits(table.bytes()) && writer.garbageBytes() > tableBytes / 8 && reclaimSpace()) {
             return committed(false);
         }
-        long copyBytesMax = space.copyBytesMax(table.bytes());
+        long copyBytesMax = Math.min(space.copyBytesMax(table.bytes()), COPIED_TABLES_MAX * tableBytes);
         StorageException full = commit(table, index, new Cleaning(copyBytesMax, space.isTight(), 0));
         while (full != null) {
             if (reclaimSpace()) {
@@ -197,7 +206,8 @@ final class Checkpointer {
         long start = System.nanoTime();
         long live;
         long occupied;
-        if (!cleaning.tight() && !diskLow) {
+        boolean hasLargeChanges = table.bytes() > (long) LARGE_CHANGE_BYTES * table.size();
+        if (!cleaning.tight() && !diskLow && !hasLargeChanges) {
             preallocator.beforeTransaction(usedBytes);
         }
         try (Txn<ByteBuffer> txn = env.txnWrite()) {
@@ -212,6 +222,9 @@ final class Checkpointer {
         }
         observer.committed(System.nanoTime() - start);
         usedBytes = Environments.usedBytes(env);
+        if (hasLargeChanges) {
+            preallocator.ignoreGrowth(usedBytes);
+        }
         occupiedBytes = occupied;
         liveBytes = live;
         quotaBytes = withoutHistory(live);

@@ -33,7 +33,8 @@ import org.jspecify.annotations.Nullable;
  * transaction is durable, so reads return the same values before and after that moment.
  *
  * <p>Memory is bounded: if the active memtable is full while the other is still being written, {@link #hasCapacity} returns
- * false, and the caller must stop applying entries.
+ * false, and the caller must stop applying entries. Large values that overwrite a key are kept in the
+ * {@link WriteBuffer}, which has its own limit and may defer a checkpoint ({@link CheckpointDeferral}).
  *
  * <p>Only one thread may use this class, except for methods marked as thread-safe. It is unusable after {@link #close}
  * or a failed checkpoint.
@@ -67,15 +68,24 @@ public final class LmdbState implements State, AutoCloseable {
      */
     private byte[] lastStored = MemTable.REMOVED;
 
-    private MemTable active = new MemTable();
+    private final WriteBuffer buffer;
+    private MemTable active;
     private @Nullable MemTable flushing;
 
     /** The memtable that becomes active at the next checkpoint. The two alternate, so that their memory is reused. */
-    private MemTable spare = new MemTable();
+    private MemTable spare;
 
     private @Nullable Future<Checkpointer.Result> flush;
     private final CheckpointSchedule schedule;
+    private final CheckpointDeferral deferral;
     private long changedBytes;
+    private long bufferedAtNanos;
+
+    /** The size of all values that the active memtable had buffered at {@link #bufferedAtNanos}. */
+    private long bufferedBytes;
+
+    private volatile boolean mayUseBuffer;
+    private volatile boolean checkpointRequested;
     private long lastApplied;
     private long flushedIndex;
     private long flushedAtNanos;
@@ -90,6 +100,10 @@ public final class LmdbState implements State, AutoCloseable {
         this.directory = directory;
         this.tableBytes = options.tableBytes();
         this.schedule = new CheckpointSchedule(tableBytes, new SplittableRandom());
+        this.deferral = new CheckpointDeferral(tableBytes, options.bufferBytes());
+        this.buffer = new WriteBuffer(options.bufferBytes());
+        this.active = new MemTable(buffer);
+        this.spare = new MemTable(buffer);
         this.nanoClock = nanoClock;
         this.options = options;
         this.disk = StoredState.open(directory, null, options);
@@ -104,7 +118,7 @@ public final class LmdbState implements State, AutoCloseable {
     }
 
     /**
-     * Opens the state at its last checkpoint, or creates it.
+     * Opens the state at its last checkpoint, or creates it. It has no write buffer.
      *
      * @param mapBytes the maximum size of the state; reserves only address space, and is fixed while the state is open
      * @param tableBytes the capacity of each of the two memtables
@@ -114,10 +128,21 @@ public final class LmdbState implements State, AutoCloseable {
         return open(directory.state(), mapBytes, tableBytes, System::nanoTime, observer);
     }
 
+    /** Opens the state with a write buffer of {@code bufferBytes}, which is used only after {@link #setAmpleSpace}. */
+    public static LmdbState open(
+            DataDirectory directory, long mapBytes, long tableBytes, long bufferBytes, CheckpointObserver observer) {
+        return open(
+                directory.state(),
+                System::nanoTime,
+                new StoredState.Options(mapBytes, tableBytes, bufferBytes, KeyIndex.FULL_HASH_MASK, observer));
+    }
+
     public static LmdbState open(
             Path directory, long mapBytes, long tableBytes, LongSupplier nanoClock, CheckpointObserver observer) {
         return open(
-                directory, nanoClock, new StoredState.Options(mapBytes, tableBytes, KeyIndex.FULL_HASH_MASK, observer));
+                directory,
+                nanoClock,
+                new StoredState.Options(mapBytes, tableBytes, 0, KeyIndex.FULL_HASH_MASK, observer));
     }
 
     static LmdbState open(Path directory, LongSupplier nanoClock, StoredState.Options options) {
@@ -159,9 +184,20 @@ public final class LmdbState implements State, AutoCloseable {
                 KEY_BYTES_MAX,
                 key.length);
         Check.that(!disk.isBeingRead(), "the state must not be changed while it is scanned");
-        active.put(key, value, key == lastStored);
+        boolean mayBuffer = value.length >= WriteBuffer.VALUE_BYTES_MIN && mayUseBuffer && !active.contains(key);
+        long replacedBytes = mayBuffer ? checkpointedBytes(key) : 0;
+        if (replacedBytes > 0) {
+            active.putBuffered(key, value, key == lastStored, replacedBytes);
+        } else {
+            active.put(key, value, key == lastStored);
+        }
         changedBytes += key.length + value.length;
         applyingEntry = true;
+    }
+
+    /** Returns the size of the key's record as of the last checkpoint that was started, or 0 if it has none. */
+    private long checkpointedBytes(byte[] key) {
+        return flushing != null && flushing.contains(key) ? flushing.recordBytes(key) : disk.recordBytes(key);
     }
 
     @Override
@@ -207,15 +243,45 @@ public final class LmdbState implements State, AutoCloseable {
             dirty = true;
             dirtySinceNanos = now;
         }
+        BufferedValues values = active.bufferedValues();
+        if (values.heldBytes() + values.absorbedBytes() != bufferedBytes) {
+            bufferedBytes = values.heldBytes() + values.absorbedBytes();
+            bufferedAtNanos = now;
+        }
         checkpointIfDue(now);
         updateMemoryBytes();
     }
 
     private void checkpointIfDue(long now) {
         boolean due = schedule.isDue(active.bytes(), changedBytes, now - dirtySinceNanos);
-        if (flushing == null && ((dirty && due) || disk.wantsCheckpoint())) {
+        if (flushing == null && ((dirty && due && !mayDefer(now)) || disk.wantsCheckpoint())) {
             var unused = startFlush(); // completeCheckpoint() retrieves the result later.
         }
+    }
+
+    private boolean mayDefer(long now) {
+        return mayUseBuffer
+                && !checkpointRequested
+                && deferral.allows(
+                        active, changedBytes, now - dirtySinceNanos, now - bufferedAtNanos, schedule.factor());
+    }
+
+    /** Keeps the next checkpoint from being deferred, so that it starts within 5 seconds. Thread-safe. */
+    public void requestCheckpoint() {
+        checkpointRequested = true;
+    }
+
+    /**
+     * Reports whether the disk has space for a deferred checkpoint and for the log until then. If not, the write buffer
+     * is not used. Thread-safe.
+     */
+    public void setAmpleSpace(boolean isAmple) {
+        mayUseBuffer = isAmple && options.bufferBytes() > 0;
+    }
+
+    /** Returns the capacity of the write buffer. Thread-safe. */
+    public long bufferBytes() {
+        return options.bufferBytes();
     }
 
     /** Blocks until everything applied is durable, however slow the disk is. */
@@ -237,6 +303,8 @@ public final class LmdbState implements State, AutoCloseable {
         spare = flushing; // This checkpoint may remove the key that was last found on disk.
         lastStored = MemTable.REMOVED; // Forget the last key found on disk, because this checkpoint may delete it.
         changedBytes = 0;
+        bufferedBytes = 0;
+        checkpointRequested = false;
         schedule.checkpointStarted();
         flushedIndex = lastApplied;
         dirty = false;
@@ -309,7 +377,14 @@ public final class LmdbState implements State, AutoCloseable {
             // Check here too: while the quota rejects writes, no entry may follow to trigger the next checkpoint.
             checkpointIfDue(nanoClock.getAsLong());
         }
-        return flushing == null || active.bytes() < tableBytes;
+        return flushing == null || active.bytes() < tableBytes || mayKeepBuffering(flushing);
+    }
+
+    /** Returns whether the active memtable may exceed its capacity, because a deferred checkpoint takes longer to write. */
+    private boolean mayKeepBuffering(MemTable written) {
+        return active.addedBytes() < tableBytes
+                && !buffer.isExhausted()
+                && (deferral.absorbsOverwrites(written) || deferral.absorbsOverwrites(active));
     }
 
     /** Returns the log index of the last durable checkpoint. The log must retain all later entries. Thread-safe. */
@@ -360,8 +435,6 @@ public final class LmdbState implements State, AutoCloseable {
                 replaced,
                 disk.installed(),
                 lastIncluded);
-        active = new MemTable();
-        spare = new MemTable();
         flushing = null;
         flush = null;
         lastApplied = lastIncluded.index();
@@ -373,6 +446,11 @@ public final class LmdbState implements State, AutoCloseable {
     /** Returns the approximate memory usage of both memtables. Thread-safe. */
     public long memoryBytes() {
         return memoryBytes;
+    }
+
+    /** Returns the off-heap memory that the write buffer has allocated. */
+    long allocatedBufferBytes() {
+        return buffer.allocatedBytes();
     }
 
     /** Returns the size of the live data on disk, as of the last checkpoint. Thread-safe. */
@@ -461,9 +539,18 @@ public final class LmdbState implements State, AutoCloseable {
         }
     }
 
-    /** Closes LMDB and returns true, unless a checkpoint is still running. Closing it then would crash the process. */
+    /**
+     * Closes LMDB, empties the memtables and returns true, unless a checkpoint is still running. Closing it then would
+     * crash the process.
+     */
     @CanIgnoreReturnValue
     private boolean closeDisk(boolean idle) {
-        return idle && disk.close(CLOSE_MILLIS_MAX);
+        if (!idle || !disk.close(CLOSE_MILLIS_MAX)) {
+            return false;
+        }
+        // Free the write buffer only now that the checkpointer can no longer read it.
+        active.clear(0);
+        spare.clear(0);
+        return true;
     }
 }

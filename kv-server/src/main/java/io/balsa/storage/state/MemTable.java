@@ -13,7 +13,8 @@ import org.jspecify.annotations.Nullable;
  * only on the first range query, because most tables never get one.
  *
  * <p>Changes are numbered from 0, in the order in which their keys were first changed. There is no object per change:
- * the records are in a {@link RecordArena}, and a hash table with linear probing maps keys to change numbers.
+ * the records are in a {@link RecordArena}, and a hash table with linear probing maps keys to change numbers. If a
+ * large value is <em>buffered</em>, its record holds only a handle into {@link BufferedValues}.
  */
 final class MemTable {
     /** The sentinel value of a removed key. It is distinguished from an empty value by identity. */
@@ -28,6 +29,8 @@ final class MemTable {
     private final KeyHash keyHash = new KeyHash();
     private final RecordArena records = new RecordArena();
     private final BitSet stored = new BitSet();
+    private final BitSet buffered = new BitSet();
+    private final BufferedValues bufferedValues;
 
     // Each change's address in the arena and its key's hash, indexed by change number.
     private long[] addresses = new long[CHANGES_MIN];
@@ -45,6 +48,22 @@ final class MemTable {
     private @Nullable TreeMap<byte[], Integer> sorted;
     private int size;
     private long bytes;
+
+    /** How much larger the buffered values are than the values of earlier checkpoints that they replace. */
+    private long growthBytes;
+
+    /** Creates a table that buffers no values. */
+    MemTable() {
+        this(new WriteBuffer(0));
+    }
+
+    MemTable(WriteBuffer buffer) {
+        this.bufferedValues = new BufferedValues(buffer);
+    }
+
+    boolean contains(byte[] key) {
+        return find(key) != NONE;
+    }
 
     /** Returns a copy of the key's value, {@link #REMOVED} if it was removed, or null if it is not in this table. */
     byte @Nullable [] get(byte[] key) {
@@ -87,7 +106,54 @@ final class MemTable {
         int change = find(key);
         if (change == NONE) {
             add(key, value, isStored);
-        } else if (value.length <= records.capacity(addresses[change])) {
+        } else if (buffered.get(change)) {
+            replaceBuffered(change, key, value);
+        } else {
+            replace(change, key, value);
+        }
+    }
+
+    /**
+     * Adds a key that is not in this table, and keeps its value in the write buffer unless that is exhausted. Later
+     * values of the key are buffered too.
+     *
+     * @param replacedBytes the size of the key's record in earlier checkpoints; see {@link #recordBytes}
+     */
+    void putBuffered(byte[] key, byte[] value, boolean isStored, long replacedBytes) {
+        long handle = bufferedValues.add(value);
+        if (handle == BufferedValues.NONE) {
+            add(key, value, isStored);
+        } else {
+            buffered.set(size);
+            add(key, encode(handle), isStored);
+            growthBytes += recordBytes(key, value.length) - replacedBytes;
+        }
+    }
+
+    private void replaceBuffered(int change, byte[] key, byte[] value) {
+        long old = handle(change);
+        bufferedValues.remove(old);
+        growthBytes -= BufferedValues.length(old);
+        long handle = value.length == 0 ? BufferedValues.NONE : bufferedValues.add(value);
+        if (handle == BufferedValues.NONE) {
+            buffered.clear(change);
+            replace(change, key, value);
+        } else {
+            records.setValue(addresses[change], encode(handle));
+            growthBytes += value.length;
+        }
+    }
+
+    private static byte[] encode(long handle) {
+        return ByteBuffer.allocate(Long.BYTES).putLong(handle).array();
+    }
+
+    private long handle(int change) {
+        return records.valueView(addresses[change]).getLong();
+    }
+
+    private void replace(int change, byte[] key, byte[] value) {
+        if (value.length <= records.capacity(addresses[change])) {
             records.setValue(addresses[change], value);
         } else {
             // The old record's space is not reused. Spare capacity keeps a slowly growing value from filling the table.
@@ -151,12 +217,29 @@ final class MemTable {
 
     /** Returns a copy of at most {@code bytesMax} of a change's value, or {@link #REMOVED}. */
     byte[] value(int change, int bytesMax) {
-        return records.value(addresses[change], bytesMax);
+        return buffered.get(change)
+                ? bufferedValues.get(handle(change), bytesMax)
+                : records.value(addresses[change], bytesMax);
     }
 
-    /** Returns a change's value without copying it, valid until this table changes. It must not be a removal. */
+    /** Returns a change's value, if possible without copying it, valid until this table changes. It must not be a removal. */
     ByteBuffer valueView(int change) {
-        return records.valueView(addresses[change]);
+        return buffered.get(change)
+                ? ByteBuffer.wrap(value(change, Integer.MAX_VALUE))
+                : records.valueView(addresses[change]);
+    }
+
+    /** Returns the size that a key of this table will count for once it is on disk, or 0 if it was removed. */
+    long recordBytes(byte[] key) {
+        int change = find(key);
+        if (buffered.get(change)) {
+            return recordBytes(key, BufferedValues.length(handle(change)));
+        }
+        return isRemoval(change) ? 0 : recordBytes(key, valueView(change).remaining());
+    }
+
+    private static long recordBytes(byte[] key, int valueBytes) {
+        return KeyIndex.rounded(Segment.sizeOf(key, valueBytes));
     }
 
     /** Returns true if the change's key is known to exist on disk already, and false if it may or may not exist. */
@@ -195,6 +278,9 @@ final class MemTable {
             Arrays.fill(slots, 0);
         }
         records.clear(keptBytesMax);
+        bufferedValues.clear(keptBytesMax);
+        buffered.clear();
+        growthBytes = 0;
         recentKey = REMOVED;
         earlierKey = REMOVED;
         recent = NONE;
@@ -205,6 +291,15 @@ final class MemTable {
 
     /** Returns the approximate memory usage of the changes. */
     long bytes() {
-        return bytes;
+        return bytes + bufferedValues.heldBytes();
+    }
+
+    /** Returns an upper bound on both the table's heap usage and the amount by which its checkpoint grows the live data. */
+    long addedBytes() {
+        return bytes + Math.max(0, growthBytes);
+    }
+
+    BufferedValues bufferedValues() {
+        return bufferedValues;
     }
 }

@@ -14,7 +14,8 @@ import java.nio.file.StandardOpenOption;
  * including the log.
  *
  * <p>The file is extended by as much as the previous transaction grew it. Most zeros never reach the disk, because the
- * commit overwrites them in the page cache before it flushes.
+ * commit overwrites them in the page cache before it flushes. Large changes are not preallocated: they rewrite few
+ * single pages, and are faster to write and to map in large units.
  *
  * <p>Zeros are written only between transactions and beyond LMDB's last page, so they never overwrite LMDB's data. Used
  * only by the writing thread.
@@ -60,6 +61,11 @@ final class PagePreallocator implements AutoCloseable {
         } catch (IOException diskFull) {
             // Not an error yet. The commit reports the full disk if it needs more space.
         }
+    }
+
+    /** Keeps the growth so far from being preallocated for the next transaction. */
+    void ignoreGrowth(long usedBytesNow) {
+        usedBytes = usedBytesNow;
     }
 
     private void writePage(long at) throws IOException {

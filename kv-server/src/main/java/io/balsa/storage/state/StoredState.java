@@ -34,9 +34,10 @@ public final class StoredState {
      *
      * @param mapBytes the size of LMDB's memory map, which is halved until mapping succeeds
      * @param tableBytes the capacity of a memtable, which also scales the thresholds for garbage collection
+     * @param bufferBytes the capacity of the {@link WriteBuffer}
      * @param hashMask the hash bits that the {@link KeyIndex} uses
      */
-    record Options(long mapBytes, long tableBytes, long hashMask, CheckpointObserver observer) {}
+    record Options(long mapBytes, long tableBytes, long bufferBytes, long hashMask, CheckpointObserver observer) {}
 
     private final Env<ByteBuffer> env;
     private final Dbi<ByteBuffer> dbi;
@@ -96,6 +97,12 @@ public final class StoredState {
     /** Returns a copy of the key's value, or null if the key does not exist. */
     byte @Nullable [] get(byte[] key) {
         return records.get(key);
+    }
+
+    /** Returns the size that the key's record counts for in {@link #liveBytes}, or 0 if the key does not exist. */
+    long recordBytes(byte[] key) {
+        long slot = records.slotOf(key, key.length, index.hash(key, key.length));
+        return slot == KeyIndex.NONE ? 0 : index.bytesAt(slot);
     }
 
     private ByteBuffer segment(Segments segments, long number) {

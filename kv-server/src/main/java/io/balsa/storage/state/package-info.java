@@ -10,6 +10,8 @@
  * <ul>
  *   <li>A <em>memtable</em> ({@code MemTable}) holds recent changes in memory. The <em>active</em> memtable
  *       receives new changes, while the <em>flushing</em> one is being written to disk.
+ *   <li>The <em>write buffer</em> ({@code WriteBuffer}) is off-heap memory in which the memtables keep large values
+ *       that overwrite a key. While it absorbs many overwrites, checkpoints are deferred ({@code CheckpointDeferral}).
  *   <li>A <em>checkpoint</em> is one LMDB transaction that stores a memtable together with the index of the last
  *       log entry that it reflects.
  *   <li>A <em>record</em> contains a key and either its value or a removal marker. The record with a key's current

@@ -48,7 +48,7 @@ final class ListenersTest {
                 ServerConfig.Access.OPEN,
                 Path.of("data"),
                 Path.of("audit.log"),
-                new Store.Config(true, Store.MapBytes.DEFAULT, new DiskSpace.Limits(1 << 20, 1), 1),
+                new Store.Config(true, Store.MapBytes.DEFAULT, new DiskSpace.Limits(1 << 20, 1), 1, 0),
                 Timeouts.LAN,
                 false,
                 new Compaction.Limits(100, 1, 1, 100, 10, 1),

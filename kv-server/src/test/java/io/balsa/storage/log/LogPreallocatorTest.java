@@ -5,10 +5,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.balsa.storage.state.FullAtTimes;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.Arrays;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 class LogPreallocatorTest {
@@ -40,6 +44,32 @@ class LogPreallocatorTest {
                 fill.preallocateStep(USED_BYTES);
             }
             assertThat(path.toFile().length()).isBetween(USED_BYTES + (16L << 20), 17L << 20);
+        }
+    }
+
+    @Test
+    @EnabledOnOs(OS.LINUX)
+    void reservingExtendsTheFileWithoutWritingOrChangingIt() throws IOException {
+        byte[] used = new byte[(int) USED_BYTES];
+        Arrays.fill(used, (byte) 1);
+        Path path = Files.write(directory.resolve("log"), used);
+        FullAtTimes file = new FullAtTimes(file(path));
+        try (LogPreallocator fill = new LogPreallocator(path, file, AHEAD_BYTES, () -> 0)) {
+            fill.reserveStep(USED_BYTES);
+            assertThat(file.writes).isZero();
+            assertThat(path.toFile().length())
+                    .isBetween(USED_BYTES + AHEAD_BYTES, USED_BYTES + AHEAD_BYTES + (1 << 20));
+            assertThat(Arrays.copyOf(Files.readAllBytes(path), used.length)).isEqualTo(used);
+        }
+    }
+
+    @Test
+    void zerosAreWrittenIfSpaceCannotBeReserved() throws IOException {
+        Path path = directory.resolve("log");
+        try (LogPreallocator fill =
+                new LogPreallocator(directory.resolve("missing"), file(path), AHEAD_BYTES, () -> 0)) {
+            fill.reserveStep(USED_BYTES);
+            assertThat(path.toFile().length()).isGreaterThan(USED_BYTES);
         }
     }
 

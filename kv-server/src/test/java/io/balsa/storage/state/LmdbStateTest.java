@@ -30,6 +30,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
+import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -48,6 +49,7 @@ final class LmdbStateTest {
     private final List<Long> checkpointNanos = new CopyOnWriteArrayList<>();
     private @Nullable LmdbState opened;
     private boolean withLongKeys;
+    private long bufferBytes;
 
     private LmdbState open(long tableBytes) {
         opened = LmdbState.open(directory, MAP_BYTES, tableBytes, nanos::get, taken -> checkpointNanos.add(taken));
@@ -399,10 +401,17 @@ final class LmdbStateTest {
         assertThat(Scrub.state(directory).records()).isPositive();
     }
 
+    @Test
+    void stateMatchesAMapWithLargeValuesInASmallWriteBuffer() {
+        bufferBytes = 3 * WriteBuffer.SLAB_BYTES;
+        readsAsAMapWould(KeyIndex.FULL_HASH_MASK);
+    }
+
     private LmdbState open(long tableBytes, long hashMask) {
-        StoredState.Options options =
-                new StoredState.Options(MAP_BYTES, tableBytes, hashMask, taken -> checkpointNanos.add(taken));
+        StoredState.Options options = new StoredState.Options(
+                MAP_BYTES, tableBytes, bufferBytes, hashMask, taken -> checkpointNanos.add(taken));
         opened = LmdbState.open(directory, nanos::get, options);
+        opened.setAmpleSpace(true);
         return opened;
     }
 
@@ -411,7 +420,7 @@ final class LmdbStateTest {
         System.out.println("LmdbStateTest: -Dbalsa.seed=" + seed);
         Random random = new Random(seed);
         NavigableMap<byte[], byte[]> model = new TreeMap<>(Arrays::compareUnsigned);
-        int tableBytes = withLongKeys ? 20_000 : 2000;
+        int tableBytes = bufferBytes > 0 ? 200_000 : withLongKeys ? 20_000 : 2000;
         LmdbState state = open(tableBytes, hashMask);
         long index = 0;
         for (int step = 0; step < 3000; step++) {
@@ -425,7 +434,7 @@ final class LmdbStateTest {
                     state.remove(key);
                     model.remove(key);
                 } else {
-                    byte[] value = new byte[random.nextInt(60)];
+                    byte[] value = new byte[randomLength(random)];
                     random.nextBytes(value);
                     state.put(key, value);
                     model.put(key, value);
@@ -447,6 +456,14 @@ final class LmdbStateTest {
             }
         }
         assertThat(contents(state)).isEqualTo(printed(model));
+    }
+
+    /** With a write buffer, most values are large, and a few are larger than what is left of the buffer. */
+    private int randomLength(Random random) {
+        if (bufferBytes == 0 || random.nextInt(8) == 0) {
+            return random.nextInt(60);
+        }
+        return random.nextInt(random.nextInt(60) == 0 ? 400_000 : 8_000);
     }
 
     private static void awaitRoom(LmdbState state) {
@@ -501,7 +518,11 @@ final class LmdbStateTest {
     }
 
     private static String printed(byte[] key, byte[] value) {
-        return HexFormat.of().formatHex(key) + "=" + HexFormat.of().formatHex(value);
+        CRC32C crc = new CRC32C();
+        crc.update(value);
+        String content =
+                value.length < 60 ? HexFormat.of().formatHex(value) : value.length + " bytes, CRC " + crc.getValue();
+        return HexFormat.of().formatHex(key) + "=" + content;
     }
 
     private static byte[] bytes(String text) {

@@ -38,6 +38,16 @@ class PagePreallocatorTest {
     }
 
     @Test
+    void ignoredGrowthIsNotPreallocated() throws IOException {
+        try (PagePreallocator fill = PagePreallocator.open(path, pages(2))) {
+            write(5);
+            fill.ignoreGrowth(pages(5));
+            fill.beforeTransaction(pages(5));
+            assertThat(path.toFile()).hasSize(pages(5));
+        }
+    }
+
+    @Test
     void neverOverwritesAUsedPage() throws IOException {
         try (PagePreallocator fill = PagePreallocator.open(path, pages(2))) {
             write(5);

@@ -1,0 +1,23 @@
+package io.balsa.launch;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+final class WriteBufferSizeTest {
+    @ParameterizedTest(name = "{0}")
+    @CsvSource({
+        "the launcher on a large machine, 16384, 256, 4096, 256",
+        "the Helm chart, 2048, 256, 4096, 256",
+        "the limits suite, 1024, 256, 4096, 128",
+        "a small container, 512, 256, 4096, 0",
+        "a heap that fills its container, 2048, 1536, 4096, 0",
+        "java -Xmx256m -jar, 16384, 256, 256, 32"
+    })
+    void defaultFitsTheMemoryLimits(String where, long totalMib, long heapMib, long directMib, long bufferMib) {
+        assertThat(WriteBufferSize.of(totalMib << 20, heapMib << 20, directMib << 20))
+                .as(where)
+                .isEqualTo(bufferMib << 20);
+    }
+}
