@@ -12,6 +12,11 @@ final class HistoryBugs {
     private static final String TEST = "kv.machine.HistoryLimitsTest.";
     private static final long FIRST_SEED = 11_001;
     private static final long FIRST_SEED_WITH_TIMES = 14_001;
+    private static final long FIRST_SEED_WITH_LARGE_VALUES = 15_011;
+    private static final String OMITTED = "kv/machine/OmittedValues.java";
+    private static final String OMITTED_TEST = "kv.machine.OmittedValuesTest.";
+    private static final String LARGE_MODEL_TEST =
+            "kv.machine.HistoryModelTest.largeValuesAreReplayedAlthoughTheirChangesOmitThem";
     private static final String STAMPER = "node/HistoryStamper.java";
     private static final String TIMES_TEST = "node.HistoryStamperTest.";
 
@@ -72,6 +77,32 @@ final class HistoryBugs {
                                 "a revision is published before its deletes are recorded",
                                 "history",
                                 "node.HistoryTurnsTest.historyOfALargeRangeDeleteIsWrittenAndPurgedIncrementally")
-                        .by("node/RaftLoop.java", "!stateMachine.hasUnreportedChanges()", "true"));
+                        .by("node/RaftLoop.java", "!stateMachine.hasUnreportedChanges()", "true"),
+                simulated(
+                                "a replay takes an omitted value from a newer record",
+                                "history",
+                                "PastReadsFollowTheLog",
+                                "WatchesTellTheLog")
+                        .from(FIRST_SEED_WITH_LARGE_VALUES)
+                        .by(OMITTED, "record != null && Tables.modRevision(record) == revision", "record != null"),
+                tested("a large put does not take over the tombstone", "history", LARGE_MODEL_TEST)
+                        .by(BLOCKS, " || kind == RecordedChange.PUT_WITHOUT_VALUE", ""),
+                tested("a page of versions begins without its omitted value", "history", LARGE_MODEL_TEST)
+                        .by("kv/machine/HistoryQueries.java", "exact.omitsValue() && !query.keysOnly()", "false"),
+                tested(
+                                "an omitted value is taken from another key",
+                                "history",
+                                OMITTED_TEST + "replayFindsEachValueOfALargeTransaction")
+                        .by(OMITTED, " && change.isChangeOf(key)", ""),
+                tested(
+                                "values are omitted before command version 7",
+                                "history",
+                                OMITTED_TEST + "largeValuesAreStoredOnceFromTheFirstCommandOfVersion7")
+                        .by(HISTORY, "times.hasBegun() && ", ""),
+                tested(
+                                "omitting a value does not raise the formats",
+                                "history",
+                                OMITTED_TEST + "largeValuesAreStoredOnceFromTheFirstCommandOfVersion7")
+                        .by(HISTORY, "rules.markVersion7Data();", ""));
     }
 }

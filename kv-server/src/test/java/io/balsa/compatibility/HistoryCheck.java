@@ -2,6 +2,7 @@ package io.balsa.compatibility;
 
 import io.balsa.process.ServerProcess;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -19,7 +20,7 @@ final class HistoryCheck {
     }
 
     /** Returns a violation unless the released build refuses the server's backup because of its format. */
-    static List<String> backupIsRefused(ServerProcess server, Build released, Build today, Path work)
+    static List<String> backupIsRefused(ServerProcess server, Build released, Build today, Path work, int format)
             throws IOException, InterruptedException {
         Path backup = work.resolve("history.backup");
         today.run(
@@ -33,8 +34,19 @@ final class HistoryCheck {
             return List.of(released.name() + " restored a backup with history");
         } catch (AssertionError refused) {
             String message = String.valueOf(refused.getMessage());
-            return message.contains("format 2") ? List.of() : List.of(message);
+            return message.contains("format " + format) ? List.of() : List.of(message);
         }
+    }
+
+    /** Stops the upgraded server, and returns a violation unless the released one refuses its state because of the format. */
+    static List<String> stateIsRefused(ServerProcess upgraded, ServerProcess released, Path log)
+            throws IOException, InterruptedException {
+        upgraded.terminate();
+        released.start();
+        Build.await(released + " exits", () -> !released.isAlive());
+        return Files.readString(log).contains("was written in format 4")
+                ? List.of()
+                : List.of(released + " did not refuse state format 4");
     }
 
     /** Returns the violations found on any of the servers. */
@@ -56,7 +68,7 @@ final class HistoryCheck {
     }
 
     /** Retries through elections; each request can be repeated. */
-    private static Exchange succeed(ServerProcess server, String request, String body, String... headers)
+    static Exchange succeed(ServerProcess server, String request, String body, String... headers)
             throws IOException, InterruptedException {
         List<Exchange> answers = new ArrayList<>();
         Build.await(request, () -> {

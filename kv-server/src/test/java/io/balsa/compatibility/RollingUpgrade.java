@@ -10,12 +10,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Three servers of a released build, restarted one after the other under load: first as they are, to see how long clients wait for
  * that, then with today's build. On the way one goes back, as an operator would who has doubts. One of each build comes back
  * without its data, and is filled by a leader of the other one, with a snapshot since the logs are short. If the
- * release has leases and locks, one of each is held throughout. History is turned on at the end.
+ * release has leases and locks, one of each is held throughout. History is turned on at the end; if the release has
+ * it, it is also on and full from the start.
  */
 final class RollingUpgrade implements AutoCloseable {
     private static final List<String> IDS = List.of("n1", "n2", "n3");
@@ -83,6 +85,8 @@ final class RollingUpgrade implements AutoCloseable {
         List<String> violations = new ArrayList<>();
         HeldLock held = Releases.hasOnlyKeys(released.name()) ? null : new HeldLock(List.copyOf(running.values()));
         Build.compactLogs(List.copyOf(running.values()));
+        LargeHistory history = Releases.hasVersion6(released.name()) ? new LargeHistory(server(released, "n1")) : null;
+        violations.addAll(writeAndReplay(history));
         try (Load load = Load.start(List.copyOf(running.values()))) {
             long usual = 0;
             for (String id : IDS) {
@@ -106,8 +110,16 @@ final class RollingUpgrade implements AutoCloseable {
                 if (held != null) {
                     held.verify();
                 }
+                violations.addAll(writeAndReplay(history));
             }
             violations.addAll(HistoryCheck.run(List.copyOf(running.values())));
+            violations.addAll(writeAndReplay(history));
+            if (history != null) {
+                // History now omits large values. One server gets such changes in a snapshot, and must replay them.
+                violations.addAll(writeAndReplay(history));
+                replace("n2", today, true, load);
+                violations.addAll(writeAndReplay(history));
+            }
             load.stop();
             if (held != null) {
                 held.release();
@@ -125,10 +137,20 @@ final class RollingUpgrade implements AutoCloseable {
                     load.acknowledged() + " writes were acknowledged; a restart without a change kept them waiting for "
                             + usual + " ms at most");
         }
-        if (held != null && !Releases.hasVersion6(released.name())) {
-            violations.addAll(HistoryCheck.backupIsRefused(server(today, "n1"), released, today, work));
+        if (held != null) {
+            int format = history == null ? 2 : 3;
+            violations.addAll(HistoryCheck.backupIsRefused(server(today, "n1"), released, today, work, format));
+        }
+        if (history != null) {
+            running.put("n1", server(released, "n1"));
+            violations.addAll(
+                    HistoryCheck.stateIsRefused(server(today, "n1"), server(released, "n1"), work.resolve("n1.log")));
         }
         return violations;
+    }
+
+    private List<String> writeAndReplay(@Nullable LargeHistory history) throws IOException, InterruptedException {
+        return history == null ? List.of() : history.writeAndReplay(List.copyOf(running.values()));
     }
 
     private ServerProcess server(Build build, String id) {

@@ -14,9 +14,15 @@ public final class RandomCommands {
     private static final byte[] ALPHABET = {0, 1, '/', 'a', 'b', 0x7f, (byte) 0x80, (byte) 0xfe, (byte) 0xff};
 
     private final Random random;
+    private int oneLargeValueIn = 20;
 
     public RandomCommands(Random random) {
         this.random = random;
+    }
+
+    /** Makes a third of the values large enough for history to omit them. */
+    public void useLargeValues() {
+        oneLargeValueIn = 2;
     }
 
     /** Prints the seed before anything can fail; {@code -Dbalsa.seed=N} repeats a run. */
@@ -186,7 +192,7 @@ public final class RandomCommands {
     }
 
     public ByteBuffer value() {
-        byte[] value = new byte[random.nextInt(20) == 0 ? random.nextInt(3_000) : random.nextInt(6)];
+        byte[] value = new byte[random.nextInt(oneLargeValueIn) == 0 ? random.nextInt(3_000) : random.nextInt(6)];
         random.nextBytes(value);
         return ByteBuffer.wrap(value).asReadOnlyBuffer();
     }

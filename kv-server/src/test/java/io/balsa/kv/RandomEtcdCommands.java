@@ -3,6 +3,7 @@ package io.balsa.kv;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
@@ -22,12 +23,18 @@ public final class RandomEtcdCommands {
     private final boolean readsThePast;
     private final List<Long> leases = new ArrayList<>(List.of(-1L));
     private long revision;
+    private boolean hasLargeValues;
 
     /** The commands write only keys that begin with {@code prefix}, and create only {@link #keys}. */
     public RandomEtcdCommands(RandomGenerator random, String prefix, boolean readsThePast) {
         this.random = random;
         this.prefix = prefix;
         this.readsThePast = readsThePast;
+    }
+
+    /** Makes half of the values about 1 KiB long, which is the size from which history omits them. */
+    public void useLargeValues() {
+        hasLargeValues = true;
     }
 
     public List<Key> keys() {
@@ -144,6 +151,9 @@ public final class RandomEtcdCommands {
         byte[] value = new byte[random.nextInt(3)];
         for (int i = 0; i < value.length; i++) {
             value[i] = (byte) (random.nextBoolean() ? 0x01 : 0xfe);
+        }
+        if (hasLargeValues && random.nextBoolean()) {
+            value = Arrays.copyOf(value, value.length + 1_023);
         }
         return ByteBuffer.wrap(value).asReadOnlyBuffer();
     }

@@ -31,6 +31,9 @@ final class HistoryClients {
     /** From this seed on, the operator also freezes history, as a leader does on a full disk. */
     private static final long FIRST_SEED_WITH_FREEZE = 12_001;
 
+    /** From this seed on, the etcd clients write values that history omits from their changes. */
+    static final long FIRST_SEED_WITH_LARGE_VALUES = 15_011;
+
     private static final int ETCD_CLIENTS = 3;
     private static final List<String> PREFIXES = List.of("", Simulation.KEYS, Simulation.RANGE_KEYS);
 
@@ -50,6 +53,7 @@ final class HistoryClients {
     private final boolean roomy;
 
     private final boolean freezes;
+    private final boolean hasLargeValues;
 
     private @Nullable Listing lastListing;
 
@@ -64,6 +68,7 @@ final class HistoryClients {
     private HistoryClients(Simulation world, SplittableRandom random, long seed) {
         this.world = world;
         this.freezes = seed >= FIRST_SEED_WITH_FREEZE;
+        this.hasLargeValues = seed >= FIRST_SEED_WITH_LARGE_VALUES;
         this.random = random;
         this.operator = new SimulatedCaller(world, "history's operator", random);
         this.reader = new SimulatedCaller(world, "history's reader", random);
@@ -75,7 +80,7 @@ final class HistoryClients {
         later(this::read);
         // The model cannot predict a past read within a transaction once the limits discard history.
         for (int i = 0; i < ETCD_CLIENTS; i++) {
-            new SimulatedEtcdClient(world, random.split(), roomy).start();
+            new SimulatedEtcdClient(world, random.split(), roomy, hasLargeValues).start();
         }
     }
 
@@ -216,6 +221,12 @@ final class HistoryClients {
             for (Change change : changes.items()) {
                 KeyValue now = change.current();
                 check(change.previous(), now == null ? keys.remove(change.key()) : keys.put(change.key(), now));
+                check(now, keyAt(change.key(), change.revision()));
+                if (now != null
+                        && now.value().remaining() >= 1 << 10
+                        && world.committed.timeOf(now.modRevision()) != 0) {
+                    world.count("omitted value replayed");
+                }
             }
             if (!changes.isCaughtUp()) {
                 replay(listing, keys, changes.through(), changes.position());

@@ -14,11 +14,14 @@ final class SimulatedEtcdClient {
     private final SimulatedCaller caller;
     private final RandomEtcdCommands commands;
 
-    SimulatedEtcdClient(Simulation world, SplittableRandom random, boolean readsThePast) {
+    SimulatedEtcdClient(Simulation world, SplittableRandom random, boolean readsThePast, boolean hasLargeValues) {
         this.world = world;
         this.random = random;
         this.caller = new SimulatedCaller(world, "an etcd client", random);
         this.commands = new RandomEtcdCommands(random, Simulation.RANGE_KEYS, readsThePast);
+        if (hasLargeValues) {
+            commands.useLargeValues();
+        }
         commands.keys().forEach(world::known);
     }
 

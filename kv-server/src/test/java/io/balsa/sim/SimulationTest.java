@@ -54,6 +54,13 @@ class SimulationTest {
                         "etcd Revoke Ended");
     }
 
+    @Test
+    @Tag("simulation")
+    void simulationsWithLargeValuesInHistoryKeepTheInvariants() throws InterruptedException {
+        long first = HistoryClients.FIRST_SEED_WITH_LARGE_VALUES;
+        assertThat(run(first, first + 13)).containsKey("omitted value replayed");
+    }
+
     /** See {@link SimulatedOffice}. */
     @Test
     @Tag("simulation")

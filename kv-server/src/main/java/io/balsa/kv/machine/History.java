@@ -31,10 +31,12 @@ final class History {
 
     final HistoryBlocks blocks;
     final HistoryTimes times;
+    final OmittedValues omittedValues;
 
     private final Records records;
     private final State state;
     private final Revision revision;
+    private final VersionRules rules;
     private final long entryBytesMax;
 
     private boolean hasBeenEnabled;
@@ -59,13 +61,15 @@ final class History {
      */
     private long entryCeiling;
 
-    History(Records records, State state, Revision revision, long entryBytesMax) {
+    History(Records records, MeteredState state, Revision revision, VersionRules rules, long entryBytesMax) {
         this.records = records;
         this.state = state;
         this.revision = revision;
+        this.rules = rules;
         this.entryBytesMax = entryBytesMax;
         this.blocks = new HistoryBlocks(records, state);
         this.times = new HistoryTimes(records, state);
+        this.omittedValues = new OmittedValues(state, blocks);
     }
 
     void reload() {
@@ -84,6 +88,7 @@ final class History {
         frozenBytes = freeze == null ? NOT_FROZEN : Tables.number(freeze, 0);
         blocks.reload();
         times.reload();
+        omittedValues.reset();
     }
 
     private void writeSettings() {
@@ -165,12 +170,29 @@ final class History {
             }
             return false;
         }
-        blocks.append(changedAt, kind, keyRecord, after, before, clock);
+        if (kind == ChangeLog.PUT && omitsValueOf(after)) {
+            rules.markVersion7Data();
+            byte[] metadata = RecordedChange.withoutValue(after);
+            blocks.append(changedAt, RecordedChange.PUT_WITHOUT_VALUE, keyRecord, metadata, before, clock);
+        } else {
+            blocks.append(changedAt, kind, keyRecord, after, before, clock);
+        }
         times.recorded(changedAt);
         while (bytes() > entryCeiling && blocks.oldestBlock() != null) {
             dropOldest();
         }
         return true;
+    }
+
+    /**
+     * Returns whether the put of this record is stored without its value. The value stays available as long as the put:
+     * the key's next change either records it as the previous version, or discards all earlier history.
+     *
+     * <p>This form needs command version 7, so it begins at the first {@link HistoryCommand.Stamp}, a command of that
+     * version. A restore, which may lower the command version, ends the times and thereby this form.
+     */
+    private boolean omitsValueOf(byte[] record) {
+        return times.hasBegun() && Tables.valueBytes(record) >= RecordedChange.LARGE_VALUE_BYTES;
     }
 
     Outcome apply(HistoryCommand command) {

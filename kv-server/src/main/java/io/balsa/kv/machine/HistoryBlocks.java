@@ -125,7 +125,8 @@ final class HistoryBlocks {
 
     /** Records a change; {@code before} is {@link RecordedChange#NO_VERSION} if the key had no record. */
     void append(long revision, byte kind, byte[] keyRecord, byte[] after, byte[] before, long time) {
-        byte[] previous = kind == ChangeLog.PUT && before.length == 0 ? takeTombstone(keyRecord) : before;
+        boolean isPut = kind == ChangeLog.PUT || kind == RecordedChange.PUT_WITHOUT_VALUE;
+        byte[] previous = isPut && before.length == 0 ? takeTombstone(keyRecord) : before;
         int size = RecordedChange.size(keyRecord, after, previous);
         if (openBytes + size > BLOCK_BYTES) {
             close(time);

@@ -106,8 +106,12 @@ final class HistoryQueries {
             }
             return result;
         } catch (PastReader.BrokenChainException diverged) {
-            return new QueryResult.NoHistory(revision.last(), Reason.COMPACTED, revision.last());
+            return brokenChain();
         }
+    }
+
+    private QueryResult brokenChain() {
+        return new QueryResult.NoHistory(revision.last(), Reason.COMPACTED, revision.last());
     }
 
     private PastRead startVersions(Query.Versions query, PastReader reader) {
@@ -115,10 +119,30 @@ final class HistoryQueries {
         // directly.
         RecordedChange exact = query.revision() == Query.At.NOW ? null : reader.changeAt(query.key(), reader.revision);
         return workEnd -> {
-            byte[] first =
-                    exact != null ? exact.after() : reader.find(query.key(), null, PastReader.Need.VALUE, workEnd);
+            byte[] first;
+            if (exact == null) {
+                first = reader.find(query.key(), null, PastReader.Need.VALUE, workEnd);
+            } else {
+                first = exact.omitsValue() && !query.keysOnly() ? findOmitted(exact, reader, workEnd) : exact.after();
+            }
             return first == null ? null : listVersions(query, reader, first, workEnd);
         };
+    }
+
+    /**
+     * Returns the record that a change at the reader's revision wrote, or null after pausing. Walking back from the
+     * current record is quick for a rarely written key, and reading ahead for a frequently written one, so the two
+     * searches take turns.
+     */
+    private byte @Nullable [] findOmitted(RecordedChange change, PastReader reader, long workEnd) {
+        byte[] record;
+        do {
+            record = reader.find(change.key(), null, PastReader.Need.VALUE, Long.MIN_VALUE);
+            if (record == null) {
+                record = history.omittedValues.find(change, Long.MIN_VALUE);
+            }
+        } while (record == null && state.work() < workEnd);
+        return record;
     }
 
     private QueryResult listVersions(Query.Versions query, PastReader reader, byte[] first, long workEnd) {
@@ -138,7 +162,10 @@ final class HistoryQueries {
                 next = Math.max(changedAt, oldest);
                 break;
             }
-            items.add(value == null ? reader.changeOf(key, version).decode(false) : new Change(changedAt, key, value));
+            items.add(
+                    value == null
+                            ? reader.changeOf(key, version).decode(version, false)
+                            : new Change(changedAt, key, value));
             times.add(history.times.timeOf(changedAt));
             version = changedAt > oldest ? reader.changeOf(key, version).before() : RecordedChange.NO_VERSION;
             state.addWork(version.length);
@@ -167,6 +194,14 @@ final class HistoryQueries {
         if (query.after() < history.changesAfter()) {
             return new QueryResult.NoHistory(revision.last(), Reason.COMPACTED, history.changesAfter());
         }
+        try {
+            return listChanges(query, workEnd);
+        } catch (PastReader.BrokenChainException diverged) {
+            return brokenChain();
+        }
+    }
+
+    private QueryResult listChanges(Query.Changes query, long workEnd) {
         HistoryBlocks blocks = history.blocks;
         List<Change> items = new ArrayList<>();
         long bytes = 0;
@@ -182,16 +217,24 @@ final class HistoryQueries {
                 boolean wanted = isIn(change, change.isLockChange() ? query.locks() : query.keys());
                 bytes += wanted ? change.decodedBytes(query.withPrevious()) : 0;
                 if ((advanced && state.work() >= workEnd) || (!items.isEmpty() && bytes > query.bytesMax())) {
-                    return new QueryResult.Changes(revision.last(), items, change.revision() - 1, change.position());
+                    return pageBefore(change, items);
                 }
                 if (wanted) {
-                    items.add(change.decode(query.withPrevious()));
+                    byte[] after = change.omitsValue() ? history.omittedValues.find(change, workEnd) : change.after();
+                    if (after == null) {
+                        return pageBefore(change, items);
+                    }
+                    items.add(change.decode(after, query.withPrevious()));
                 }
                 advanced = true;
             }
         }
         return new QueryResult.Changes(
                 revision.last(), items, Math.max(query.after(), revision.last()), query.position());
+    }
+
+    private QueryResult pageBefore(RecordedChange next, List<Change> items) {
+        return new QueryResult.Changes(revision.last(), items, next.revision() - 1, next.position());
     }
 
     private boolean isIn(RecordedChange change, List<KeyRange> ranges) {

@@ -97,7 +97,7 @@ public final class KvStateMachine {
         this.revision = new Revision(records);
         this.rules = new VersionRules(records);
         this.leaseTable = new LeaseTable(records, state, leaseLimits, rules);
-        this.history = new History(records, state, revision, historyEntryBytesMax);
+        this.history = new History(records, state, revision, rules, historyEntryBytesMax);
         this.historyQueries = new HistoryQueries(state, history, revision, leaseTable);
         this.recorder = new ChangeRecorder(changes, history);
         this.locks = new LockTable(records, leaseTable, recorder);

@@ -12,14 +12,16 @@ import java.util.Arrays;
  *
  * <pre>
  *   change     revision:8 | kind:1 | keyLength:2 | afterLength:4 | beforeLength:4 | key | after | before
- *   kind       as in ChangeLog
+ *   kind       as in ChangeLog, or PUT_WITHOUT_VALUE
  *   after      the key's new record; empty for a delete; fence:8 | value for a lock
+ *              for PUT_WITHOUT_VALUE, the new record's metadata | length of its value:4
  *   before     the key's previous version: its record, its tombstone, or empty if there is neither
  *   tombstone  revision of the delete:8 | position of its change:8
  * </pre>
  *
  * <p>A key's versions thus form a chain from its current record or tombstone back through history. A record is always
- * longer than a tombstone, so the length distinguishes them.
+ * longer than a tombstone, so the length distinguishes them. The chain needs only {@code before}, so a put of a large
+ * value omits that value from {@code after}; {@link OmittedValues} finds it.
  *
  * @param at where the change begins in {@code bytes}
  * @param position identifies the change within history; see {@link HistoryBlocks#position}
@@ -28,6 +30,12 @@ import java.util.Arrays;
 record RecordedChange(byte[] bytes, int at, long position) {
     /** The version of a key that has neither a record nor a tombstone. */
     static final byte[] NO_VERSION = {};
+
+    /** The kind of a put that omits its value. It is distinct from all kinds of {@link ChangeLog}. */
+    static final byte PUT_WITHOUT_VALUE = 0x10 | ChangeLog.PUT;
+
+    /** The size from which a value is omitted. It is part of the replicated format. */
+    static final int LARGE_VALUE_BYTES = 1 << 10;
 
     private static final int TOMBSTONE_BYTES = 16;
     private static final int KIND_AT = 8;
@@ -44,6 +52,16 @@ record RecordedChange(byte[] bytes, int at, long position) {
         out.putLong(revision).put(kind).putShort((short) (keyRecord.length - 1));
         out.putInt(after.length).putInt(before.length);
         out.put(keyRecord, 1, keyRecord.length - 1).put(after).put(before);
+    }
+
+    /** Returns the {@code after} of a {@link #PUT_WITHOUT_VALUE} that writes this record. */
+    static byte[] withoutValue(byte[] record) {
+        int valueBytes = Tables.valueBytes(record);
+        int metadataBytes = record.length - valueBytes;
+        return ByteBuffer.allocate(metadataBytes + Integer.BYTES)
+                .put(record, 0, metadataBytes)
+                .putInt(valueBytes)
+                .array();
     }
 
     /** Returns whether a version is a key's record (possibly without its value) rather than a tombstone or empty. */
@@ -79,6 +97,15 @@ record RecordedChange(byte[] bytes, int at, long position) {
         return bytes[at + KIND_AT] == ChangeLog.EXPIRED;
     }
 
+    boolean omitsValue() {
+        return bytes[at + KIND_AT] == PUT_WITHOUT_VALUE;
+    }
+
+    /** Returns the revision that wrote the previous version, or 0 if that is too short to have a large value. */
+    long revisionOfLargePrevious() {
+        return end() - beforeAt() < LARGE_VALUE_BYTES ? 0 : Tables.modRevision(bytes, beforeAt());
+    }
+
     /** Returns whether this change concerns the given key, as opposed to another key or a lock. */
     boolean isChangeOf(Key key) {
         return !isLockChange() && Arrays.equals(bytes, keyAt(), afterAt(), key.sharedBytes(), 0, key.length());
@@ -97,9 +124,11 @@ record RecordedChange(byte[] bytes, int at, long position) {
         return Key.wrap(Arrays.copyOfRange(bytes, keyAt(), afterAt()));
     }
 
-    /** Returns the version that this change wrote: a record, or a tombstone. */
+    /** Returns the version that this change wrote: a tombstone, or a record, which lacks an omitted value. */
     byte[] after() {
-        return isDelete() ? Tables.numbers(revision(), position) : Arrays.copyOfRange(bytes, afterAt(), beforeAt());
+        return isDelete()
+                ? Tables.numbers(revision(), position)
+                : Arrays.copyOfRange(bytes, afterAt(), omitsValue() ? valueLengthAt() : beforeAt());
     }
 
     byte[] before() {
@@ -108,17 +137,19 @@ record RecordedChange(byte[] bytes, int at, long position) {
 
     /** Returns the size of the key and records that {@link #decode} copies. */
     int decodedBytes(boolean withPrevious) {
-        return (withPrevious ? end() : beforeAt()) - keyAt();
+        int omitted = omitsValue() ? ByteBuffer.wrap(bytes).getInt(valueLengthAt()) - Integer.BYTES : 0;
+        return (withPrevious ? end() : beforeAt()) - keyAt() + omitted;
     }
 
-    Change decode(boolean withPrevious) {
+    /** Decodes this change; {@code after} is the version that it wrote, including the value. */
+    Change decode(byte[] after, boolean withPrevious) {
         Key key = key();
         if (isLockChange()) {
-            return ChangeReader.lockChange(revision(), key, after());
+            return ChangeReader.lockChange(revision(), key, after);
         }
         byte[] before = withPrevious ? before() : NO_VERSION;
         KeyValue previous = isRecord(before) ? Tables.keyValue(key, before, true) : null;
-        KeyValue now = isDelete() ? null : Tables.keyValue(key, after(), true);
+        KeyValue now = isDelete() ? null : Tables.keyValue(key, after, true);
         return new Change(revision(), key, now, isExpiry(), null, previous, withPrevious);
     }
 
@@ -128,6 +159,10 @@ record RecordedChange(byte[] bytes, int at, long position) {
 
     private int afterAt() {
         return keyAt() + ByteBuffer.wrap(bytes).getShort(at + KEY_LENGTH_AT);
+    }
+
+    private int valueLengthAt() {
+        return beforeAt() - Integer.BYTES;
     }
 
     private int beforeAt() {

@@ -155,7 +155,11 @@ public final class Tables {
     }
 
     static long modRevision(byte[] keyValueRecord) {
-        return number(keyValueRecord, MOD_REVISION_AT);
+        return modRevision(keyValueRecord, 0);
+    }
+
+    static long modRevision(byte[] bytes, int recordAt) {
+        return number(bytes, recordAt + MOD_REVISION_AT);
     }
 
     static long version(byte[] keyValueRecord) {

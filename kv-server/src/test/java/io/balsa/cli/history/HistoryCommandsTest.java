@@ -363,6 +363,7 @@ final class HistoryCommandsTest {
         assertThat(server.doctor()).contains("history").doesNotContain("short-history");
         ok("history on --max-mb 1");
         putMany("doctor/", 150, "x".repeat(10_000));
+        putMany("doctor/", 150, "y".repeat(10_000));
         assertThat(server.doctor()).contains("short-history", "--max-mb");
     }
 }

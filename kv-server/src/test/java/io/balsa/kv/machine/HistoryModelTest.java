@@ -67,6 +67,17 @@ class HistoryModelTest {
                         Outcome.LeaseNotFound.class);
     }
 
+    @Test
+    void largeValuesAreReplayedAlthoughTheirChangesOmitThem() {
+        long seed = RandomCommands.seed("HistoryModelTest.large");
+        for (int round = 0; round < ROUNDS / 2; round++) {
+            new Round(new Random(seed + round), round % 2 == 0, round % 4 < 2)
+                    .withLargeValues()
+                    .run();
+        }
+        assertThat(seen).contains("omitted value", "expiry", "within a revision", Reason.COMPACTED, Reason.DISABLED);
+    }
+
     private final class Round {
         private final Random random;
         private final RandomCommands commands;
@@ -86,6 +97,7 @@ class HistoryModelTest {
         private final ChangeLog ring = new ChangeLog(1 << 20);
         private final ChangeReader ringReader = new ChangeReader(ring);
         private final List<Change> reported = new ArrayList<>();
+        private boolean hasLargeValues;
 
         Round(Random random, boolean roomy, boolean withEtcd) {
             this.random = random;
@@ -102,6 +114,15 @@ class HistoryModelTest {
                     LeaseLimits.DEFAULT,
                     entryBytesMax);
             model.revisionEnds = this::keepCopy;
+        }
+
+        Round withLargeValues() {
+            hasLargeValues = true;
+            commands.useLargeValues();
+            if (etcdCommands != null) {
+                etcdCommands.useLargeValues();
+            }
+            return this;
         }
 
         void run() {
@@ -134,6 +155,9 @@ class HistoryModelTest {
         }
 
         private Command nextCommand() {
+            if (hasLargeValues && random.nextInt(4) == 0) {
+                return new Command.Put(someKey(), commands.value(), Precondition.NONE, false);
+            }
             if (etcdCommands != null && random.nextInt(3) > 0) {
                 return etcdCommands.next(model.revision());
             }
@@ -409,6 +433,11 @@ class HistoryModelTest {
                     assertThat(change.current()).isEqualTo(valueAt(change.key(), revision));
                     assertThat(change.previous()).isEqualTo(valueAt(change.key(), revision - 1));
                     assertThat(change.previousKnown()).isTrue();
+                    if (change.current() != null
+                            && change.current().value().remaining() >= RecordedChange.LARGE_VALUE_BYTES
+                            && model.history.timeOf(revision) != 0) {
+                        seen.add("omitted value");
+                    }
                 }
             }
             assertThat(changed).isEmpty();
