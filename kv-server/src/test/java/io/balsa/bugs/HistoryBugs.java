@@ -103,6 +103,11 @@ final class HistoryBugs {
                                 "omitting a value does not raise the formats",
                                 "history",
                                 OMITTED_TEST + "largeValuesAreStoredOnceFromTheFirstCommandOfVersion7")
-                        .by(HISTORY, "rules.markVersion7Data();", ""));
+                        .by(HISTORY, "rules.markVersion7Data();", ""),
+                tested(
+                                "a past count misses the creations in the open block",
+                                "history",
+                                "kv.machine.RecordReadsTest.countAtARecentRevisionReadsOnlyTheKeysCreatedSince")
+                        .by("kv/machine/CreatedKeys.java", "collect(blocks.read(nextBlock));", ""));
     }
 }

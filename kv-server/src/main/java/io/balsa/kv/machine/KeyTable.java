@@ -203,7 +203,7 @@ final class KeyTable {
 
     @Nullable
     KeyValue find(Key key) {
-        byte[] record = records.get(Tables.keyRecord(key));
+        byte[] record = records.getAndKeep(Tables.keyRecord(key));
         return record == null ? null : Tables.keyValue(key, record, true);
     }
 
@@ -212,6 +212,11 @@ final class KeyTable {
     KeyValue findMetadata(Key key) {
         byte[] head = records.getHead(Tables.keyRecord(key));
         return head == null ? null : Tables.keyValue(key, head, false);
+    }
+
+    /** Returns whether a key that is read now stays in memory until the current log entry is applied. */
+    boolean keepsReadKeys() {
+        return records.canKeepMore();
     }
 
     boolean satisfies(TxnCondition.SingleKey condition) {

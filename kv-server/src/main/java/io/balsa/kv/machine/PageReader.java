@@ -68,7 +68,7 @@ final class PageReader {
     /** Returns a scan of the remaining range at a past revision, to be used instead of {@link #read}. */
     PastRange remainingRange(MeteredState metered, PastReader reader) {
         scanAgain = false;
-        return new PastRange(metered, reader, start, end, query.reverse());
+        return PastRange.of(metered, reader, start, end, query.reverse(), !query.keysOnly());
     }
 
     /** Returns whether the last scan stopped at a folder (a common prefix), so that another must continue after it. */

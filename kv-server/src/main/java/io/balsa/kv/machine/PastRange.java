@@ -1,11 +1,14 @@
 package io.balsa.kv.machine;
 
+import io.balsa.kv.Key;
+import io.balsa.kv.KeyRange;
 import io.balsa.kv.State;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Scans the keys that a range had at a {@link PastReader}'s revision, and can pause between steps. Each such key either
@@ -25,7 +28,13 @@ final class PastRange {
     private final PastReader reader;
     private final boolean reverse;
 
-    /** The next keys to visit: maps each stored key to its current metadata or its tombstone. */
+    /** Whether the reader will fetch whole records, so that fetching their metadata first would read them twice. */
+    private final boolean withValues;
+
+    /** Present for a count. */
+    private final @Nullable CreatedKeys created;
+
+    /** The next keys to visit: maps each stored key to its tombstone, its current metadata, or nothing if unread. */
     private final TreeMap<byte[], byte[]> batch;
 
     private int batchSize = BATCH_MIN;
@@ -33,7 +42,28 @@ final class PastRange {
     private byte[] end;
 
     /** Creates a scan between two bounds that include the key table's prefix. */
-    PastRange(MeteredState state, PastReader reader, byte[] start, byte[] end, boolean reverse) {
+    static PastRange of(
+            MeteredState state, PastReader reader, byte[] start, byte[] end, boolean reverse, boolean withValues) {
+        return new PastRange(state, reader, start, end, reverse, withValues, null);
+    }
+
+    /** Creates a scan whose visitor needs only {@link PastReader.Need#EXISTENCE}, and may receive empty records. */
+    static PastRange forCount(MeteredState state, PastReader reader, KeyRange range) {
+        CreatedKeys created = new CreatedKeys(state, reader.blocks, range, reader.revision);
+        return new PastRange(
+                state, reader, Tables.keysFrom(range.start()), Tables.keysTo(range.end()), false, false, created);
+    }
+
+    private PastRange(
+            MeteredState state,
+            PastReader reader,
+            byte[] start,
+            byte[] end,
+            boolean reverse,
+            boolean withValues,
+            @Nullable CreatedKeys created) {
+        this.withValues = withValues;
+        this.created = created;
         this.state = state;
         this.reader = reader;
         this.start = start;
@@ -57,12 +87,15 @@ final class PastRange {
             }
             Map.Entry<byte[], byte[]> next = batch.firstEntry();
             byte[] record = next.getKey();
-            byte[] version = reader.find(Tables.key(record), next.getValue(), needs.apply(record), workEnd);
+            Key key = Tables.key(record);
+            byte[] latest = next.getValue().length == 0 ? null : next.getValue();
+            boolean isKnownToExist = latest == null && created != null && !created.contains(key);
+            byte[] version = isKnownToExist ? next.getValue() : reader.find(key, latest, needs.apply(record), workEnd);
             if (version == null) {
                 return false;
             }
             batch.pollFirstEntry();
-            if (RecordedChange.isRecord(version) && !visitor.visit(record, version)) {
+            if ((isKnownToExist || RecordedChange.isRecord(version)) && !visitor.visit(record, version)) {
                 return true;
             }
         } while (state.work() < workEnd);
@@ -70,9 +103,10 @@ final class PastRange {
     }
 
     private boolean fill() {
-        collect(Tables.tombstoneOf(start), Tables.tombstoneOf(end));
+        collect(Tables.tombstoneOf(start), Tables.tombstoneOf(end), Tables.KEY_METADATA_BYTES);
+        boolean skipsMetadata = withValues || (created != null && created.catchUp(batchSize));
         // Each scan reads a limited number of keys, so only the first batchSize merged keys are sure to have no gaps.
-        collect(start, end);
+        collect(start, end, skipsMetadata ? 0 : Tables.KEY_METADATA_BYTES);
         while (batch.size() > batchSize) {
             // Each of the two scans stops after batchSize keys, so the merged keys beyond that count may have gaps.
             batch.pollLastEntry();
@@ -90,9 +124,9 @@ final class PastRange {
         return true;
     }
 
-    private void collect(byte[] from, byte[] to) {
+    private void collect(byte[] from, byte[] to, int headBytes) {
         int[] found = {0};
-        Queries.scan(state, from, to, reverse, Tables.KEY_METADATA_BYTES, (key, head) -> {
+        Queries.scan(state, from, to, reverse, headBytes, (key, head) -> {
             batch.put(Tables.keyRecord(Tables.key(key)), head);
             return ++found[0] < batchSize;
         });

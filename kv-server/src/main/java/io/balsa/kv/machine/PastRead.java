@@ -86,12 +86,7 @@ interface PastRead {
         private Count(Query.Count query, MeteredState state, PastReader reader) {
             this.countMax = query.countMax();
             this.revision = reader.revision;
-            this.range = new PastRange(
-                    state,
-                    reader,
-                    Tables.keysFrom(query.range().start()),
-                    Tables.keysTo(query.range().end()),
-                    false);
+            this.range = PastRange.forCount(state, reader, query.range());
         }
 
         @Override

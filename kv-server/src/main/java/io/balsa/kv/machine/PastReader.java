@@ -2,6 +2,7 @@ package io.balsa.kv.machine;
 
 import io.balsa.kv.Key;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
@@ -35,6 +36,9 @@ final class PastReader {
     private static final int CACHED_BLOCKS = 4;
     private static final int STEP_WORK = 512;
 
+    /** Up to this size, reading a record's metadata costs about as much as reading the whole record. */
+    private static final int SMALL_RECORD_BYTES = 32 << 10;
+
     /** The maximum size of {@link #locations}, which then takes about 3 MiB of heap. */
     private static final int LOCATIONS_MAX = 32_768;
 
@@ -42,9 +46,9 @@ final class PastReader {
     private record ChangeId(long revision, int keyHash) {}
 
     final long revision;
+    final HistoryBlocks blocks;
 
     private final MeteredState state;
-    private final HistoryBlocks blocks;
 
     /** Recently read closed blocks, indexed by block number modulo the cache size. */
     private final List<List<RecordedChange>> cache = new ArrayList<>(Collections.nCopies(CACHED_BLOCKS, List.of()));
@@ -56,6 +60,9 @@ final class PastReader {
     private byte @Nullable [] reached;
 
     private long blockBytes;
+
+    /** Set once a large record has turned out to be too new, so that no further ones are read in vain. */
+    private boolean readsMetadataFirst;
 
     /** The block number of each change seen so far, so that a large revision is not rescanned for every key. */
     private final Map<ChangeId, Long> locations =
@@ -117,15 +124,30 @@ final class PastReader {
     }
 
     private byte[] start(Key key, byte @Nullable [] latest, Need need) {
-        if (latest != null
-                && (need != Need.VALUE || !RecordedChange.isRecord(latest) || Tables.modRevision(latest) > revision)) {
-            return latest;
+        byte[] known = latest == null && (need != Need.VALUE || readsMetadataFirst) ? metadataOf(key) : latest;
+        if (known != null
+                && (need != Need.VALUE || !RecordedChange.isRecord(known) || Tables.modRevision(known) > revision)) {
+            return known;
         }
         byte[] keyRecord = Tables.keyRecord(key);
         byte[] record = state.get(keyRecord);
+        readsMetadataFirst |=
+                record != null && record.length > SMALL_RECORD_BYTES && Tables.modRevision(record) > revision;
         // A record takes precedence: a key that was created while history was off may have a stale tombstone.
         byte[] version = record != null ? record : state.get(Tables.tombstoneOf(keyRecord));
         return version != null ? version : RecordedChange.NO_VERSION;
+    }
+
+    private byte @Nullable [] metadataOf(Key key) {
+        byte[] from = Tables.keyRecord(key);
+        List<byte[]> heads = new ArrayList<>(1);
+        state.scanHeads(
+                from,
+                Arrays.copyOf(from, from.length + 1),
+                false,
+                Tables.KEY_METADATA_BYTES,
+                (record, head) -> heads.add(head));
+        return heads.isEmpty() ? null : heads.get(0);
     }
 
     /** Returns the change that wrote this version of the key. History must still contain it. */

@@ -97,6 +97,10 @@ record RecordedChange(byte[] bytes, int at, long position) {
         return bytes[at + KIND_AT] == ChangeLog.EXPIRED;
     }
 
+    boolean isCreation() {
+        return !isLockChange() && !isDelete() && end() - beforeAt() <= TOMBSTONE_BYTES;
+    }
+
     boolean omitsValue() {
         return bytes[at + KIND_AT] == PUT_WITHOUT_VALUE;
     }

@@ -11,6 +11,7 @@ import org.jspecify.annotations.Nullable;
 final class Records {
     private final State state;
     private final RecordSummaries summaries = new RecordSummaries();
+    private final KeptRecords kept = new KeptRecords();
     private long hash;
 
     Records(State state) {
@@ -20,6 +21,7 @@ final class Records {
     /** Loads the stored hash. Recomputes it from all records if a release without hashes applied the last entry. */
     void reload() {
         summaries.clear();
+        kept.clear();
         hash = StateHash.recorded(state).orElseGet(() -> StateHash.of(state));
     }
 
@@ -28,12 +30,26 @@ final class Records {
     }
 
     byte @Nullable [] get(byte[] key) {
-        return state.get(key);
+        byte[] record = kept.find(key);
+        return record != null ? record : state.get(key);
+    }
+
+    /** Like {@link #get}, for a record that the current log entry is likely to need again. */
+    byte @Nullable [] getAndKeep(byte[] key) {
+        byte[] record = get(key);
+        if (record != null) {
+            kept.addUnlessFull(key, record);
+        }
+        return record;
+    }
+
+    boolean canKeepMore() {
+        return !kept.isFull();
     }
 
     /** Reads a client key's record and caches its summary, so that the next entry need not read the value. */
     void summarize(byte[] key) {
-        byte[] record = state.get(key);
+        byte[] record = getAndKeep(key);
         if (record != null) {
             summaries.add(key, record);
         }
@@ -42,7 +58,7 @@ final class Records {
     /** Like {@link #get} for a client key, but may omit the value. The result can be passed to put and remove. */
     byte @Nullable [] getHead(byte[] key) {
         RecordSummaries.Summary summary = summaries.find(key);
-        return summary == null ? state.get(key) : summary.head();
+        return summary == null ? getAndKeep(key) : summary.head();
     }
 
     /**
@@ -80,6 +96,7 @@ final class Records {
     }
 
     private void forget(byte[] key, byte @Nullable [] before) {
+        kept.remove(key);
         RecordSummaries.Summary summary = summaries.remove(key);
         if (summary != null) {
             hash -= summary.hash();
@@ -91,6 +108,7 @@ final class Records {
     /** Completes log entry {@code index}: stores the hash and marks the entry as applied. */
     void applied(long index) {
         summaries.clear();
+        kept.clear();
         state.put(Tables.STATE_HASH, Tables.numbers(index, hash));
         state.applied(index);
     }

@@ -93,8 +93,8 @@ final class Transactions {
             if (condition instanceof TxnCondition.SingleKey singleKey) {
                 return keys.satisfies(singleKey);
             }
-            List<KeyValue> found = ranges.current(condition.range());
             boolean needsValues = condition instanceof TxnCondition.CompareValue;
+            List<KeyValue> found = ranges.current(condition.range(), needsValues ? Long.MAX_VALUE : 0);
             for (KeyValue item : found) {
                 if (!condition.holds(needsValues ? ranges.withValue(item) : item)) {
                     return false;
@@ -148,7 +148,7 @@ final class Transactions {
 
         @Override
         public TxnResult onDeleteRange(TxnOperation.DeleteRange delete) {
-            List<KeyValue> found = list(delete.range());
+            List<KeyValue> found = list(delete.range(), Long.MAX_VALUE);
             List<KeyValue> previous = new ArrayList<>();
             for (KeyValue item : found) {
                 if (delete.returnPrevious()) {
@@ -178,9 +178,10 @@ final class Transactions {
             }
             boolean returnsValues = read.content() == RangeRead.Content.VALUES;
             boolean sortsByValue = read.order() == RangeRead.Order.VALUE && read.content() != RangeRead.Content.COUNT;
+            long returnedMax = read.limit() == 0 ? Long.MAX_VALUE : read.limit();
             List<KeyValue> found = isPast
                     ? ranges.past(read.range(), read.revision(), returnsValues || sortsByValue)
-                    : list(read.range());
+                    : list(read.range(), sortsByValue ? Long.MAX_VALUE : returnsValues ? returnedMax : 0);
             if (read.content() == RangeRead.Content.COUNT) {
                 return new TxnResult.Range(found.size(), false, List.of());
             }
@@ -227,9 +228,9 @@ final class Transactions {
         /**
          * Returns the range's keys in order, including the draft's changes. Only keys written in the draft have values.
          */
-        private List<KeyValue> list(KeyRange range) {
+        private List<KeyValue> list(KeyRange range, long valuesNeeded) {
             List<KeyValue> found = new ArrayList<>();
-            for (KeyValue stored : ranges.current(range)) {
+            for (KeyValue stored : ranges.current(range, valuesNeeded)) {
                 KeyValue item = changed.getOrDefault(stored.key(), stored);
                 if (item != null) {
                     found.add(item);

@@ -44,8 +44,13 @@ final class TxnRanges {
         this.revision = revision;
     }
 
-    /** Returns the keys of a range in order, without their values. */
-    List<KeyValue> current(KeyRange range) {
+    /**
+     * Returns the keys of a range in order, without their values.
+     *
+     * @param valuesNeeded for how many of the first keys the transaction is likely to need the whole record. This
+     *     affects only how the records are read
+     */
+    List<KeyValue> current(KeyRange range, long valuesNeeded) {
         Key single = range.singleKey();
         if (single != null) {
             KeyValue found = keys.findMetadata(single);
@@ -53,13 +58,36 @@ final class TxnRanges {
         }
         List<KeyValue> found = new ArrayList<>();
         byte[] from = Tables.keysFrom(range.start());
-        Queries.scan(state, from, Tables.keysTo(range.end()), false, Tables.KEY_METADATA_BYTES, (record, head) -> {
-            found.add(Tables.keyValue(Tables.key(record), head, false));
-            listed(record, found.size());
-            return keysExamined + found.size() <= Command.Txn.RANGE_KEYS_MAX;
-        });
+        byte[] to = Tables.keysTo(range.end());
+        Queries.scan(
+                state,
+                valuesNeeded == 0 ? from : addWhileKept(found, from, to, valuesNeeded),
+                to,
+                false,
+                Tables.KEY_METADATA_BYTES,
+                (record, head) -> add(found, record, Tables.keyValue(Tables.key(record), head, false)));
         examined(found.size());
         return found;
+    }
+
+    /** Adds the first keys of a range by reading and keeping their whole records. Returns where the rest begins. */
+    private byte[] addWhileKept(List<KeyValue> found, byte[] from, byte[] to, long keysMax) {
+        byte[][] rest = {to};
+        Queries.scan(state, from, to, false, 0, (record, none) -> {
+            if (found.size() >= keysMax || !keys.keepsReadKeys()) {
+                rest[0] = record;
+                return false;
+            }
+            return add(found, record, Objects.requireNonNull(keys.findMetadata(Tables.key(record))));
+        });
+        return rest[0];
+    }
+
+    /** Adds a key of a range, and returns whether the limit on keys allows another. */
+    private boolean add(List<KeyValue> found, byte[] record, KeyValue metadata) {
+        found.add(metadata);
+        listed(record, found.size());
+        return keysExamined + found.size() <= Command.Txn.RANGE_KEYS_MAX;
     }
 
     /** Reads the value of a key that {@link #current} returned. */
@@ -83,8 +111,8 @@ final class TxnRanges {
     /** Returns the keys that a range had at a retained revision, in order. */
     List<KeyValue> past(KeyRange range, long at, boolean withValues) {
         PastReader reader = PastReader.ofCommand(state, history.blocks, at);
-        PastRange scan =
-                new PastRange(state, reader, Tables.keysFrom(range.start()), Tables.keysTo(range.end()), false);
+        PastRange scan = PastRange.of(
+                state, reader, Tables.keysFrom(range.start()), Tables.keysTo(range.end()), false, withValues);
         PastReader.Need need = withValues ? PastReader.Need.VALUE : PastReader.Need.METADATA;
         List<KeyValue> found = new ArrayList<>();
         State.Visitor collector = (record, version) -> {
