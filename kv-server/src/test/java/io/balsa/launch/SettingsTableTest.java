@@ -121,7 +121,7 @@ final class SettingsTableTest {
     @Test
     @Tag("slow")
     void everyServerOptionBehavesAsDocumentedForEveryDataDirectoryState() throws Exception {
-        TestAuthority.Issued issued = new TestAuthority("ca").issue("other");
+        TestAuthority.Issued issued = new TestAuthority("ca").issue("other", "127.0.0.1");
         issued.write(directory, "other");
         issued.write(Files.createDirectory(directory.resolve("copy")), "other");
         Files.move(

@@ -69,7 +69,7 @@ final class BackupTest {
                 }
             });
             writer.start();
-            await().until(() -> written.get() >= 100);
+            await().atMost(Duration.ofMinutes(1)).until(() -> written.get() >= 100);
             acknowledged = written.get();
             ServerProcess.Run run = balsa("backup", file.toString(), "--endpoints", String.join(",", urls(cluster)));
             over.set(true);

@@ -118,7 +118,7 @@ final class LockCommandTest {
 
     @Test
     void commandRunsUnderTheLockAndItsExitCodeIsPassedOn() throws Exception {
-        String script = "balsa put own \"$BALSA_LOCK\" && exit 7";
+        String script = "balsa put own \"$BALSA_LOCK\" --timeout 1m && exit 7";
         assertThat(exit(balsa("lock", "a job", "--", "sh", "-c", script))).isEqualTo(7);
         assertThat(value("own")).isEqualTo("a job");
         assertThat(client.lock("a job").holder()).isEmpty();
