@@ -11,10 +11,13 @@ import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Data directories that released servers wrote, stopped and killed, open with everything in them: each has a file with what the
@@ -24,17 +27,29 @@ final class ReleasedDataTest {
     @TempDir
     Path work;
 
-    static Stream<Arguments> directories() throws IOException {
-        return Releases.all().stream()
+    static Stream<Arguments> olderDirectories() throws IOException {
+        return Releases.older()
                 .flatMap(commit -> Stream.of(Arguments.of(commit, "stopped"), Arguments.of(commit, "killed")));
     }
 
-    static Stream<String> releasesWithBackups() throws IOException {
-        return Releases.all().stream().filter(commit -> !Releases.hasOnlyKeys(commit));
+    static Stream<String> olderReleasesWithBackups() throws IOException {
+        return Releases.older().filter(commit -> !Releases.hasOnlyKeys(commit));
+    }
+
+    @Test
+    void backupFromTheNewestReleaseIsRestored() throws Exception {
+        backupFromAnEarlierReleaseIsRestored(Releases.NEWEST);
     }
 
     @ParameterizedTest
-    @MethodSource("releasesWithBackups")
+    @ValueSource(strings = {"stopped", "killed"})
+    void dataDirectoryFromTheNewestReleaseOpensWithAllItsData(String name) throws Exception {
+        dataDirectoryFromAnEarlierReleaseOpensWithAllItsData(Releases.NEWEST, name);
+    }
+
+    @ParameterizedTest
+    @Tag("slow")
+    @MethodSource("olderReleasesWithBackups")
     void backupFromAnEarlierReleaseIsRestored(String commit) throws Exception {
         Path folder = Releases.folder(commit);
         // 3fc103a added a constant to the backup's revision. A minimum ahead of the clock makes today's predictable
@@ -49,7 +64,8 @@ final class ReleasedDataTest {
     }
 
     @ParameterizedTest
-    @MethodSource("directories")
+    @Tag("slow")
+    @MethodSource("olderDirectories")
     void dataDirectoryFromAnEarlierReleaseOpensWithAllItsData(String commit, String name) throws Exception {
         Path packed = Releases.folder(commit).resolve(name + ".zip");
         List<Exchange> questions = Exchange.read(packed.resolveSibling(name + ".http"));

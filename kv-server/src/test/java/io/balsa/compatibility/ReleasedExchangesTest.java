@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -35,8 +36,14 @@ final class ReleasedExchangesTest {
     @TempDir
     Path work;
 
+    @Test
+    void recordedRequestsOfTheNewestReleaseGetCompatibleResponses() throws Exception {
+        recordedRequestsOfEachReleaseGetCompatibleResponses(Releases.NEWEST);
+    }
+
     @ParameterizedTest
-    @MethodSource("io.balsa.compatibility.Releases#all")
+    @Tag("slow")
+    @MethodSource("io.balsa.compatibility.Releases#older")
     void recordedRequestsOfEachReleaseGetCompatibleResponses(String commit) throws Exception {
         List<Exchange> recorded = Exchange.read(Releases.folder(commit).resolve("exchanges.http"));
         recorded.removeIf(exchange -> ADDED.contains(exchange.requestLine()));
@@ -54,6 +61,7 @@ final class ReleasedExchangesTest {
     }
 
     @Test
+    @Tag("slow")
     void recordedRequestsToFollowersAndLeaderlessServersGetCompatibleResponses() throws Exception {
         List<Exchange> follower = new ArrayList<>();
         List<Exchange> leaderless = new ArrayList<>();

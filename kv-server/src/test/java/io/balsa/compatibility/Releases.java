@@ -9,6 +9,7 @@ import java.util.stream.Stream;
 /** The releases that have recordings, one folder each. */
 final class Releases {
     static final String FIRST = "2a941bb";
+    static final String NEWEST = "008a0bd";
 
     /** The first revision after a restore. It is ahead of the clock, which would otherwise determine it. */
     static final String RESTORED_REVISION = "7000000000000000";
@@ -24,6 +25,11 @@ final class Releases {
                     .sorted()
                     .toList();
         }
+    }
+
+    /** Returns all releases but the newest. Their tests are in the slow tier. */
+    static Stream<String> older() throws IOException {
+        return all().stream().filter(commit -> !commit.equals(NEWEST));
     }
 
     static Path folder(String commit) {
