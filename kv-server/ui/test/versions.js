@@ -27,9 +27,7 @@ export async function checkVersions(server) {
     await setHistory(true);
     const bad = await put(KEY, BAD);
     await isCurrent(bad);
-    const shown = await row(bad).locator('time:visible').innerText();
-    const { items } = await ask(server, 'GET', `/v1/versions?key=${KEY}`);
-    assert.equal(shown.slice(-8), new Date(items[0].time).toLocaleTimeString('en-GB', { timeZone: ZONE }));
+    await isTimeOfNewestVersion(server, await row(bad).locator('time:visible').innerText());
     assert.equal(await row(good).locator('time:visible').count(), 0, 'this version is older than the history');
     await row(bad).locator('summary').click();
     await row(bad).getByText('… 4 unchanged lines').waitFor();
@@ -81,4 +79,13 @@ export async function checkVersions(server) {
     await setHistory(false);
     await ask(server, 'DELETE', `/v1/kv/${KEY}`);
   }
+}
+
+/**
+ * @param {string} server
+ * @param {string} shown
+ */
+async function isTimeOfNewestVersion(server, shown) {
+  const { items } = await ask(server, 'GET', `/v1/versions?key=${KEY}`);
+  assert.equal(shown.slice(-8), new Date(items[0].time).toLocaleTimeString('en-GB', { timeZone: ZONE }));
 }

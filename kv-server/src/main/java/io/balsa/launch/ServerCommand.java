@@ -227,7 +227,7 @@ public final class ServerCommand implements Callable<Integer> {
             names = "--watch-mb",
             defaultValue = "64",
             paramLabel = "MIB",
-            description = "Memory for the history of recent changes, which lets watches"
+            description = "Size of the in-memory buffer from which watches"
                     + " resume after a disconnect. Default: ${DEFAULT-VALUE}")
     private long watchMib;
 
