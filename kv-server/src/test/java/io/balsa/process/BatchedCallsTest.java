@@ -19,10 +19,12 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** The Java client's batches against real servers: far fewer requests than calls, and every call for itself. */
+@Tag("slow")
 final class BatchedCallsTest {
     private static final int CALLS = 800;
     private static final int KEYS = 40;

@@ -29,12 +29,14 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The Java client's tokens against a real server, which speaks TLS. */
 @Timeout(300)
+@Tag("slow")
 final class ClientAccessTest {
     private static final Duration LATE_MAX = Duration.ofSeconds(60);
 

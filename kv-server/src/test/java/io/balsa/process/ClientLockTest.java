@@ -21,6 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** The Java client's locks and elections against real servers, whose leader is killed. */
+@Tag("slow")
 final class ClientLockTest {
     /** Long enough for a busy machine to elect a leader within two thirds of it. */
     private static final Duration TTL = Duration.ofSeconds(12);
@@ -29,7 +30,6 @@ final class ClientLockTest {
 
     @Test
     @Timeout(300)
-    @Tag("slow")
     void lockHolderAndWaitersSurviveALeaderCrash() throws Exception {
         try (ProcessCluster cluster = ProcessCluster.start("client-lock", 3, "standard");
                 BalsaClient one = client(cluster);

@@ -15,11 +15,13 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Semaphores and barriers of the Java client against real servers. */
 @Timeout(300)
+@Tag("slow")
 final class ClientRecipesTest {
     private static final Duration LATE_MAX = Duration.ofSeconds(90);
     private static final Duration TTL = Duration.ofSeconds(30);

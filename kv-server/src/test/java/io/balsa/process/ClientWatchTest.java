@@ -29,6 +29,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** The Java client's watches at real servers: nothing is missed, repeated or torn, whatever becomes of the servers. */
+@Tag("slow")
 final class ClientWatchTest {
     private static final int PAIRS = 10;
     private static final Duration LONG = Duration.ofMinutes(2);
@@ -79,7 +80,6 @@ final class ClientWatchTest {
 
     @Test
     @Timeout(300)
-    @Tag("slow")
     void watchDeliversEachChangeOnceAndPrefixCacheStaysConsistentAcrossLeaderFailovers() throws Exception {
         try (ProcessCluster cluster = ProcessCluster.start("client-watch", 3, "standard");
                 BalsaClient client = client(cluster)) {

@@ -5,10 +5,12 @@ import static org.awaitility.Awaitility.await;
 
 import io.balsa.storage.state.TamperedState;
 import java.time.Duration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** A server whose state is another one than the others have made of the same log: found by comparing, and set aside. */
+@Tag("slow")
 final class DivergenceTest {
     private static final Duration FOUND_MAX = Duration.ofSeconds(30);
 

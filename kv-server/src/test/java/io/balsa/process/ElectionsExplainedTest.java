@@ -6,10 +6,12 @@ import static org.awaitility.Awaitility.await;
 import java.net.URI;
 import java.time.Duration;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** A cluster says afterwards, in a sentence, why its leader changed. */
+@Tag("slow")
 final class ElectionsExplainedTest {
     private static final Duration EXPLAINED_MAX = Duration.ofMinutes(1);
 

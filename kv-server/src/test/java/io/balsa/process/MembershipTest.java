@@ -21,6 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Servers come, go and lose their disks while clients write. */
+@Tag("slow")
 final class MembershipTest {
     private static BalsaClient client(ProcessCluster cluster) {
         return BalsaClient.builder()
@@ -62,7 +63,6 @@ final class MembershipTest {
 
     @Test
     @Timeout(300)
-    @Tag("slow")
     void aClusterGrowsReplacesAServerAndRemovesItsLeaderUnderLoad() throws Exception {
         try (ProcessCluster cluster = ProcessCluster.start("grow", 1, "standard")) {
             join(cluster, "n2");
@@ -141,7 +141,6 @@ final class MembershipTest {
 
     @Test
     @Timeout(300)
-    @Tag("slow")
     void unsafeMembershipChangesAreRejectedWithTheReason() throws Exception {
         try (ProcessCluster cluster = ProcessCluster.start("refusals", 3, "standard");
                 BalsaClient client = client(cluster)) {
@@ -196,7 +195,6 @@ final class MembershipTest {
 
     @Test
     @Timeout(300)
-    @Tag("slow")
     void clusterRecoveredFromOneDataDirectoryAcceptsNewMembers() throws Exception {
         try (ProcessCluster cluster = ProcessCluster.start("recover", 3, "standard")) {
             try (BalsaClient client = client(cluster)) {

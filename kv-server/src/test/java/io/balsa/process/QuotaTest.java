@@ -8,10 +8,12 @@ import io.balsa.client.CallOption;
 import io.balsa.client.SpaceQuotaException;
 import java.time.Duration;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** A cluster that reaches its quota takes no more, serves all else, and is cleared by deletes alone. */
+@Tag("slow")
 final class QuotaTest {
     private static final long QUOTA_BYTES = 1 << 20;
     private static final Duration CHECKPOINT_MAX = Duration.ofSeconds(60);

@@ -147,6 +147,7 @@ final class RunServerTest {
 
     @Test
     @Timeout(300)
+    @Tag("slow")
     void commandLinePrintedByBalsaRecoverStartsTheServer() throws Exception {
         Path data = directory.resolve("n 2's data");
         ServerProcess before = start("n2", data, "--http", "127.0.0.1:0", "--raft", "127.0.0.1:0");

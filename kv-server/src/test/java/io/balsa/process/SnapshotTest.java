@@ -5,10 +5,12 @@ import static org.awaitility.Awaitility.await;
 
 import java.time.Duration;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** A follower that was away while the log was cut comes back by a snapshot, and nobody else notices. */
+@Tag("slow")
 final class SnapshotTest {
     private static final Duration CAUGHT_UP_MAX = Duration.ofMinutes(2);
 

@@ -20,6 +20,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Random;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -27,6 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
 
 /** A whole server, at whose two ports ten thousand requests are refused. Afterwards nothing is left of them. */
+@Tag("slow")
 final class RejectedRequestsTest {
     private static final int REQUESTS = 10_000;
     private static final NodeId SELF = new NodeId(1);

@@ -25,6 +25,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.IntUnaryOperator;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -40,6 +41,7 @@ final class PageSizeTest {
 
     @ParameterizedTest
     @ValueSource(ints = {16 << 10, 64 << 10})
+    @Tag("slow")
     void storeIsReadableAfterARestartAndWithAnotherPageSize(int systemPageBytes) throws Exception {
         OtherPages pages = new OtherPages(parent);
         Path theirs = parent.resolve("theirs");

@@ -9,6 +9,7 @@ import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.lmdbjava.Dbi;
@@ -71,11 +72,13 @@ final class ScrubOfPlainLmdbTest {
     }
 
     @Test
+    @Tag("slow")
     void scrubPassesWith16KibPages() throws Exception {
         assertWhole(16 << 10, 16 << 10);
     }
 
     @Test
+    @Tag("slow")
     void scrubPassesWithLmdbsLargestPagesOnA64KibSystem() throws Exception {
         assertWhole(64 << 10, 32 << 10);
     }
