@@ -114,6 +114,7 @@ public final class Balsa implements StandardStreams {
     /** Runs the command, and turns its success into a failure if its output was lost. */
     private static int execute(ParseResult parsed, PrintStream out) {
         CommandLine commandLine = parsed.commandSpec().commandLine();
+        Suggestions.rejectAccidentalHelp(parsed);
         int exitCode = new CommandLine.RunLast().execute(parsed);
         commandLine.getOut().flush();
         String loss = StandardOutput.loss(out);

@@ -7,10 +7,12 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import picocli.CommandLine;
 import picocli.CommandLine.MissingParameterException;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.ParseResult;
 
 /** Explains an invalid command line, with a suggestion if it looks like a typo or a habit from etcdctl or consul. */
 final class Suggestions {
@@ -30,6 +32,7 @@ final class Suggestions {
             entry("snapshot restore", "restore"),
             entry("endpoint", "status"),
             entry("health", "status"),
+            entry("operator", "member list"),
             entry("members", "member list"),
             entry("move-leader", "leader transfer"),
             entry("compact", "history compact REVISION"),
@@ -93,10 +96,33 @@ final class Suggestions {
         if (lacksPrefix(error)) {
             return error.getMessage() + suggest(command.qualifiedName() + " --prefix PREFIX");
         }
-        boolean mayBeValue = !command.positionalParameters().isEmpty()
+        boolean mayBeValue = !error.getCommandLine().isUsageHelpRequested()
+                && !command.positionalParameters().isEmpty()
                 && !unmatched.isEmpty()
                 && unmatched.get(0).startsWith("-");
         return error.getMessage() + (mayBeValue ? "; put -- before a key or value that starts with a hyphen" : "");
+    }
+
+    /**
+     * Rejects an option such as Consul's {@code -http-addr}. The parser reads it as {@code -h} followed by other letters,
+     * and the command would then print its help and succeed.
+     */
+    static void rejectAccidentalHelp(ParseResult parsed) {
+        List<CommandLine> commands = parsed.asCommandLineList();
+        if (commands.stream().noneMatch(CommandLine::isUsageHelpRequested)) {
+            return;
+        }
+        CommandLine command = commands.get(commands.size() - 1);
+        for (String argument : parsed.originalArgs()) {
+            String option = argument.split("=", 2)[0];
+            if (option.matches("-h[a-z-]{2,}") && !option.equals("-help")) {
+                Optional<String> better = forOption(command.getCommandSpec(), option);
+                throw new ParameterException(
+                        command,
+                        "unknown option '" + option + "'"
+                                + better.map(Suggestions::suggest).orElse(""));
+            }
+        }
     }
 
     private static String suggest(String better) {

@@ -66,7 +66,8 @@ final class ServerChecks {
                 hasExpired ? CERTIFICATE_EXPIRED : "certificate-expires",
                 server,
                 "its TLS certificate " + (hasExpired ? "expired" : "expires") + " at " + expiry,
-                "Renew it with 'balsa cert --renew " + server + "' or through your CA. No restart is needed."));
+                "Renew it with 'balsa cert --renew " + server
+                        + "' on the machine that has the CA's key, or through your own CA. No restart is needed."));
     }
 
     /** Returns whether requests already fail because of this finding. The others are warnings. */

@@ -119,7 +119,7 @@ final class RevisionOptions {
                 ? Optional.empty()
                 : Optional.of(
                         "Note: by default, new revisions have 16 digits. If this cluster serves etcd clients that print only 14, such as"
-                                + " APISIX, their watches will miss changes. For those, repeat this command with --short-revisions before you start the server.");
+                                + " APISIX, their watches will miss changes. For those, create the new cluster with --short-revisions. If you have already restored without it, empty the data directory first.");
     }
 
     /**

@@ -59,6 +59,9 @@ final class BalsaTest {
         assertThat(terminal.run("put", "k", "v")).isEqualTo(4);
         assertThat(terminal.err().lines()).hasSize(2).allMatch(line -> line.contains("this is an etcd port"));
         assertThat(terminal.seen()).hasSize(2);
+        terminal.clear();
+        assertThat(terminal.run("status")).isNotZero();
+        assertThat(terminal.out() + terminal.err()).contains("this is an etcd port");
     }
 
     @Test

@@ -28,6 +28,9 @@ final class SuggestionsTest {
             get k --rev 5                         | --revision N
             get k --endpoint http://h:1           | --endpoints
             member add n4 --peer-urls=http://h:1  | balsa member add nN=HOST:PORT
+            put k v -http-addr=h:1                | --endpoints URL
+            -http-addr=h:1 kv get k               | --endpoints URL
+            operator raft list-peers              | balsa member list
             ls                                    | balsa list PREFIX
             --endpoints http://h:1 ls             | balsa list PREFIX
             kv get k                              | balsa get KEY

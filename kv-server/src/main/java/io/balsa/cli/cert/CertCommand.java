@@ -2,7 +2,6 @@ package io.balsa.cli.cert;
 
 import io.balsa.cli.support.RawArguments;
 import java.io.IOException;
-import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.cert.X509Certificate;
@@ -17,6 +16,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
+import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
@@ -106,8 +106,14 @@ public final class CertCommand implements Callable<Integer> {
         if (!missing.isEmpty()) {
             createCertificates(missing, files, authority);
         }
-        PrintWriter out = Objects.requireNonNull(spec).commandLine().getOut();
-        new Advice(files, out).print(wanted);
+        CommandLine line = Objects.requireNonNull(spec).commandLine();
+        new Advice(files, line.getOut()).print(wanted);
+        if (renew && authority == null) {
+            line.getErr()
+                    .println(
+                            "balsa: warning: " + directory + " had no CA, so a new one was created. An existing cluster"
+                                    + " does not trust it; to renew for that cluster, pass the --dir that holds its CA");
+        }
         return 0;
     }
 

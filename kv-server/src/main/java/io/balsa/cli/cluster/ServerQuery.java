@@ -5,6 +5,8 @@ import io.balsa.cli.support.ExitCodes;
 import io.balsa.client.internal.call.SingleServerCalls;
 import io.balsa.client.internal.net.HttpTransport.Reply;
 import io.balsa.client.internal.net.TransportException;
+import io.balsa.client.internal.protocol.Outcome;
+import io.balsa.client.internal.protocol.Problem;
 import io.balsa.health.JsonObject;
 import java.io.IOException;
 import java.time.Instant;
@@ -55,6 +57,9 @@ final class ServerQuery implements AutoCloseable {
         }
         if (!body.has("code")) {
             return Response.failed("HTTP " + status + ", but the response is not from a Balsa server");
+        }
+        if (Outcome.isEtcdPort(status, Problem.read(reply.body()).code())) {
+            return Response.failed(Outcome.text(reply));
         }
         String problem = status + " " + body.text("code") + ": ";
         return switch (status) {

@@ -227,7 +227,7 @@ public final class Survey {
                         uncoveredHost(server)
                                 .map(
                                         host -> "Replace its certificate with 'balsa cert --renew " + id + "=" + host
-                                                + "' or through your CA. Append any other hosts that clients use, separated by commas. No restart is needed.")
+                                                + "' on the machine that has the CA's key, or through your own CA. Append any other hosts that clients use, separated by commas. No restart is needed.")
                                 .orElse("Correct its --advertise-http, or allow clients to connect to that address.")));
     }
 

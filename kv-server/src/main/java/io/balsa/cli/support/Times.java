@@ -28,7 +28,7 @@ public final class Times {
         long agoMillis = Durations.parseMillis(text);
         try {
             if (agoMillis >= 0) {
-                return now.minus(agoMillis, ChronoUnit.MILLIS);
+                return now.minus(agoMillis, ChronoUnit.MILLIS).truncatedTo(ChronoUnit.MILLIS);
             }
             if (text.matches("[0-9]{1,2}:.*")) {
                 LocalTime time = LocalTime.parse(text.charAt(1) == ':' ? "0" + text : text);

@@ -130,7 +130,8 @@ public final class StartupCheck {
                     prefix + "cert",
                     tls.certificate(),
                     files.expiry(),
-                    "Renew it with 'balsa cert --renew " + config.id() + "' or through your CA. No restart is needed.");
+                    "Renew it with 'balsa cert --renew " + config.id()
+                            + "' on the machine that has the CA's key, or through your own CA. No restart is needed.");
             expiry(
                     "ca-expires",
                     prefix + "ca",
@@ -172,7 +173,7 @@ public final class StartupCheck {
                     "clients are sent to " + String.join(" and ", missing) + ", but " + certificate
                             + " is valid only for " + covered,
                     "Replace it with 'balsa cert --renew " + config.id() + "=" + String.join(",", hosts)
-                            + "' or through your CA. Append any other hosts that clients use, separated by commas. No restart is needed.");
+                            + "' on the machine that has the CA's key, or through your own CA. Append any other hosts that clients use, separated by commas. No restart is needed.");
         }
     }
 

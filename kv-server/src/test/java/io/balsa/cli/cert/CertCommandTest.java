@@ -117,6 +117,14 @@ final class CertCommandTest {
     }
 
     @Test
+    void renewalWarnsIfItHadToCreateANewCa() {
+        assertThat(cert("--renew", "n1=10.0.0.1")).isZero();
+        assertThat(terminal.err()).contains("had no CA, so a new one was created");
+        assertThat(cert("--renew", "n1")).isZero();
+        assertThat(terminal.err()).isEmpty();
+    }
+
+    @Test
     void existingCertificatesAreKeptUnlessRenewalIsRequested() throws Exception {
         assertThat(cert("n1=10.0.0.1", "--ca-days", "20")).as(terminal.err()).isZero();
         X509Certificate authority = certificate("ca");

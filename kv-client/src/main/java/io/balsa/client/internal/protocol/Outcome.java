@@ -75,7 +75,7 @@ public sealed interface Outcome {
     }
 
     /** Returns whether a response is an etcd port's rejection of an unknown path, with gRPC's code for "not found". */
-    private static boolean isEtcdPort(int status, String code) {
+    static boolean isEtcdPort(int status, String code) {
         return status == 404 && code.equals("5");
     }
 
