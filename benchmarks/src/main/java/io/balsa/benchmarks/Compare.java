@@ -133,8 +133,11 @@ public final class Compare implements Callable<Integer> {
     @Option(names = "--minutes-max", defaultValue = "180", description = "Time limit after which no new run starts.")
     private int minutesMax;
 
-    @Option(names = "--out", defaultValue = "benchmarks", description = "Output directory for RESULTS.md and results/.")
-    private Path out = Path.of("benchmarks");
+    @Option(
+            names = "--out",
+            defaultValue = "benchmarks/target/report",
+            description = "Output directory for RESULTS.md and results/.")
+    private Path out = Path.of("benchmarks/target/report");
 
     @Option(
             names = "--work-dir",

@@ -44,7 +44,7 @@ public final class EmbeddedBenchmark implements Callable<Integer> {
     private String javaOptions = "-Xmx256m -XX:+UseG1GC -XX:-UsePerfData";
 
     @Option(names = "--out", description = "Directory for RESULTS.md and samples.csv.")
-    private Path out = Path.of("benchmarks/results/embedded");
+    private Path out = Path.of("benchmarks/target/embedded-report");
 
     @Option(names = "--work-dir", description = "Directory for the hosts' data and logs.")
     private Path work = Path.of("benchmarks/target/embedded");
