@@ -9,6 +9,7 @@ import io.balsa.api.cluster.RemoteServers;
 import io.balsa.api.cluster.StartupReplay;
 import io.balsa.api.support.ClusterView;
 import io.balsa.api.support.LocalSettings;
+import io.balsa.backup.Backups;
 import io.balsa.benchmarks.load.Keys;
 import io.balsa.http.HttpConfig;
 import io.balsa.http.HttpServer;
@@ -59,6 +60,16 @@ public class HttpBenchmark {
 
     private @Nullable Vertx vertx;
     private @Nullable Metrics metrics;
+    private static final Backups NO_BACKUPS = new Backups() {
+        @Override
+        public void requestCheckpoint() {}
+
+        @Override
+        public @Nullable Reading open() {
+            return null;
+        }
+    };
+
     private static final ElectionJournals NO_JOURNALS = new ElectionJournals() {
         @Override
         public List<Election> localElections() {
@@ -115,7 +126,7 @@ public class HttpBenchmark {
                         NO_OTHERS,
                         meters,
                         new Watches(1 << 20, 1_000, () -> 0),
-                        () -> null,
+                        NO_BACKUPS,
                         "benchmark"));
         int port =
                 server.start(vertx, 1).toCompletionStage().toCompletableFuture().get(WAIT_SECONDS, TimeUnit.SECONDS);
