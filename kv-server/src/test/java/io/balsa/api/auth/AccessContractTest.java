@@ -8,6 +8,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.balsa.api.EventReader;
 import io.balsa.api.TestServer;
 import io.balsa.api.TestServer.Answer;
+import io.balsa.api.batch.BinaryBodies;
 import io.balsa.api.support.RoutePermission;
 import io.balsa.http.Route;
 import io.balsa.kv.codec.CommandCodec;
@@ -215,6 +216,25 @@ class AccessContractTest {
                 .json()
                 .path("results");
         assertThat(results.findValuesAsText("status")).containsExactly("201", "403", "403", "200");
+    }
+
+    @Test
+    void binaryBatchOperationsAreAuthorizedIndividually() {
+        byte[] body = BinaryBodies.batch(List.of(
+                BinaryBodies.operation("op", "put", "key", "app/binary", "value", "x"),
+                BinaryBodies.operation("op", "put", "key", "binary", "value", "x"),
+                BinaryBodies.operation("op", "get", "key", "binary"),
+                BinaryBodies.operation("op", "delete", "key", "binary")));
+        String type = BinaryBodies.CONTENT_TYPE;
+
+        Answer anonymous = server.send("POST", "/v1/batch", body, "Content-Type", type);
+        assertThat(anonymous.json().findValuesAsText("status")).containsOnly("401");
+        assertThat(as("operator", "GET", "/v1/kv/app/binary", null).status()).isEqualTo(404);
+
+        Answer app = server.send(
+                "POST", "/v1/batch", body, "Content-Type", type, "Authorization", "Bearer " + tokens.get("app"));
+        assertThat(app.json().path("results").findValuesAsText("status")).containsExactly("201", "403", "403", "403");
+        assertThat(as("operator", "GET", "/v1/kv/binary", null).status()).isEqualTo(404);
     }
 
     @Test
