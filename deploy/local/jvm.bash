@@ -72,8 +72,9 @@ SERVER_JVM_OPTS=${BALSA_JAVA_OPTS:--Xms44m -Xmx${BALSA_HEAP:-256m} -XX:MaxDirect
 # Every two seconds, returns native memory freed by the compilers and LMDB to the operating system (JDK 17.0.9 and 21).
 TRIM_NATIVE_HEAP=(-XX:+IgnoreUnrecognizedVMOptions -XX:TrimNativeHeapInterval=2000)
 
-# Client commands are short-lived, so they use only the fast compiler and the serial collector.
-COMMAND_JVM_OPTS=(-XX:TieredStopAtLevel=1 -XX:+UseSerialGC)
+# Client commands are short-lived, so they use the serial collector and write no file for jstat. Only the fast compiler runs,
+# and only for methods that are called thousands of times.
+COMMAND_JVM_OPTS=(-XX:TieredStopAtLevel=1 -XX:CompileThresholdScaling=10 -XX:+UseSerialGC -XX:-UsePerfData)
 
 # Sets FLAGS to all JVM flags of a server.
 server_flags() {
@@ -115,6 +116,7 @@ common_flags() {
 
 # class_archive server|command: the file for the classes that those load of this jar, in this JVM.
 class_archive() {
-  local jar=${JAR##*/}
-  echo "${ARCHIVES:-${JAR%/*}}/${jar%.jar}-$(cksum <<<"$JAVA_BUILD" | cut -d' ' -f1)-$1.jsa"
+  local jar=${JAR##*/} sum
+  sum=$(cksum <<<"$JAVA_BUILD")
+  echo "${ARCHIVES:-${JAR%/*}}/${jar%.jar}-${sum%% *}-$1.jsa"
 }

@@ -68,8 +68,8 @@ public final class Main {
             return serve(Arrays.copyOfRange(args, 1, args.length));
         }
         Logging.forClientCommand();
-        FastStartup.configure();
         System.setOut(StandardOutput.ofProcess());
-        return Balsa.commandLine(LOCAL_COMMANDS, args).execute(args);
+        return FastStartup.prepare(args, () -> Balsa.commandLine(LOCAL_COMMANDS, args))
+                .execute(args);
     }
 }
