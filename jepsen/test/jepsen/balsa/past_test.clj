@@ -2,7 +2,8 @@
   "The checker of past reads accepts correct histories, and names each kind of anomaly."
   (:require [clojure.test :refer [are deftest is]]
             [jepsen.balsa.histories :as histories]
-            [jepsen.balsa.past.checker :as past]))
+            [jepsen.balsa.past.checker :as past]
+            [jepsen.balsa.past.workload :as workload]))
 
 (def ^:private writes
   "Key a is created, updated and deleted. Key b is created, after a delete that changed nothing."
@@ -93,3 +94,12 @@
       true {} replays
       :unknown {} (rest replays)
       :unknown {:nodes ["n1" "n2"]} replays)))
+
+(deftest padded-values-are-verified-when-they-are-read
+  (doseq [value [nil "1" "4" "8" "12" "123456"]]
+    (is (= value (workload/unpad (workload/pad value)))))
+  (is (every? #(<= 1024 (count (workload/pad %))) ["4" "8" "12" "123456"]))
+  (are [text] (= [:corrupt text] (workload/unpad text))
+    "4"
+    (subs (workload/pad "4") 2)
+    (str (workload/pad "4") "4")))

@@ -1,7 +1,9 @@
 (ns jepsen.balsa.past.workload
   "The workload `history`: with history on, clients write keys, read them at past revisions, and replay the changes between
-  two listings. Every page of a listing and every part of a watch goes to a random server."
-  (:require [jepsen.balsa.checker :as checker]
+  two listings. Every page of a listing and every part of a watch goes to a random server. Some values are large, because
+  history stores those differently."
+  (:require [clojure.string :as str]
+            [jepsen.balsa.checker :as checker]
             [jepsen.balsa.client :as client]
             [jepsen.balsa.db :as db]
             [jepsen.balsa.kv :as kv]
@@ -16,6 +18,21 @@
 (def ^:private page-size 4)
 (def ^:private span-max "The usual number of revisions in a replay, at most." 100)
 (def ^:private setup-attempts 1800)
+
+(defn pad
+  "Returns the text to store for a value, which is a number as a string. Every fourth one is repeated to 1 to 3 KiB."
+  [value]
+  (let [number (some-> value parse-long)]
+    (if (and number (zero? (mod number 4)))
+      (str/join " " (repeat (inc (quot (* 1024 (inc (mod number 3))) (inc (count value)))) value))
+      value)))
+
+(defn unpad
+  "Returns the value for a stored text. A text that `pad` would not have produced matches no written value."
+  [text]
+  (when text
+    (let [[value] (str/split text #" " 2)]
+      (if (= text (pad value)) value [:corrupt text]))))
 
 (defn- enable-history!
   "Turns history on once the cluster is up, and returns the oldest readable revision."
@@ -41,7 +58,7 @@
   "Converts a key's JSON to [revision value]."
   [item]
   (when item
-    [(:modRevision item) (:value item)]))
+    [(:modRevision item) (unpad (:value item))]))
 
 (defn- get-at
   "Returns the version of a key at a revision, or nil if it did not exist."
@@ -80,7 +97,7 @@
                   (fail :compacted))
                 (recur (long (:revision (last complete) after))
                        (into changes (for [{:keys [revision key value previous]} complete :when key]
-                                       [revision key value (version previous)]))))))))
+                                       [revision key (unpad value) (version previous)]))))))))
 
 (defn- replay
   "Lists the keys at two revisions, and watches the changes in between."
@@ -94,12 +111,13 @@
   [server writes]
   (let [[[key value] & others] (seq writes)]
     (cond
-      others (let [operations (for [[key value] writes] (if value {:put {:key key, :value value}} {:delete {:key key}}))
+      others (let [operations (for [[key value] writes]
+                                (if value {:put {:key key, :value (pad value)}} {:delete {:key key}}))
                    {:keys [revision results]} (kv/txn! server {:then operations})]
                {:revision revision
                 :changed (vec (keep (fn [[key result]] (when-not (= 0 (:deleted result)) key))
                                     (map vector (keys writes) results)))})
-      value {:revision (:revision (kv/put! server key value)), :changed [key]}
+      value {:revision (:revision (kv/put! server key (pad value))), :changed [key]}
       :else (let [{:keys [revision deleted]} (kv/delete! server key)]
               {:revision revision, :changed (if (zero? deleted) [] [key])}))))
 
