@@ -300,27 +300,12 @@
           <configuration>
             <showWarnings>true</showWarnings>
             <parameters>true</parameters>
+            <!-- A module that needs an annotation processor resets this and names the processor. -->
+            <proc>none</proc>
             <compilerArgs>
-              <arg>-Xlint:all,-processing,-options,-classfile</arg>
-              <arg>-Werror</arg>
-              <arg>-XDcompilePolicy=simple</arg>
               <!-- Each concatenation by invokedynamic makes classes when it first runs, at a server's start some hundred. -->
               <arg>-XDstringConcat=inline</arg>
-              <arg>--should-stop=ifError=FLOW</arg>
-              <arg>-Xplugin:ErrorProne -XepExcludedPaths:.*/target/generated.* -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true</arg>
             </compilerArgs>
-            <annotationProcessorPaths>
-              <path>
-                <groupId>com.google.errorprone</groupId>
-                <artifactId>error_prone_core</artifactId>
-                <version>${errorprone.version}</version>
-              </path>
-              <path>
-                <groupId>com.uber.nullaway</groupId>
-                <artifactId>nullaway</artifactId>
-                <version>${nullaway.version}</version>
-              </path>
-            </annotationProcessorPaths>
           </configuration>
         </plugin>
         <plugin>
@@ -446,23 +431,10 @@
               <removeUnusedImports/>
             </java>
           </configuration>
-          <executions>
-            <execution>
-              <id>format</id>
-              <phase>validate</phase>
-              <goals>
-                <goal>check</goal>
-              </goals>
-            </execution>
-          </executions>
         </plugin>
       </plugins>
     </pluginManagement>
     <plugins>
-      <plugin>
-        <groupId>com.diffplug.spotless</groupId>
-        <artifactId>spotless-maven-plugin</artifactId>
-      </plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-enforcer-plugin</artifactId>
@@ -490,7 +462,7 @@
   </build>
 
   <profiles>
-    <!-- Builds without tests, linters or the formatter.
+    <!-- Builds without tests.
          mvn -Dquick -pl kv-server -am package: only kv-server.jar.
          mvn -Dquick=libraries -pl kv-client/spring-boot -am install: all libraries. -->
     <profile>
@@ -505,19 +477,12 @@
         <maven.test.skip>true</maven.test.skip>
       </properties>
       <build>
-        <!-- Separate, so that a normal build never takes unlinted classes for up to date. -->
+        <!-- Separate, so that it does not replace classes that running tests use. -->
         <directory>${project.basedir}/target/quick</directory>
         <plugins>
           <plugin>
             <groupId>org.apache.maven.plugins</groupId>
             <artifactId>maven-compiler-plugin</artifactId>
-            <configuration>
-              <proc>none</proc>
-              <compilerArgs combine.self="override">
-                <arg>-XDstringConcat=inline</arg>
-              </compilerArgs>
-              <annotationProcessorPaths combine.self="override"/>
-            </configuration>
             <executions>
               <execution>
                 <id>default-testCompile</id>
@@ -555,13 +520,55 @@
               </execution>
             </executions>
           </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <!-- Checks the format, and compiles with Error Prone and NullAway: mvn -B -Plint test-compile -->
+    <profile>
+      <id>lint</id>
+      <build>
+        <!-- Separate, so that unlinted classes are never taken for up to date. -->
+        <directory>${project.basedir}/target/lint</directory>
+        <pluginManagement>
+          <plugins>
+            <plugin>
+              <groupId>org.apache.maven.plugins</groupId>
+              <artifactId>maven-compiler-plugin</artifactId>
+              <configuration>
+                <compilerArgs combine.children="append">
+                  <arg>-Xlint:all,-processing,-options,-classfile</arg>
+                  <arg>-Werror</arg>
+                  <arg>-XDcompilePolicy=simple</arg>
+                  <arg>--should-stop=ifError=FLOW</arg>
+                  <arg>-Xplugin:ErrorProne -XepExcludedPaths:.*/target/lint/generated.* -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true</arg>
+                </compilerArgs>
+                <annotationProcessorPaths>
+                  <path>
+                    <groupId>com.google.errorprone</groupId>
+                    <artifactId>error_prone_core</artifactId>
+                    <version>${errorprone.version}</version>
+                  </path>
+                  <path>
+                    <groupId>com.uber.nullaway</groupId>
+                    <artifactId>nullaway</artifactId>
+                    <version>${nullaway.version}</version>
+                  </path>
+                </annotationProcessorPaths>
+              </configuration>
+            </plugin>
+          </plugins>
+        </pluginManagement>
+        <plugins>
           <plugin>
             <groupId>com.diffplug.spotless</groupId>
             <artifactId>spotless-maven-plugin</artifactId>
             <executions>
               <execution>
                 <id>format</id>
-                <phase>none</phase>
+                <phase>validate</phase>
+                <goals>
+                  <goal>check</goal>
+                </goals>
               </execution>
             </executions>
           </plugin>

@@ -14,7 +14,7 @@ PATH=$PATH:/usr/sbin:/sbin
 SHORT_RUN_JAVA_OPTS='-XX:TieredStopAtLevel=1 -XX:+UseSerialGC'
 
 # Without this, Maven recompiles a module that depends on another module's classes, and deletes classes that the other lane uses.
-REUSE_BUILD=(-Dspotless.check.skip -Dmaven.compiler.useIncrementalCompilation=false)
+REUSE_BUILD=(-Dmaven.compiler.useIncrementalCompilation=false)
 
 trap '((BASH_SUBSHELL > 0)) || echo "FAILED: ${BASH_SOURCE[0]}:$LINENO: $BASH_COMMAND" >&2' ERR
 
@@ -105,7 +105,7 @@ need_dashboard_tools() {
 need_build() {
   [[ ! -e $2 || -n $(find pom.xml kv-{client,server,server/etcd-proto}/{pom.xml,src/main} "${@:3}" -type f -newer "$2" -print -quit) ]] || return 0
   echo "building $1"
-  mvn -B -q -DskipTests -Dspotless.check.skip -pl "$1" -am package || fail "cannot build $1"
+  mvn -B -q -DskipTests -pl "$1" -am package || fail "cannot build $1"
   touch -c "$2"
 }
 

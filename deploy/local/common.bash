@@ -41,7 +41,7 @@ report_build_progress() {
   done
 }
 
-# Builds the executable jar without tests or linters. Maven's output is shown only if the build fails.
+# Builds the executable jar without tests. Maven's output is shown only if the build fails.
 build_jar() {
   local output escape=$'\033'
   command -v mvn >/dev/null || die $EXIT_BUILD "$JAR is missing and Maven (mvn) is not installed to build it"

@@ -43,7 +43,6 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-compiler-plugin</artifactId>
         <configuration>
-          <proc>none</proc>
           <showWarnings>false</showWarnings>
           <compilerArgs combine.self="override">
             <arg>-XDstringConcat=inline</arg>
