@@ -156,6 +156,35 @@
       </build>
     </profile>
     <profile>
+      <id>lint</id>
+      <build>
+        <plugins>
+          <!-- Nothing is packaged, so the shared classes cannot be unpacked for the modules that depend on this one. -->
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-compiler-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>default-compile</id>
+                <configuration>
+                  <compileSourceRoots>
+                    <root>${project.build.sourceDirectory}</root>
+                    <root>${project.basedir}/../src/test/java</root>
+                  </compileSourceRoots>
+                  <includes>
+                    <include>io/balsa/junit/**</include>
+                    <include>io/balsa/process/Ports.java</include>
+                    <include>io/balsa/process/TcpProxy.java</include>
+                  </includes>
+                  <implicit>none</implicit>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <profile>
       <id>test-libraries</id>
       <activation>
         <property>
