@@ -15,9 +15,7 @@ import java.util.TreeMap;
 final class LargeHistory {
     private static final String PREFIX = "large-history/";
 
-    /** Enough for all writes of the upgrade. More would prolong the snapshots, during which {@link Load} waits for its reads. */
-    private static final int HISTORY_BYTES = 5 << 20;
-
+    private static final int HISTORY_BYTES = 48 << 20;
     private static final int FILLER_BYTES = 100_000;
     private static final int VALUE_BYTES = 5_000;
     private static final int KEYS = 3;

@@ -8,14 +8,17 @@ import io.balsa.process.ServerProcess;
 import java.io.IOException;
 import java.net.URI;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Clients that write some hundred keys a second, each once, and read what they wrote, at every server in turn; how long none of
@@ -37,6 +40,8 @@ final class Load implements AutoCloseable {
     private long gapNanos;
     private volatile boolean stopped;
 
+    private record Read(String key, CompletableFuture<Answer> response) {}
+
     private Load(List<URI> servers) {
         this.servers = servers;
     }
@@ -54,6 +59,8 @@ final class Load implements AutoCloseable {
     }
 
     private void run(int first) {
+        // A server that installs a snapshot delays its reads. Waiting for them would look like a gap in the writes.
+        Map<URI, Read> reads = new HashMap<>();
         try {
             for (int i = first; !stopped; i++) {
                 String key = PREFIX + next.getAndIncrement();
@@ -61,10 +68,13 @@ final class Load implements AutoCloseable {
                 outcomes.put(key, outcome);
                 if (outcome == Outcome.APPLIED) {
                     applied();
-                    read(servers.get((i + 1) % servers.size()), key);
+                    reads.compute(
+                            servers.get((i + 1) % servers.size()),
+                            (server, previous) -> readNext(server, key, previous));
                 }
                 LockSupport.parkNanos(PAUSE_NANOS);
             }
+            reads.forEach(this::check);
         } catch (RuntimeException | Error broken) {
             violations.add("a writer ended: " + broken);
         }
@@ -87,19 +97,29 @@ final class Load implements AutoCloseable {
         return TimeUnit.NANOSECONDS.toMillis(gap);
     }
 
-    private void read(URI server, String key) {
-        try {
-            Answer answer = http.get(server, key, "linearizable").get();
-            boolean isAbsent = answer.status() == 404;
-            if (isAbsent
-                    || (answer.status() == 200
-                            && !value(key).equals(answer.fields().get("value")))) {
-                violations.add("a stale read of " + key + " at " + server + ": " + answer);
+    /** Checks the previous read at the server and starts another, unless that one is still pending. */
+    private Read readNext(URI server, String key, @Nullable Read previous) {
+        if (previous != null) {
+            if (!previous.response().isDone()) {
+                return previous;
             }
-        } catch (ExecutionException noAnswer) {
-            // Which proves nothing.
-        } catch (InterruptedException interrupted) {
-            Thread.currentThread().interrupt();
+            check(server, previous);
+        }
+        return new Read(key, http.get(server, key, "linearizable"));
+    }
+
+    private void check(URI server, Read read) {
+        Answer answer;
+        try {
+            answer = read.response().join();
+        } catch (CompletionException noAnswer) {
+            return; // Which proves nothing.
+        }
+        boolean isAbsent = answer.status() == 404;
+        if (isAbsent
+                || (answer.status() == 200
+                        && !value(read.key()).equals(answer.fields().get("value")))) {
+            violations.add("a stale read of " + read.key() + " at " + server + ": " + answer);
         }
     }
 
