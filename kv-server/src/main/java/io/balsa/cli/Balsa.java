@@ -75,14 +75,15 @@ public final class Balsa implements StandardStreams {
         return commandLine(System.in, System.out, System.err, Balsa::hasTerminal);
     }
 
-    public static CommandLine commandLine(InputStream in, PrintStream out, PrintStream err) {
-        return commandLine(in, out, err, () -> false);
+    public static CommandLine commandLine(InputStream in, PrintStream out, PrintStream err, String... arguments) {
+        return commandLine(in, out, err, () -> false, arguments);
     }
 
+    /** Creates a command line with the subcommands that these arguments need, or with all if there are no arguments. */
     public static CommandLine commandLine(
-            InputStream in, PrintStream out, PrintStream err, BooleanSupplier isTerminal) {
+            InputStream in, PrintStream out, PrintStream err, BooleanSupplier isTerminal, String... arguments) {
         CommandLine balsa = new CommandLine(new Balsa(in, out, isTerminal));
-        new Commands(Map.of()).addTo(balsa);
+        new Commands(Map.of()).addTo(balsa, arguments);
         return prepared(balsa, out, err);
     }
 

@@ -77,7 +77,7 @@ final class BalsaTest {
     @Test
     void unreachableClusterExitsWithFourAndNamesTheEndpoints() throws IOException {
         String dead = "http://127.0.0.1:" + Ports.free();
-        int code = terminal.line().execute("get", "k", "--endpoints", dead, "--timeout", "300ms");
+        int code = terminal.execute("get", "k", "--endpoints", dead, "--timeout", "300ms");
         assertThat(code).isEqualTo(4);
         assertThat(terminal.err()).hasLineCount(1).contains(dead);
     }
@@ -123,7 +123,7 @@ final class BalsaTest {
 
     @Test
     void malformedEndpointExitsWithTwo() {
-        assertThat(terminal.line().execute("get", "k", "--endpoints", "localhost:8081"))
+        assertThat(terminal.execute("get", "k", "--endpoints", "localhost:8081"))
                 .isEqualTo(2);
         assertThat(terminal.err()).contains("an endpoint looks like http://127.0.0.1:8081");
     }
@@ -152,19 +152,19 @@ final class BalsaTest {
     @ParameterizedTest
     @ValueSource(strings = {"get", "put", "del", "list", "txn", "status", "elections", "cert", "role", "user", "token"})
     void helpOfEachCommandShowsAnExample(String command) {
-        assertThat(terminal.line().execute(command, "--help")).isZero();
+        assertThat(terminal.execute(command, "--help")).isZero();
         assertThat(terminal.out()).contains("Example:").contains("  balsa " + command);
     }
 
     @Test
     void helpIsAvailableAsASubcommand() {
-        assertThat(terminal.line().execute("help", "txn")).isZero();
+        assertThat(terminal.execute("help", "txn")).isZero();
         assertThat(terminal.out()).startsWith("Usage: balsa txn ");
     }
 
     @Test
     void helpOfTheTopCommandDocumentsTheExitCodes() {
-        assertThat(terminal.line().execute("--help")).isZero();
+        assertThat(terminal.execute("--help")).isZero();
         assertThat(terminal.out()).contains("Exit codes: 0 ").contains("Example:");
     }
 

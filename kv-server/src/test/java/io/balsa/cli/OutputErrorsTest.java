@@ -64,8 +64,12 @@ final class OutputErrorsTest {
     }
 
     private int run(OutputStream out, String command) {
+        String[] arguments = (command + " --timeout 2m --endpoints " + terminal.url()).split(" ", -1);
         return Balsa.commandLine(
-                        InputStream.nullInputStream(), new StandardOutput(out), new PrintStream(err, true, UTF_8))
-                .execute((command + " --timeout 2m --endpoints " + terminal.url()).split(" "));
+                        InputStream.nullInputStream(),
+                        new StandardOutput(out),
+                        new PrintStream(err, true, UTF_8),
+                        arguments)
+                .execute(arguments);
     }
 }

@@ -18,7 +18,6 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.extension.AfterEachCallback;
 import org.junit.jupiter.api.extension.BeforeEachCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
-import picocli.CommandLine;
 
 /** Runs {@code balsa} against a scripted server: what goes out, what is printed, and the exit code. */
 public final class Terminal implements BeforeEachCallback, AfterEachCallback {
@@ -99,15 +98,17 @@ public final class Terminal implements BeforeEachCallback, AfterEachCallback {
                 all.addAll(List.of("--timeout", "2m")); // However busy the machine is.
             }
         }
-        return line().execute(all.toArray(String[]::new));
+        return execute(all.toArray(String[]::new));
     }
 
-    /** To be given all of its arguments. */
-    public CommandLine line() {
+    /** Like {@link #run}, but adds no arguments. */
+    public int execute(String... arguments) {
         return Balsa.commandLine(
-                new ByteArrayInputStream(typed.getBytes(StandardCharsets.UTF_8)),
-                new PrintStream(out, true, StandardCharsets.UTF_8),
-                new PrintStream(err, true, StandardCharsets.UTF_8));
+                        new ByteArrayInputStream(typed.getBytes(StandardCharsets.UTF_8)),
+                        new PrintStream(out, true, StandardCharsets.UTF_8),
+                        new PrintStream(err, true, StandardCharsets.UTF_8),
+                        arguments)
+                .execute(arguments);
     }
 
     public String url() {

@@ -76,7 +76,7 @@ final class TlsOptionsTest {
 
     @Test
     void commandsUseTlsWithCertificatesCreatedByBalsaCert() throws Exception {
-        assertThat(terminal.line().execute("cert", "--dir", directory.toString(), "n1"))
+        assertThat(terminal.execute("cert", "--dir", directory.toString(), "n1"))
                 .as(terminal.err())
                 .isZero();
         terminal.clear();
@@ -104,25 +104,24 @@ final class TlsOptionsTest {
         server.start();
         try {
             String url = "https://127.0.0.1:" + server.getAddress().getPort();
-            int code = terminal.line()
-                    .execute(
-                            "get",
-                            "greeting",
-                            "--endpoints",
-                            url,
-                            "--timeout",
-                            "2m",
-                            "--cacert",
-                            file("ca.pem"),
-                            "--cert",
-                            file("client.pem"),
-                            "--key",
-                            file("client-key.pem"));
+            int code = terminal.execute(
+                    "get",
+                    "greeting",
+                    "--endpoints",
+                    url,
+                    "--timeout",
+                    "2m",
+                    "--cacert",
+                    file("ca.pem"),
+                    "--cert",
+                    file("client.pem"),
+                    "--key",
+                    file("client-key.pem"));
             assertThat(code).as(terminal.err()).isZero();
             assertThat(terminal.out()).isEqualTo("hello\n");
             assertThat(client).hasValue("CN=client");
 
-            assertThat(terminal.line().execute("get", "greeting", "--endpoints", url, "--timeout", "2m"))
+            assertThat(terminal.execute("get", "greeting", "--endpoints", url, "--timeout", "2m"))
                     .isEqualTo(4);
             assertThat(terminal.err()).hasLineCount(1).contains("not signed by a CA in the JVM's trust store");
         } finally {

@@ -31,7 +31,7 @@ final class ClusterCommandsTest {
         try (ServerSocket hung = new ServerSocket(0, 8, InetAddress.getLoopbackAddress())) {
             String url = "http://127.0.0.1:" + hung.getLocalPort();
             long start = System.nanoTime();
-            assertThat(terminal.line().execute("status", "--endpoints", url, "--timeout", "2500ms"))
+            assertThat(terminal.execute("status", "--endpoints", url, "--timeout", "2500ms"))
                     .isEqualTo(4);
             assertThat(Duration.ofNanos(System.nanoTime() - start)).isGreaterThanOrEqualTo(Duration.ofMillis(2_500));
             assertThat(table()).contains("timed out after 2500 ms");
@@ -63,7 +63,7 @@ final class ClusterCommandsTest {
         assertThat(terminal.run("status", "-o", "json")).isZero();
         assertThat(terminal.out()).contains("{\"url\":\"" + dead + "\",\"reachable\":false,");
         terminal.clear();
-        assertThat(terminal.line().execute("status", "--endpoints", dead)).isEqualTo(4);
+        assertThat(terminal.execute("status", "--endpoints", dead)).isEqualTo(4);
         assertThat(table()).hasLineCount(2).contains("unreachable").contains(dead);
         terminal.clear();
         terminal.answerOnce(members.replace(dead, terminal.url() + "/"));

@@ -112,7 +112,8 @@ final class RevocationTest {
         List<String> arguments = new ArrayList<>(List.of(words.split(" ", -1)));
         arguments.addAll(
                 List.of("--endpoints", "http://" + address, "--token-file", directory + "/token", "--timeout", "1m"));
-        int exit = Balsa.commandLine(InputStream.nullInputStream(), out, out).execute(arguments.toArray(String[]::new));
+        int exit = Balsa.commandLine(InputStream.nullInputStream(), out, out, arguments.get(0))
+                .execute(arguments.toArray(String[]::new));
         String printed = bytes.toString(StandardCharsets.UTF_8).strip();
         assertThat(exit).as(printed).isZero();
         return printed;

@@ -39,9 +39,8 @@ final class CertCommandTest {
     private int cert(String... arguments) {
         terminal.clear();
         String directory = temporary.resolve("certs").toString();
-        return terminal.line()
-                .execute(Stream.concat(Stream.of("cert", "--dir", directory), Stream.of(arguments))
-                        .toArray(String[]::new));
+        return terminal.execute(Stream.concat(Stream.of("cert", "--dir", directory), Stream.of(arguments))
+                .toArray(String[]::new));
     }
 
     private Path file(String name) {

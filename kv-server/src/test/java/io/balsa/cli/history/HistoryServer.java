@@ -92,7 +92,8 @@ final class HistoryServer implements AutoCloseable {
                         in,
                         new PrintStream(out, true, StandardCharsets.UTF_8),
                         new PrintStream(err, true, StandardCharsets.UTF_8),
-                        () -> isTerminal)
+                        () -> isTerminal,
+                        arguments.get(0))
                 .execute(arguments.toArray(String[]::new));
         return new Run(exit, out.toString(StandardCharsets.UTF_8), err.toString(StandardCharsets.UTF_8));
     }

@@ -79,8 +79,8 @@ final class KeyCommandsTest {
             assertThat(terminal.seen()).containsExactly("PUT /v1/kv/greeting " + value);
         }
         terminal.seen().clear();
-        assertThat(terminal.line()
-                        .execute("put", "--endpoints", terminal.url(), "--timeout", "2m", "--", "greeting", "--note"))
+        assertThat(terminal.execute(
+                        "put", "--endpoints", terminal.url(), "--timeout", "2m", "--", "greeting", "--note"))
                 .isZero();
         assertThat(terminal.seen()).containsExactly("PUT /v1/kv/greeting --note");
     }

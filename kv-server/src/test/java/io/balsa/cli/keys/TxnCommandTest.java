@@ -229,7 +229,8 @@ final class TxnCommandTest {
         return Balsa.commandLine(
                         new ByteArrayInputStream(stdin),
                         new PrintStream(out, true, StandardCharsets.UTF_8),
-                        new PrintStream(err, true, StandardCharsets.UTF_8))
+                        new PrintStream(err, true, StandardCharsets.UTF_8),
+                        "txn")
                 .execute(all.toArray(String[]::new));
     }
 
