@@ -232,6 +232,9 @@ final class Rounds {
                 probe.servers(),
                 probe.generator());
         results.add(run);
+        if (!settle.isZero()) {
+            out.printf(Locale.ROOT, "  %s settled for %.1f s%n", system.name(), settle.toMillis() / 1e3);
+        }
         print(run);
         return true;
     }

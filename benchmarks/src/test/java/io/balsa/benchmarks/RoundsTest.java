@@ -10,8 +10,8 @@ import io.balsa.benchmarks.driver.DriverKind;
 import io.balsa.benchmarks.load.Workload;
 import io.balsa.benchmarks.report.Results;
 import io.balsa.benchmarks.report.Run;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.io.OutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -39,6 +39,7 @@ final class RoundsTest {
     Path work;
 
     private final List<HttpServer> servers = new ArrayList<>();
+    private final ByteArrayOutputStream out = new ByteArrayOutputStream();
 
     /** When the first operation of each path came. */
     private final Map<String, Long> firstNanos = new ConcurrentHashMap<>();
@@ -117,9 +118,15 @@ final class RoundsTest {
                 System.nanoTime() + TimeUnit.MINUTES.toNanos(1));
     }
 
-    private static Rounds rounds(Settings settings, Results results) {
-        return new Rounds(
-                settings, results, new PrintStream(OutputStream.nullOutputStream(), true, StandardCharsets.UTF_8));
+    private Rounds rounds(Settings settings, Results results) {
+        return new Rounds(settings, results, new PrintStream(out, true, StandardCharsets.UTF_8));
+    }
+
+    private Stream<String> settlingPeriods() {
+        return out.toString(StandardCharsets.UTF_8)
+                .lines()
+                .filter(line -> line.contains("settled"))
+                .map(String::strip);
     }
 
     /** With lease-get, which etcd's gateway has not: what does not run cannot settle anything. */
@@ -135,7 +142,8 @@ final class RoundsTest {
         long get = firstNanos.getOrDefault("/v3/kv/range", end);
         Duration oneLoad = WARM_UP.plus(MEASURED);
         assertThat(Duration.ofNanos(get - put)).isGreaterThan(SETTLE.plus(oneLoad));
-        assertThat(Duration.ofNanos(end - get)).isBetween(oneLoad, SETTLE);
+        assertThat(Duration.ofNanos(end - get)).isGreaterThanOrEqualTo(oneLoad);
+        assertThat(settlingPeriods()).containsExactly("idle settled for 1.5 s");
     }
 
     @Test
@@ -150,8 +158,7 @@ final class RoundsTest {
         assertThat(results.runs()).allMatch(run -> run.result().done() > 0);
         assertThat(results.coldStarts()).isEmpty();
         Duration loads = WARM_UP.plus(MEASURED).multipliedBy(8);
-        assertThat(Duration.ofNanos(end - begin))
-                .as("each settles once")
-                .isBetween(loads.plus(SETTLE.multipliedBy(2)), loads.plus(SETTLE.multipliedBy(4)));
+        assertThat(Duration.ofNanos(end - begin)).isGreaterThanOrEqualTo(loads.plus(SETTLE.multipliedBy(2)));
+        assertThat(settlingPeriods()).containsExactly("a settled for 1.5 s", "b settled for 1.5 s");
     }
 }
