@@ -183,14 +183,17 @@
           <skipITs>${balsa.skipFastTests}</skipITs>
           <redirectTestOutputToFile>true</redirectTestOutputToFile>
         </configuration>
-        <!-- The same jar and the same tests run with each major version. One "verify" checks the results of both. -->
+        <!-- The same jar and the same tests run with each major version, the older one in the slow tier. -->
         <executions>
           <execution>
             <id>spring-boot-3</id>
             <goals>
               <goal>integration-test</goal>
+              <goal>verify</goal>
             </goals>
             <configuration>
+              <skipITs>${balsa.skipSlowTests}</skipITs>
+              <summaryFile>${project.build.directory}/failsafe-reports/failsafe-summary-spring-boot-3.xml</summaryFile>
               <classpathDependencyExcludes>
                 <exclude>org.springframework.boot:spring-boot-health</exclude>
               </classpathDependencyExcludes>

@@ -111,7 +111,7 @@
             <configuration>
               <!-- As in anybody's project: without a flag that opens the JDK. -->
               <argLine>${balsa.jvmArgs} -Xmx1g</argLine>
-              <skipITs>${balsa.skipFastTests}</skipITs>
+              <groups>${balsa.tags}</groups>
               <systemPropertyVariables>
                 <server.jar>${server.jar}</server.jar>
               </systemPropertyVariables>

@@ -25,6 +25,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** {@code balsa lock} and {@code balsa elect} with real servers, real commands and real signals. */
+@Tag("slow")
 @Timeout(300)
 final class LockCommandTest {
     private static final Duration LATE_MAX = Duration.ofSeconds(90);
@@ -128,7 +129,6 @@ final class LockCommandTest {
     }
 
     @Test
-    @Tag("slow")
     void waitingCommandLeavesTheLockQueueOnSigterm() throws Exception {
         try (var held = client.lock("queue").acquire(LATE_MAX)) {
             assertThat(exit(balsa("lock", "queue", "--wait", "200ms", "--", "true")))
@@ -147,7 +147,6 @@ final class LockCommandTest {
     }
 
     @Test
-    @Tag("slow")
     void signalsArePassedOnAndTheLockIsHeldUntilTheCommandHasEnded() throws Exception {
         String script =
                 "trap 'balsa put trapped $BALSA_FENCE; exit 9' HUP; balsa put runs x; while :; do sleep 0.1; done";
@@ -160,7 +159,6 @@ final class LockCommandTest {
 
     /** It ignores what it is asked, and so does what it has started. */
     @Test
-    @Tag("slow")
     void commandThatIgnoresSigtermIsKilledWhenTheLockIsLost() throws Exception {
         String stubborn =
                 "trap '' TERM; (trap '' TERM; while :; do sleep 0.1; done) & balsa put stubborn x --timeout 60s; wait";
@@ -194,7 +192,6 @@ final class LockCommandTest {
     /** All of the old leader's machine stands still; when it wakes up, it does not know that another one leads. */
     @ParameterizedTest
     @EnumSource
-    @Tag("slow")
     void pausedElectCommandIsFencedFromWritingAfterASuccessorTakesTheLock(Paused servers) throws Exception {
         String service = "balsa put %1$s-%2$s x; while [ ! -e go ]; do sleep 0.1; done; balsa put written-%1$s %2$s;"
                 + " echo wrote-$BALSA_FENCE $?";

@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledOnOs;
@@ -37,6 +38,7 @@ final class HostProcessIsolationIT {
     }
 
     @Test
+    @Tag("slow")
     void fiftyStartsLeaveNoTraceInTheProcess(@TempDir Path directory) throws Exception {
         assertThat(Programs.run(guest(directory, "cycles", "50"), directory)).contains("passed");
     }
@@ -57,6 +59,7 @@ final class HostProcessIsolationIT {
     }
 
     @Test
+    @Tag("slow")
     void aDiskFailureStopsOnlyTheNodeAndLosesNoAcknowledgedWrite(@TempDir Path directory) throws Exception {
         List<String> command = new ArrayList<>(List.of("bash", "-c", "ulimit -f 40000 && exec \"$@\"", "limited"));
         command.addAll(guest(directory, "disk"));
