@@ -43,7 +43,8 @@
    ["a transaction checks only its last condition" "txn" []]
    ["a watch can resume in the middle of a revision" "watch" []]
    ["a delete leaves no tombstone" "history" [] {:anomalies [:wrong-reads]}]
-   ["a replay takes an omitted value from a newer record" "history" []]
+   ;; Watches get recent changes from memory. Only after a restart do they read them from the history.
+   ["a replay takes an omitted value from a newer record" "history" [:restart]]
    ["a former lock holder's fencing token is accepted" "lock" []]
    ["lease time includes the time between a server's terms as leader" "lease" [:pause]]])
 
