@@ -82,7 +82,7 @@ public final class Documents {
     }
 
     private static String changelog(String version, String maintainer, Instant time) {
-        return "balsa (" + version + ") unstable; urgency=medium\n\n  * See CHANGELOG.md in the Balsa source repository.\n\n -- " + maintainer + "  "
+        return "balsa (1:" + version + ") unstable; urgency=medium\n\n  * See CHANGELOG.md in the Balsa source repository.\n\n -- " + maintainer + "  "
                 + DateTimeFormatter.RFC_1123_DATE_TIME.format(time.atOffset(ZoneOffset.UTC)).replace("GMT", "+0000") + "\n";
     }
 
