@@ -14,7 +14,8 @@ import java.util.stream.Stream;
  * is replaced by the file's path in the repository. Usage: {@code java Manual.java REPOSITORY OUTPUT-DIRECTORY}
  */
 public final class Manual {
-    private static final List<String> CONTENTS = List.of("README.md", "CHANGELOG.md", "docs");
+    private static final List<String> CONTENTS =
+            List.of("README.md", "CHANGELOG.md", "docs", "benchmarks/results/data/puts.svg");
 
     /** The locations that assembly.xml gives to other linked files. */
     private static final Map<String, String> PACKAGED = Map.of(
