@@ -377,7 +377,8 @@ final class EtcdServerTest {
         try (var watch = client.open(Methods.WATCH)) {
             long before = echo.floodResponses.get();
             watch.send(FLOOD);
-            eventually(() -> assertThat(echo.floodResponses.get() - before).isGreaterThan(11));
+            // The eleventh response exhausts the client's window of 1 MiB. Whether more are queued depends on timing.
+            eventually(() -> assertThat(echo.floodResponses.get() - before).isGreaterThanOrEqualTo(11));
             for (int i = 0; i < 50; i++) {
                 assertThat(client.call(Methods.PUT, PUT).hasPrevKv()).isTrue();
             }
