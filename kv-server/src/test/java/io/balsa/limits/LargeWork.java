@@ -67,8 +67,8 @@ public final class LargeWork {
         LargeWork work = new LargeWork(Path.of(arguments[0]), Integer.parseInt(arguments[1]), Path.of(arguments[3]));
         Pattern filter = Pattern.compile(arguments[2]);
         System.out.println(
-                "| job | size | server CPU at a tenth, ms | at full size, ms | ratio | largest server, MiB |");
-        System.out.println("|---|--:|--:|--:|--:|--:|");
+                "| job | size | server CPU at a tenth, ms | at full size, ms | ratio | elections | largest server, MiB |");
+        System.out.println("|---|--:|--:|--:|--:|--:|--:|");
         try {
             work.compare(filter, "get --prefix", 500_000, work::getPrefix);
             work.compare(filter, "del --prefix", 100_000, work::deletePrefix);
@@ -89,10 +89,17 @@ public final class LargeWork {
         try (Bystander bystander = new Bystander(cluster.connect(), Bystander.SATURATED_TTL, Duration.ofSeconds(1))) {
             job.run(size / 10); // Otherwise the small run would pay for the JIT compiler, and hide a poor ratio.
             long small = job.run(size / 10).toMillis();
+            long term = cluster.term();
             long large = job.run(size).toMillis();
             System.out.printf(
-                    "| %s | %,d | %d | %d | %.1f | %d |%n",
-                    name, size, small, large, (double) large / small, cluster.residentMebibytes());
+                    "| %s | %,d | %d | %d | %.1f | %d | %d |%n",
+                    name,
+                    size,
+                    small,
+                    large,
+                    (double) large / small,
+                    cluster.term() - term,
+                    cluster.residentMebibytes());
             assertThat(bystander.holdsLock()).as("the bystander holds its lock").isTrue();
             assertThat(large).as("CPU time of %s", name).isLessThanOrEqualTo(CPU_RATIO_MAX * small);
         }

@@ -3,8 +3,6 @@ package io.balsa.storage.state;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.BitSet;
-import java.util.NavigableMap;
-import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,7 +18,7 @@ final class MemTable {
     /** The sentinel value of a removed key. It is distinguished from an empty value by identity. */
     static final byte[] REMOVED = new byte[0];
 
-    /** The approximate size of a record's header and of its entries in the hash table and the sorted map. */
+    /** An upper bound on the size of a record's header and of its entries in the hash table and in the key order. */
     private static final int OVERHEAD_BYTES = 96;
 
     private static final int CHANGES_MIN = 64;
@@ -45,7 +43,7 @@ final class MemTable {
     private int recent = NONE;
     private int earlier = NONE;
 
-    private @Nullable TreeMap<byte[], Integer> sorted;
+    private @Nullable SortedChanges sorted;
     private int size;
     private long bytes;
 
@@ -181,7 +179,7 @@ final class MemTable {
         earlierKey = REMOVED;
         earlier = NONE;
         if (sorted != null) {
-            sorted.put(key, change);
+            sorted.add(change, key);
         }
     }
 
@@ -249,19 +247,15 @@ final class MemTable {
 
     /** Returns the changes in a key range, in ascending or descending key order. */
     Entries range(byte[] start, byte @Nullable [] end, boolean reverse) {
-        NavigableMap<byte[], Integer> all = sorted();
-        NavigableMap<byte[], Integer> range =
-                end == null ? all.tailMap(start, true) : all.subMap(start, true, end, false);
-        return new TableEntries(
-                this, (reverse ? range.descendingMap() : range).entrySet().iterator());
+        return new TableEntries(this, sorted().range(start, end), reverse);
     }
 
-    private NavigableMap<byte[], Integer> sorted() {
-        TreeMap<byte[], Integer> present = sorted;
+    private SortedChanges sorted() {
+        SortedChanges present = sorted;
         if (present == null) {
-            present = new TreeMap<>(Arrays::compareUnsigned);
+            present = new SortedChanges((change, key) -> records.compareKey(addresses[change], key));
             for (int change = 0; change < size; change++) {
-                present.put(key(change), change);
+                present.add(change, key(change));
             }
             sorted = present;
         }

@@ -91,6 +91,11 @@ final class RecordArena {
         return Arrays.equals(arrayOf(address), (int) address + KEY_AT, valueOffset(address), key, 0, key.length);
     }
 
+    int compareKey(long address, byte[] key) {
+        return Arrays.compareUnsigned(
+                arrayOf(address), (int) address + KEY_AT, valueOffset(address), key, 0, key.length);
+    }
+
     byte[] key(long address) {
         return Arrays.copyOfRange(arrayOf(address), (int) address + KEY_AT, valueOffset(address));
     }

@@ -1,28 +1,26 @@
 package io.balsa.storage.state;
 
-import java.util.Iterator;
-import java.util.Map;
-
 /** Iterates over all or part of a {@link MemTable}. */
 final class TableEntries implements Entries {
     private final MemTable table;
-    private final Iterator<Map.Entry<byte[], Integer>> changes;
+    private final SortedChanges.Range changes;
+    private final boolean reverse;
     private byte[] key = MemTable.REMOVED;
     private int change;
 
-    TableEntries(MemTable table, Iterator<Map.Entry<byte[], Integer>> changes) {
+    TableEntries(MemTable table, SortedChanges.Range changes, boolean reverse) {
         this.table = table;
         this.changes = changes;
+        this.reverse = reverse;
     }
 
     @Override
     public boolean next() {
-        if (!changes.hasNext()) {
+        if (changes.isEmpty()) {
             return false;
         }
-        Map.Entry<byte[], Integer> current = changes.next();
-        key = current.getKey();
-        change = current.getValue();
+        change = reverse ? changes.takeLast() : changes.takeFirst();
+        key = table.key(change);
         return true;
     }
 

@@ -7,9 +7,13 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.NavigableSet;
 import java.util.Random;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Values are changed in place, and the last keys are found without a search; neither may be seen from outside. */
 final class MemTableTest {
@@ -132,6 +136,51 @@ final class MemTableTest {
             table.clear(1 << 20);
             assertThat(table.bytes()).isZero();
         }
+    }
+
+    /** Ascending and descending keys split the last and the first block. Bounds fall on, between and outside of keys. */
+    @ParameterizedTest
+    @ValueSource(strings = {"ascending", "descending", "random"})
+    void rangesMatchAMapWhileKeysAreAdded(String order) {
+        long seed = System.nanoTime();
+        Random random = new Random(seed);
+        int keys = 4 * SortedChanges.BLOCK_CHANGES;
+        TreeSet<byte[]> model = new TreeSet<>(Arrays::compareUnsigned);
+        for (int i = 0; i < keys; i++) {
+            int start = random.nextInt(2 * keys + 2);
+            assertRange(model, start, start + random.nextInt(2 * keys), seed);
+            byte[] key = numbered(1
+                    + 2
+                            * switch (order) {
+                                case "ascending" -> i;
+                                case "descending" -> keys - 1 - i;
+                                default -> random.nextInt(keys);
+                            });
+            model.add(key);
+            table.put(key, key);
+        }
+        for (int start = 0; start <= 2 * keys; start++) {
+            for (int length = 0; length <= 3; length++) {
+                assertRange(model, start, start + length, seed);
+            }
+        }
+    }
+
+    private void assertRange(TreeSet<byte[]> model, int start, int end, long seed) {
+        NavigableSet<byte[]> expected = model.subSet(numbered(start), true, numbered(end), false);
+        for (boolean reverse : new boolean[] {false, true}) {
+            List<byte[]> found = new ArrayList<>();
+            for (Entries range = table.range(numbered(start), numbered(end), reverse); range.next(); ) {
+                found.add(range.key());
+            }
+            assertThat(found.toArray())
+                    .as("from %d to %d, reverse %b, seed %d", start, end, reverse, seed)
+                    .isEqualTo((reverse ? expected.descendingSet() : expected).toArray());
+        }
+    }
+
+    private static byte[] numbered(int number) {
+        return ByteBuffer.allocate(Integer.BYTES).putInt(number).array();
     }
 
     @Test
