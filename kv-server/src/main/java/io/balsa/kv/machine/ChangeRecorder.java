@@ -3,6 +3,8 @@ package io.balsa.kv.machine;
 import io.balsa.kv.ChangeListener;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
+import java.util.Collections;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -47,14 +49,15 @@ final class ChangeRecorder {
     }
 
     /**
-     * Reports the delete of a key whose record will be removed later. Call {@link #removed} for each such key once it
+     * Reports the delete of keys whose records will be removed later. Call {@link #removed} for each such key once it
      * is, in the same order.
      */
-    void willRemove(long revision, byte[] keyRecord, boolean expired) {
+    void willRemove(long revision, List<byte[]> keyRecords, boolean expired) {
         if (history.isEnabled()) {
-            deferred.add(new Removal(revision, expired));
+            // The keys share one object, because there may be 120,000 of them.
+            deferred.addAll(Collections.nCopies(keyRecords.size(), new Removal(revision, expired)));
         } else {
-            report(revision, keyRecord, null, null, expired);
+            keyRecords.forEach(keyRecord -> report(revision, keyRecord, null, null, expired));
         }
     }
 

@@ -10,6 +10,7 @@ import io.balsa.kv.Precondition;
 import io.balsa.kv.TxnCondition;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -28,10 +29,10 @@ final class KeyTable {
      * Keys that the current entry has deleted, but whose records are not removed yet. Removal is incremental because
      * each value must be read to update the state hash, which can mean gigabytes for one entry.
      */
-    private final ArrayDeque<Removal> removals = new ArrayDeque<>();
+    private final ArrayDeque<Removals> removals = new ArrayDeque<>();
 
-    @SuppressWarnings("ArrayRecordComponent") // Never compared with equals().
-    private record Removal(byte[] record, boolean detachesFromLease) {}
+    /** The remaining records of one delete; never empty. */
+    private record Removals(Iterator<byte[]> records, boolean detachesFromLease) {}
 
     KeyTable(Records records, Revision revision, LeaseTable leases, ChangeRecorder changes, VersionRules rules) {
         this.records = records;
@@ -101,10 +102,8 @@ final class KeyTable {
             return new Outcome.Deleted(revision.last(), 0, null);
         }
         long deletedAt = revision.allocate();
-        for (byte[] record : found) {
-            removals.add(new Removal(record, true));
-            changes.willRemove(deletedAt, record, false);
-        }
+        removals.add(new Removals(found.iterator(), true));
+        changes.willRemove(deletedAt, found, false);
         return new Outcome.Deleted(deletedAt, found.size(), null);
     }
 
@@ -256,10 +255,10 @@ final class KeyTable {
 
     /** Queues the deletion of a key whose lease was revoked or has expired. The key must already be detached. */
     void deleteWithLease(Key key, boolean expired) {
-        byte[] record = Tables.keyRecord(key);
+        List<byte[]> deleted = List.of(Tables.keyRecord(key));
         long endedAt = revision.allocate();
-        removals.add(new Removal(record, false));
-        changes.willRemove(endedAt, record, expired);
+        removals.add(new Removals(deleted.iterator(), false));
+        changes.willRemove(endedAt, deleted, expired);
     }
 
     boolean hasPendingRemovals() {
@@ -268,12 +267,16 @@ final class KeyTable {
 
     /** Removes the record of the next key that the current log entry has deleted. */
     void removeNext() {
-        Removal next = removals.remove();
-        byte[] before = records.get(next.record());
-        records.remove(next.record(), before);
-        changes.removed(next.record(), before);
+        Removals next = removals.element();
+        byte[] record = next.records().next();
+        if (!next.records().hasNext()) {
+            removals.remove();
+        }
+        byte[] before = records.get(record);
+        records.remove(record, before);
+        changes.removed(record, before);
         if (next.detachesFromLease() && lease(before) != 0) {
-            leases.detach(lease(before), Tables.key(next.record()));
+            leases.detach(lease(before), Tables.key(record));
         }
     }
 
