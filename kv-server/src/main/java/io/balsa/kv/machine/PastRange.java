@@ -105,8 +105,7 @@ final class PastRange {
     private boolean fill() {
         collect(Tables.tombstoneOf(start), Tables.tombstoneOf(end), Tables.KEY_METADATA_BYTES);
         boolean skipsMetadata = withValues || (created != null && created.catchUp(batchSize));
-        // Each scan reads a limited number of keys, so only the first batchSize merged keys are sure to have no gaps.
-        collect(start, end, skipsMetadata ? 0 : Tables.KEY_METADATA_BYTES);
+        collectCurrent(skipsMetadata ? 0 : Tables.KEY_METADATA_BYTES);
         while (batch.size() > batchSize) {
             // Each of the two scans stops after batchSize keys, so the merged keys beyond that count may have gaps.
             batch.pollLastEntry();
@@ -118,10 +117,29 @@ final class PastRange {
         if (reverse) {
             end = last;
         } else {
-            start = Arrays.copyOf(last, last.length + 1);
+            start = successor(last);
         }
         batchSize = Math.min(BATCH_MAX, 2 * batchSize);
         return true;
+    }
+
+    /**
+     * Adds the current keys to the batch. If tombstones have already filled it, the scan ends at the last of them.
+     * Otherwise, after a large delete, every batch would search the rest of the range for a current key, and storage
+     * steps over each deleted key until its next checkpoint.
+     */
+    private void collectCurrent(int headBytes) {
+        if (batch.size() < batchSize) {
+            collect(start, end, headBytes);
+        } else if (reverse) {
+            collect(batch.lastKey(), end, headBytes);
+        } else {
+            collect(start, successor(batch.lastKey()), headBytes);
+        }
+    }
+
+    private static byte[] successor(byte[] key) {
+        return Arrays.copyOf(key, key.length + 1);
     }
 
     private void collect(byte[] from, byte[] to, int headBytes) {

@@ -18,7 +18,10 @@ import io.balsa.kv.TxnOperation;
 import io.balsa.kv.codec.CommandCodec;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
+import java.util.NavigableSet;
+import java.util.TreeSet;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
@@ -163,9 +166,30 @@ class RecordReadsTest {
         assertThat(machine.work() - before).isLessThan(machine.history().bytes() / 10);
     }
 
+    /** Until its next checkpoint, the storage engine steps over each removed key in a scan's way. */
+    @Test
+    void readsAtARevisionPassEachDeletedKeyOnce() {
+        int deleted = 5_000;
+        keys(deleted).forEach(key -> put(key, 1));
+        long before = machine.revision();
+        apply(new Command.DeleteRange(ALL, deleted), NO_READ_AHEAD);
+
+        assertThat(readAt(before + 1, new Query.Count(ALL, Long.MAX_VALUE)))
+                .isEqualTo(new QueryResult.Count(before + 1, 0, false));
+        assertThat(state.removedKeysPassed).isEqualTo(deleted);
+
+        Query descending = new Query.Page(ALL, null, deleted, Long.MAX_VALUE, true, true, null, 0);
+        assertThat(((QueryResult.Page) readAt(before, descending)).items()).hasSize(deleted);
+        assertThat(state.removedKeysPassed).isEqualTo(2 * deleted);
+    }
+
     /** Adds a key to {@link #reads} whenever any part of its record is read. */
     private final class CountingState implements State {
         private final State stored = new MemoryState();
+        private final NavigableSet<byte[]> removed = new TreeSet<>(Arrays::compareUnsigned);
+
+        /** The removed keys in the ranges of all scans that ran to their end. */
+        private int removedKeysPassed;
 
         private void count(byte[] key, byte @Nullable [] read) {
             if (key[0] == Tables.keysFrom(new byte[0])[0] && read != null && read.length > 0) {
@@ -187,10 +211,15 @@ class RecordReadsTest {
 
         @Override
         public void scanHeads(byte[] start, byte @Nullable [] end, boolean reverse, int headBytes, Visitor visitor) {
+            boolean[] reachesEnd = {true};
             stored.scanHeads(start, end, reverse, headBytes, (key, head) -> {
                 count(key, head);
-                return visitor.visit(key, head);
+                reachesEnd[0] = visitor.visit(key, head);
+                return reachesEnd[0];
             });
+            if (reachesEnd[0]) {
+                removedKeysPassed += (end == null ? removed.tailSet(start) : removed.subSet(start, end)).size();
+            }
         }
 
         @Override
@@ -200,6 +229,7 @@ class RecordReadsTest {
 
         @Override
         public void remove(byte[] key) {
+            removed.add(key);
             stored.remove(key);
         }
 
