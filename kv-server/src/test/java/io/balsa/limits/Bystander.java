@@ -64,6 +64,7 @@ final class Bystander implements AutoCloseable {
     @Override
     public void close() {
         thread.shutdownNow();
+        lock.close(); // Otherwise the next bystander would wait for it to expire.
         client.close();
     }
 }
