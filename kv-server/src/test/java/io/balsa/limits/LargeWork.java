@@ -37,6 +37,10 @@ import java.util.stream.IntStream;
 public final class LargeWork {
     private static final int ETCD_PORT = Integer.getInteger("balsa.etcdPort", 0);
     private static final Duration WAIT_MAX = Duration.ofMinutes(20);
+
+    /** A checkpoint starts at most 5 s after a change. No status field or metric shows the last durable entry. */
+    private static final Duration CHECKPOINT_WAIT = Duration.ofSeconds(6);
+
     private static final int CPU_RATIO_MAX = 12;
     private static final int KEYS_PER_REVISION = 100;
     private static final int WATCHERS = 1_000;
@@ -151,6 +155,9 @@ public final class LargeWork {
 
     private Duration deletePrefix(int keys) throws Exception {
         String name = fill(keys);
+        // Both sizes must delete keys that are on disk. Otherwise the small delete would join the pending checkpoint of
+        // the keys' creation, which starts seconds after the measurement, while the large one pays for its own.
+        Thread.sleep(CHECKPOINT_WAIT.toMillis());
         return serverCpu(() -> {
             assertThat(etcdctl("del", "--prefix", name + "/")).containsExactly(Integer.toString(keys));
             for (int server = 0; server < LocalCluster.SIZE; server++) {
