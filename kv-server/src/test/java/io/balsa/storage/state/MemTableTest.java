@@ -166,7 +166,7 @@ final class MemTableTest {
         }
     }
 
-    private void assertRange(TreeSet<byte[]> model, int start, int end, long seed) {
+    private void assertRange(NavigableSet<byte[]> model, int start, int end, long seed) {
         NavigableSet<byte[]> expected = model.subSet(numbered(start), true, numbered(end), false);
         for (boolean reverse : new boolean[] {false, true}) {
             List<byte[]> found = new ArrayList<>();
