@@ -90,7 +90,7 @@ public final class BalsaServers implements ServerKind {
     @Override
     public String version() {
         String output = Shell.firstLine(List.of(java, "-jar", jar.toString(), "--version"));
-        return VERSION.matcher(output).find() ? output : "unknown";
+        return VERSION.matcher(output).find() ? output.replaceFirst("^balsa ", "") : "unknown";
     }
 
     @Override
