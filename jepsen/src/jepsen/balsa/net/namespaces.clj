@@ -44,7 +44,8 @@
   (delay! [_ _] (throw (ex-info "links are slow by proxies only: leave --net away" {})))
   (delayed [_] 0)
   (close! [_]
-    (run! #(run-in-shell! "ip netns delete" %) (keys addresses))
+    ;; The kernel destroys a namespace asynchronously, so its link could still exist when the next test creates it.
+    (run! #(run-in-shell! "ip link delete" (str "to-" %) "&& ip netns delete" %) (keys addresses))
     (run-in-shell! "ip link delete bridge && umount /run/netns")))
 
 (defn- add-node!
