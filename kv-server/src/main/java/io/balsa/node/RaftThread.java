@@ -94,6 +94,9 @@ public final class RaftThread implements Node, Snapshots.Outcomes {
     }
 
     private void tick() {
+        if (finished) { // Leave the queued requests for close(), which rejects them.
+            return;
+        }
         List<Input> inputs = new ArrayList<>(inbox.take());
         // A leader whose backlog makes loop iterations long makes up for missed ticks, to keep its heartbeats on time.
         long due = hasMoreWork && status.isLeader() ? 1 + (System.nanoTime() - dueNanos) / TICK_NANOS : 1;
@@ -113,6 +116,9 @@ public final class RaftThread implements Node, Snapshots.Outcomes {
     }
 
     private void turnIfNeeded() {
+        if (finished) {
+            return;
+        }
         List<Input> inputs = inbox.take();
         if (hasMoreWork || !inputs.isEmpty()) {
             turn(inputs, false);
@@ -123,7 +129,7 @@ public final class RaftThread implements Node, Snapshots.Outcomes {
 
     /** Runs one iteration of the Raft loop and reports any failure, because the executor would only log it. */
     private void turn(List<Input> inputs, boolean tick) {
-        if (finished || halted) {
+        if (halted) {
             return;
         }
         try {
@@ -141,8 +147,11 @@ public final class RaftThread implements Node, Snapshots.Outcomes {
                 ScheduledFuture<?> unused = thread.schedule(this::continueTurning, 0, TimeUnit.NANOSECONDS);
             }
         } catch (CorruptStoreException corruption) {
-            end();
-            loop.stop(); // The server may restart in this process, so complete all pending requests.
+            try {
+                loop.stop(); // The server may restart in this process, so complete all pending requests.
+            } finally {
+                end();
+            }
             onFailure.accept(corruption);
         } catch (Throwable failure) { // A violated invariant is an Error, and must also halt the server.
             fail(failure);

@@ -20,6 +20,8 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -56,15 +58,52 @@ final class RaftThreadTest {
         await().until(() -> thread.status().isLeader());
     }
 
+    /** Makes the next write fail. The first write ensures that the leader's no-op entry is already stored. */
+    private void startWithCorruptLog() {
+        startAndLead();
+        get(write());
+        log.failure = new CorruptStoreException("a bit has flipped");
+    }
+
     private CompletableFuture<WriteResult> write() {
+        CompletableFuture<WriteResult> result = new CompletableFuture<>();
+        write(result::complete);
+        return result;
+    }
+
+    private void write(Consumer<WriteResult> reply) {
         Key key = Key.of("key");
         ByteBuffer value = ByteBuffer.wrap(new byte[] {1});
-        CompletableFuture<WriteResult> result = new CompletableFuture<>();
-        thread.write(
-                CommandCodec.encode(new Command.Put(key, value, Precondition.NONE, false)),
-                TIMEOUT_MILLIS,
-                result::complete);
-        return result;
+        thread.write(CommandCodec.encode(new Command.Put(key, value, Precondition.NONE, false)), TIMEOUT_MILLIS, reply);
+    }
+
+    private static boolean isRejectedAsStopping(@Nullable WriteResult result) {
+        return result instanceof WriteResult.NotApplied refused && refused.reason() == Refusal.STOPPING;
+    }
+
+    /** Closes on another thread, and returns as soon as new writes are rejected. */
+    private CompletableFuture<Void> beginClose() {
+        CompletableFuture<Void> closed = CompletableFuture.runAsync(() -> {
+            try {
+                thread.close();
+            } catch (InterruptedException interrupted) {
+                throw new AssertionError(interrupted);
+            }
+        });
+        await().until(() -> isRejectedAsStopping(write().getNow(null)));
+        return closed;
+    }
+
+    /** Blocks the Raft thread in the callback of a write, until the returned future is completed. */
+    private CompletableFuture<Void> blockInReply() {
+        CompletableFuture<Void> go = new CompletableFuture<>();
+        CompletableFuture<Void> blocked = new CompletableFuture<>();
+        write(result -> {
+            blocked.complete(null);
+            go.join();
+        });
+        get(blocked);
+        return go;
     }
 
     /** Not join(): what hangs must fail here. */
@@ -165,16 +204,48 @@ final class RaftThreadTest {
 
     @Test
     void pendingWritesCompleteWithUnknownOutcomeOnStoreCorruption() throws InterruptedException {
-        startAndLead();
-        log.failure = new CorruptStoreException("a bit has flipped");
+        startWithCorruptLog();
         assertThat(get(write())).isInstanceOf(WriteResult.Unknown.class);
         assertThat(get(failure)).isSameAs(log.failure);
         CompletableFuture<WriteResult> after = write();
         thread.close();
-        assertThat(get(after))
-                .isInstanceOfSatisfying(
-                        WriteResult.NotApplied.class,
-                        refused -> assertThat(refused.reason()).isEqualTo(Refusal.STOPPING));
+        assertThat(get(after)).matches(RaftThreadTest::isRejectedAsStopping);
+    }
+
+    @Test
+    void tickAfterStoreCorruptionDoesNotDropQueuedWrites() throws Exception {
+        startWithCorruptLog();
+        // The callback runs on the Raft thread, so this write is queued before the tick that is already scheduled.
+        CompletableFuture<WriteResult> after = failure.thenCompose(corruption -> write());
+        get(write());
+        executor.schedule(() -> {}, 2 * Timeouts.TICK_MILLIS, TimeUnit.MILLISECONDS)
+                .get();
+        thread.close();
+        assertThat(get(after)).matches(RaftThreadTest::isRejectedAsStopping);
+    }
+
+    /** Otherwise, the closing thread and the Raft thread would access the loop concurrently. */
+    @Test
+    void closeWaitsUntilTheLoopHasStoppedAfterStoreCorruption() {
+        startWithCorruptLog();
+        CompletableFuture<Void> go = blockInReply();
+        CompletableFuture<Void> closed = beginClose();
+        pause(100);
+        boolean closedEarly = closed.isDone();
+        go.complete(null);
+        get(closed);
+        assertThat(closedEarly).isFalse();
+    }
+
+    @Test
+    void closeCompletesWritesQueuedDuringTheLastLoopIteration() {
+        startAndLead();
+        CompletableFuture<Void> go = blockInReply();
+        CompletableFuture<WriteResult> queued = write();
+        CompletableFuture<Void> closed = beginClose();
+        go.complete(null);
+        get(closed);
+        assertThat(queued).isCompleted();
     }
 
     @Test
@@ -182,14 +253,7 @@ final class RaftThreadTest {
         startAndLead();
         CompletableFuture<Void> go = block();
         CompletableFuture<WriteResult> waiting = write();
-        CompletableFuture<Void> closed = CompletableFuture.runAsync(() -> {
-            try {
-                thread.close();
-            } catch (InterruptedException interrupted) {
-                throw new AssertionError(interrupted);
-            }
-        });
-        await().until(() -> write().getNow(null) instanceof WriteResult.NotApplied);
+        CompletableFuture<Void> closed = beginClose();
         go.complete(null);
         closed.get(5, TimeUnit.SECONDS);
         assertThat(get(waiting)).isNotNull();
