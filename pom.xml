@@ -53,8 +53,8 @@
     <project.build.outputTimestamp>2026-11-25T00:00:00Z</project.build.outputTimestamp>
 
     <!-- The newest one whose native transport resolves, too. -->
-    <netty.version>4.2.18.Final</netty.version>
-    <vertx.version>5.1.6</vertx.version>
+    <netty.version>4.2.20.Final</netty.version>
+    <vertx.version>5.1.10</vertx.version>
     <jackson.version>2.21.8</jackson.version>
     <lmdbjava.version>0.9.3</lmdbjava.version>
     <micrometer.version>1.17.2</micrometer.version>
@@ -222,7 +222,7 @@
         <artifactId>jetcd-core</artifactId>
         <version>${jetcd.version}</version>
       </dependency>
-      <!-- Vert.x 5.1.6 lists a version of this that was never published; jetcd asks for this one. -->
+      <!-- Vert.x 5.1 lists a version of this that was never published; jetcd asks for this one. -->
       <dependency>
         <groupId>io.vertx</groupId>
         <artifactId>vertx-grpc</artifactId>
