@@ -1,5 +1,5 @@
 # An image built from deploy/container/Containerfile, in a registry that the cluster can reach.
-image: balsa:0.2.0
+image: balsa:0.3.0-SNAPSHOT
 imagePullPolicy: IfNotPresent
 imagePullSecrets: []
 

@@ -195,7 +195,7 @@ spec:
               app.kubernetes.io/instance: balsa
       containers:
         - name: balsa
-          image: "balsa:0.2.0"
+          image: "balsa:0.3.0-SNAPSHOT"
           imagePullPolicy: IfNotPresent
           securityContext:
             allowPrivilegeEscalation: false
