@@ -68,7 +68,7 @@ final class BugHunt {
                 }
             }
             try {
-                mutant.call("io.balsa.sim.Simulation", method, long.class, seed);
+                mutant.call("io.balsa.sim.FrozenRuns", method, long.class, seed);
             } catch (AssertionError failure) {
                 String message = String.valueOf(failure.getMessage());
                 Catch caught = new Catch(property(message), seed, message);

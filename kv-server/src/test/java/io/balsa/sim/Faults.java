@@ -299,10 +299,9 @@ final class Faults {
     }
 
     /**
-     * Values are small here, so only a tiny budget makes entries span turns, and reads and writes wait. Every other seed has one, above
-     * the seeds on which pinned hashes and planted bugs rely.
+     * Values are small here, so only a tiny budget makes entries span turns, and reads and writes wait. Every other seed has one.
      */
     static TurnBudget turnBudget(long seed) {
-        return seed < 10_000 || seed % 2 == 0 ? TurnBudget.DEFAULT : TurnBudget.of(256L << (seed / 2 % 6));
+        return seed % 2 == 0 ? TurnBudget.DEFAULT : TurnBudget.of(256L << (seed / 2 % 6));
     }
 }

@@ -25,15 +25,6 @@ import org.jspecify.annotations.Nullable;
  * lists a prefix at a revision page by page, applies the changes since, and compares the result with a later list.
  */
 final class HistoryClients {
-    /** Pinned hashes and planted bugs rely on lower seeds, whose runs must not change. */
-    static final long FIRST_SEED = 11_001;
-
-    /** From this seed on, the operator also freezes history, as a leader does on a full disk. */
-    private static final long FIRST_SEED_WITH_FREEZE = 12_001;
-
-    /** From this seed on, the etcd clients write values that history omits from their changes. */
-    static final long FIRST_SEED_WITH_LARGE_VALUES = 15_011;
-
     private static final int ETCD_CLIENTS = 3;
     private static final List<String> PREFIXES = List.of("", Simulation.KEYS, Simulation.RANGE_KEYS);
 
@@ -57,18 +48,18 @@ final class HistoryClients {
 
     private @Nullable Listing lastListing;
 
-    /** Returns the clients for half of the seeds from {@link #FIRST_SEED} on. */
+    /** Returns the clients for half of the seeds. */
     static @Nullable HistoryClients of(Simulation world, long seed) {
         SplittableRandom random = new SplittableRandom(67 * seed);
-        return seed >= FIRST_SEED && !world.blind && random.nextBoolean()
-                ? new HistoryClients(world, random, seed)
+        return world.allows(Feature.HISTORY) && !world.blind && random.nextBoolean()
+                ? new HistoryClients(world, random)
                 : null;
     }
 
-    private HistoryClients(Simulation world, SplittableRandom random, long seed) {
+    private HistoryClients(Simulation world, SplittableRandom random) {
         this.world = world;
-        this.freezes = seed >= FIRST_SEED_WITH_FREEZE;
-        this.hasLargeValues = seed >= FIRST_SEED_WITH_LARGE_VALUES;
+        this.freezes = world.allows(Feature.HISTORY_FREEZE);
+        this.hasLargeValues = world.allows(Feature.LARGE_VALUES);
         this.random = random;
         this.operator = new SimulatedCaller(world, "history's operator", random);
         this.reader = new SimulatedCaller(world, "history's reader", random);

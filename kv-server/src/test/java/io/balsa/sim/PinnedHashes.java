@@ -21,6 +21,6 @@ final class PinnedHashes {
     private PinnedHashes() {}
 
     static String now(long seed) {
-        return Long.toHexString(Simulation.run(seed).hash());
+        return Long.toHexString(FrozenRuns.run(seed).hash());
     }
 }

@@ -2,14 +2,17 @@ package io.balsa.sim;
 
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongFunction;
 
 /** Runs a range of seeds on several threads, up to the first that fails or to the end. Each simulation keeps to its own thread. */
 final class Seeds {
     record Failure(long seed, SimulationFailure cause) {}
 
     private final long end;
+    private final LongFunction<Set<Feature>> features;
     private final int threads;
     private final boolean keepGoing;
     private final AtomicLong next;
@@ -20,8 +23,9 @@ final class Seeds {
     private long virtualMicros;
 
     /** {@code keepGoing}: whatever fails, all seeds run. */
-    Seeds(long first, long count, int threads, boolean keepGoing) {
+    Seeds(long first, long count, LongFunction<Set<Feature>> features, int threads, boolean keepGoing) {
         this.end = first + count;
+        this.features = features;
         this.threads = threads;
         this.keepGoing = keepGoing;
         this.next = new AtomicLong(first);
@@ -51,7 +55,7 @@ final class Seeds {
                 return;
             }
             try {
-                finished(Simulation.run(seed));
+                finished(Simulation.run(seed, features.apply(seed)));
             } catch (SimulationFailure failure) {
                 failed(seed, failure);
             }

@@ -2,6 +2,7 @@ package io.balsa.sim;
 
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
@@ -15,11 +16,12 @@ public final class Simulate {
     private boolean traced;
     private boolean hashesOnly;
     private boolean keepGoing;
+    private boolean frozen;
 
     private Simulate() {}
 
     /**
-     * {@code --seeds N [--from S] [--keep-going] [--trace] [--threads T]}, or {@code --check-hash} for the pinned hashes alone, or {@code
+     * {@code --seeds N [--from S] [--keep-going] [--trace] [--frozen] [--threads T]}, or {@code --check-hash} for the pinned hashes alone, or {@code
      * --regions} for what distance costs; exits with
      * 1 when a seed failed or a hash is another one, with 2 when called wrongly.
      */
@@ -31,7 +33,7 @@ public final class Simulate {
         Simulate simulate = new Simulate();
         if (!simulate.understands(args)) {
             System.err.println(
-                    "usage: simulate [--seeds N] [--from S] [--keep-going] [--threads T] [--trace] | --check-hash | --regions");
+                    "usage: simulate [--seeds N] [--from S] [--keep-going] [--threads T] [--trace] [--frozen] | --check-hash | --regions");
             System.exit(2);
         }
         System.exit((simulate.hashesOnly ? checkHashes() : simulate.run()) ? 0 : 1);
@@ -46,6 +48,7 @@ public final class Simulate {
                     case "--threads" -> threads = Integer.parseInt(args[++i]);
                     case "--keep-going" -> keepGoing = true;
                     case "--trace" -> traced = true;
+                    case "--frozen" -> frozen = true;
                     case "--check-hash" -> hashesOnly = true;
                     default -> {
                         return false;
@@ -71,11 +74,15 @@ public final class Simulate {
         return same;
     }
 
+    private Set<Feature> features(long seed) {
+        return frozen ? FrozenRuns.features(seed) : Feature.ALL;
+    }
+
     private boolean run() throws InterruptedException {
         if (traced && count == 1) {
-            Simulation.trace(first).forEach(System.out::println);
+            Simulation.trace(first, features(first)).forEach(System.out::println);
         }
-        Seeds seeds = new Seeds(first, count, (int) Math.min(threads, count), keepGoing);
+        Seeds seeds = new Seeds(first, count, this::features, (int) Math.min(threads, count), keepGoing);
         CountDownLatch ended = new CountDownLatch(1);
         Thread reporter = new Thread(() -> report(seeds, ended), "report");
         reporter.setDaemon(true);
@@ -86,12 +93,14 @@ public final class Simulate {
         System.out.println(seeds.speed());
         if (!failures.isEmpty()) {
             explain(failures.get(0));
-            failures.forEach(Simulate::list);
+            failures.forEach(this::list);
             return false;
         }
         seeds.counts().forEach((what, times) -> System.out.printf("  %,15d  %s%n", times, what));
         if (count == 1) {
-            System.out.printf("seed %d: hash %x%n", first, Simulation.run(first).hash());
+            System.out.printf(
+                    "seed %d: hash %x%n",
+                    first, Simulation.run(first, features(first)).hash());
         }
         return true;
     }
@@ -107,15 +116,16 @@ public final class Simulate {
     }
 
     /** One line for each seed, with what replays it. */
-    private static void list(Seeds.Failure failure) {
+    private void list(Seeds.Failure failure) {
         System.out.println(
                 "seed " + failure.seed() + " FAILED: " + failure.cause().getMessage());
-        System.out.println("    replay it: kv-server/simulate --seeds 1 --from " + failure.seed() + " --trace");
+        System.out.println("    replay it: kv-server/simulate --seeds 1 --from " + failure.seed() + " --trace"
+                + (frozen ? " --frozen" : ""));
     }
 
     private void explain(Seeds.Failure failure) {
         if (traced && count > 1) {
-            Simulation.trace(failure.seed()).forEach(System.out::println);
+            Simulation.trace(failure.seed(), features(failure.seed())).forEach(System.out::println);
         }
         Throwable cause = failure.cause().getCause() == null
                 ? failure.cause()

@@ -28,9 +28,6 @@ import org.jspecify.annotations.Nullable;
  * request of his, the other must find what he was told everywhere, whatever becomes of the servers.
  */
 final class SimulatedOffice {
-    /** From this seed on, some guests are managed with {@link AccessEdit}s. Planted bugs are pinned to lower seeds. */
-    static final long FIRST_SEED_WITH_EDITS = 12_101;
-
     private static final String ROLE = "guest";
     private static final String PREFIX = "g/";
     private static final int KEYS = 3;
@@ -123,7 +120,7 @@ final class SimulatedOffice {
     }
 
     private boolean usesEdits() {
-        return world.seed >= FIRST_SEED_WITH_EDITS && (world.seed / 4 + guest) % 2 == 0;
+        return world.allows(Feature.PASSWORDS) && (world.seed / 4 + guest) % 2 == 0;
     }
 
     /** Admits a guest with a password and a dedicated role that covers single keys, then locks the guest out in one of four ways. */
@@ -200,7 +197,7 @@ final class SimulatedOffice {
             later(this::visit);
         };
         Key key = world.known(Key.of(PREFIX + random.nextInt(KEYS)));
-        if (world.seed >= UpgradedTransport.FIRST_SEED && random.nextBoolean()) {
+        if (world.allows(Feature.MIXED_VERSIONS) && random.nextBoolean()) {
             useLease(key);
         } else if (random.nextInt(3) == 0) {
             visitor.read(

@@ -175,7 +175,7 @@ final class SimulatedServer implements SimulatedDisk.Hooks {
                 snapshots,
                 new Compaction(world.faults.compaction),
                 VoterRecorder.NONE,
-                new UpgradedTransport(this::send, world.scheduler, world.seed),
+                new UpgradedTransport(this::send, world),
                 new SimulatedObserver(world, this, journal, watched),
                 this::clockNanos,
                 () -> world.wallClocks.millis(id),

@@ -40,9 +40,6 @@ public final class Simulation {
     /** Keys that are also deleted by range, which only the committed log can judge. */
     static final String RANGE_KEYS = "r/";
 
-    /** A third of the seeds from this one on use long keys. Planted bugs are pinned to lower seeds. */
-    static final long FIRST_SEED_WITH_LONG_KEYS = 13_002;
-
     static final long SECOND = 1_000_000;
     static final long FAULTS_MICROS = 14 * SECOND;
 
@@ -75,6 +72,7 @@ public final class Simulation {
     int payloadBytesMax;
 
     final long seed;
+    private final Set<Feature> features;
     private final SplittableRandom random;
     private final Membership first;
     private final Map<String, SimulatedDisk> disks = new TreeMap<>();
@@ -100,19 +98,20 @@ public final class Simulation {
     private boolean healed;
     private boolean resting;
 
-    private Simulation(long seed, boolean traced, boolean blind) {
+    private Simulation(long seed, Set<Feature> features, boolean traced, boolean blind) {
         this.seed = seed;
+        this.features = features;
         this.blind = blind;
         random = new SplittableRandom(seed);
         faults = new Faults(random.split());
         payloadBytesMax = faults.valueBytesMax;
-        budget = Faults.turnBudget(seed);
+        budget = allows(Feature.SMALL_TURN_BUDGETS) ? Faults.turnBudget(seed) : TurnBudget.DEFAULT;
         trace = new Trace(scheduler, traced);
         trace.add(() -> "seed " + seed + ": " + faults);
         network = new SimulatedNetwork(scheduler, random.split(), faults, this::deliver);
         committed = new CommittedLog(faults.idempotencyRecordsMax, knownKeys);
         checks = blind ? new Checks() {} : new Invariants(this);
-        wallClocks = new WallClocks(scheduler, seed);
+        wallClocks = new WallClocks(scheduler, seed, allows(Feature.WALL_CLOCKS));
         ledger = new Ledger(knownKeys);
         divergences = new Divergences(this, new SplittableRandom(37 * seed));
         history = new History(() -> scheduler.nowMicros() / 1_000);
@@ -147,21 +146,21 @@ public final class Simulation {
     }
 
     /** Runs one seed; throws {@link SimulationFailure} when a property does not hold. */
-    public static Result run(long seed) {
-        return new Simulation(seed, false, false).run();
+    static Result run(long seed, Set<Feature> features) {
+        return new Simulation(seed, features, false, false).run();
     }
 
     /**
      * The same world, judged only by what its clients saw and by whether it recovers: to show that the judgement of
      * histories is no idle one.
      */
-    public static Result runBlind(long seed) {
-        return new Simulation(seed, false, true).run();
+    static Result runBlind(long seed, Set<Feature> features) {
+        return new Simulation(seed, features, false, true).run();
     }
 
     /** Runs it once more and returns the last events, and what failed. */
-    public static List<String> trace(long seed) {
-        Simulation simulation = new Simulation(seed, true, false);
+    static List<String> trace(long seed, Set<Feature> features) {
+        Simulation simulation = new Simulation(seed, features, true, false);
         List<String> lines = new ArrayList<>();
         try {
             simulation.run();
@@ -249,6 +248,10 @@ public final class Simulation {
     }
 
     // What the parts of the world ask of it.
+
+    boolean allows(Feature feature) {
+        return features.contains(feature);
+    }
 
     List<SimulatedClient> clients() {
         return clients;
@@ -503,9 +506,10 @@ public final class Simulation {
 
     /** Returns the key with this name, lengthened if this seed uses long keys and {@code number} is odd. */
     Key padded(String name, int number) {
-        if (seed < FIRST_SEED_WITH_LONG_KEYS || seed % 3 != 0 || number % 2 == 0) {
+        if (!allows(Feature.LONG_KEYS) || seed % 3 != 0 || number % 2 == 0) {
             return Key.of(name);
         }
+        count("long key");
         int length = seed % 9 == 0 ? Key.BYTES_MAX : Key.SHORT_BYTES_MAX + 1;
         return Key.of(name + "_".repeat(length - name.length()));
     }

@@ -16,79 +16,43 @@ class SimulationTest {
 
     @Test
     void everySeedKeepsTheInvariantsHealsAndIsLinearizable() throws InterruptedException {
-        assertThat(run(1, FAST_SEEDS)).containsKeys("write", "read", "LEADER_CHANGED");
-    }
-
-    /** See {@link Faults#turnBudget}. */
-    @Test
-    @Tag("simulation")
-    void invariantsHoldWithATinyWorkLimitPerLoopIteration() throws InterruptedException {
-        assertThat(run(10_001, 10_100))
+        assertThat(run(1, FAST_SEEDS))
                 .containsKeys(
                         "write",
                         "read",
+                        "LEADER_CHANGED",
                         "lease ran out",
                         "lease denied under version 4",
-                        "lease denied under version 5");
-    }
-
-    @Test
-    @Tag("simulation")
-    void simulationsWithJumpingWallClocksKeepTheTimesOfHistory() throws InterruptedException {
-        assertThat(run(WallClocks.FIRST_SEED, WallClocks.FIRST_SEED + 19)).containsKey("version with a time");
-    }
-
-    /** See {@link HistoryClients}. */
-    @Test
-    @Tag("simulation")
-    void simulationsWithMvccHistoryAndEtcdOperationsKeepTheInvariants() throws InterruptedException {
-        assertThat(run(HistoryClients.FIRST_SEED, HistoryClients.FIRST_SEED + 59))
-                .containsKeys(
+                        "lease denied under version 5",
                         "history Disable",
                         "history Compact",
+                        "history Freeze",
                         "history COMPACTED",
                         "list and changes equal a later list",
                         "change told from history",
+                        "version with a time",
+                        "omitted value replayed",
                         "etcd Txn Transacted",
                         "etcd GrantEtcd Granted",
-                        "etcd Revoke Ended");
+                        "etcd Revoke Ended",
+                        "guest with a password let in",
+                        "guest with a password refused",
+                        "long key");
     }
 
     @Test
-    @Tag("simulation")
-    void simulationsWithLargeValuesInHistoryKeepTheInvariants() throws InterruptedException {
-        long first = HistoryClients.FIRST_SEED_WITH_LARGE_VALUES;
-        assertThat(run(first, first + 13)).containsKey("omitted value replayed");
-    }
-
-    /** See {@link SimulatedOffice}. */
-    @Test
-    @Tag("simulation")
-    void editsOfUsersAndRolesTakeEffectOnEveryServer() throws InterruptedException {
-        assertThat(run(SimulatedOffice.FIRST_SEED_WITH_EDITS, SimulatedOffice.FIRST_SEED_WITH_EDITS + 39))
-                .containsKeys("guest with a password let in", "guest with a password refused");
+    void oneCommandWithALongKeyMayExceedTheLimitOnUnappliedBytes() {
+        assertThat(FrozenRuns.run(128_000_016).counts()).containsKeys("write", "read");
     }
 
     @Test
-    @Tag("simulation")
-    void simulationsWithLongKeysKeepTheInvariants() throws InterruptedException {
-        assertThat(run(Simulation.FIRST_SEED_WITH_LONG_KEYS, Simulation.FIRST_SEED_WITH_LONG_KEYS + 18))
-                .containsKeys("write", "read", "lease ran out");
+    void operatorResolvesADivergenceThatWasReportedBeforeTheFaultsEnded() {
+        assertThat(FrozenRuns.run(128_001_436).counts()).containsKeys("difference found", "write", "read");
     }
 
     @Test
-    void oneCommandWithALongKeyMayExceedTheLimitOnUnappliedBytes() throws InterruptedException {
-        assertThat(run(128_000_016, 128_000_016)).containsKeys("write", "read");
-    }
-
-    @Test
-    void operatorResolvesADivergenceThatWasReportedBeforeTheFaultsEnded() throws InterruptedException {
-        assertThat(run(128_001_436, 128_001_436)).containsKeys("difference found", "write", "read");
-    }
-
-    @Test
-    void simulationPassesWhenASlowVoterDelaysAMemberRemoval() throws InterruptedException {
-        assertThat(run(122_602_301, 122_602_301)).containsKeys("write", "read");
+    void simulationPassesWhenASlowVoterDelaysAMemberRemoval() {
+        assertThat(FrozenRuns.run(122_602_301).counts()).containsKeys("write", "read");
     }
 
     /** Its tag gives it a JVM with the optimizing compiler. */
@@ -104,7 +68,12 @@ class SimulationTest {
     /** Returns how often each kind of event occurred. */
     private static Map<String, Long> run(long first, long last) throws InterruptedException {
         System.out.println("SimulationTest: seeds " + first + " to " + last);
-        Seeds seeds = new Seeds(first, last - first + 1, Runtime.getRuntime().availableProcessors(), false);
+        Seeds seeds = new Seeds(
+                first,
+                last - first + 1,
+                seed -> Feature.ALL,
+                Runtime.getRuntime().availableProcessors(),
+                false);
         for (Seeds.Failure failure : seeds.run()) {
             fail(story(failure.seed(), failure.cause()), failure.cause());
         }
@@ -113,7 +82,7 @@ class SimulationTest {
     }
 
     private static String story(long seed, SimulationFailure failure) {
-        List<String> trace = Simulation.trace(seed);
+        List<String> trace = Simulation.trace(seed, Feature.ALL);
         List<String> end = trace.subList(Math.max(0, trace.size() - TRACED_LINES), trace.size());
         return "seed " + seed + ": " + failure.getMessage() + "\nreplay it: kv-server/simulate --seeds 1 --from " + seed
                 + " --trace\n" + String.join("\n", end);
@@ -169,12 +138,12 @@ class SimulationTest {
     /** Confirming a read took longer than asking for it again, and only the last attempt's answer was taken. */
     @Test
     void readsCompleteWhenNetworkLatencyExceedsTheRetryInterval() {
-        Simulation.run(8);
+        FrozenRuns.run(8);
     }
 
     @Test
     void checkpointsAndRangeReadsWaitUntilAPartlyAppliedLogEntryIsComplete() {
-        Simulation.run(122_500_449);
-        Simulation.run(122_502_421);
+        FrozenRuns.run(122_500_449);
+        FrozenRuns.run(122_502_421);
     }
 }

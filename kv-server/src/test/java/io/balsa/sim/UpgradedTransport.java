@@ -7,10 +7,7 @@ import io.balsa.raft.NodeId;
 import java.util.List;
 
 /** Reports command version 4 at first for some seeds, as in a rolling upgrade, so that version 5 starts amid the faults. */
-record UpgradedTransport(Transport network, Scheduler scheduler, long seed) implements Transport {
-    /** Planted bugs are pinned to lower seeds. */
-    static final long FIRST_SEED = 10_001;
-
+record UpgradedTransport(Transport network, Simulation world) implements Transport {
     @Override
     public void send(List<Envelope> envelopes) {
         network.send(envelopes);
@@ -18,7 +15,8 @@ record UpgradedTransport(Transport network, Scheduler scheduler, long seed) impl
 
     @Override
     public int commandVersionOf(NodeId server) {
-        boolean mixed = seed >= FIRST_SEED && scheduler.nowMicros() < (seed % 4) * Simulation.FAULTS_MICROS / 4;
+        boolean mixed = world.allows(Feature.MIXED_VERSIONS)
+                && world.scheduler.nowMicros() < (world.seed % 4) * Simulation.FAULTS_MICROS / 4;
         return mixed ? 4 : CommandCodec.VERSION;
     }
 }

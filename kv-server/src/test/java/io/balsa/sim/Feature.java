@@ -1,0 +1,35 @@
+package io.balsa.sim;
+
+import java.util.Set;
+
+/**
+ * A part of the simulation that {@link FrozenRuns} can leave out. All other runs allow every feature, and the seed decides which of them
+ * occur. A feature that is left out must neither consume shared random numbers nor schedule events.
+ */
+enum Feature {
+    /** Turn budgets so small that log entries span turns; see {@link Faults#turnBudget}. */
+    SMALL_TURN_BUDGETS,
+
+    /** A rolling upgrade from command version 4; see {@link UpgradedTransport}. */
+    MIXED_VERSIONS,
+
+    /** History and etcd operations; see {@link HistoryClients}. */
+    HISTORY,
+
+    /** The operator freezes history, as a leader does on a full disk. */
+    HISTORY_FREEZE,
+
+    /** Passwords, and etcd's edits of users and roles. */
+    PASSWORDS,
+
+    /** Keys above 480 bytes. */
+    LONG_KEYS,
+
+    /** Wall clocks, from which history takes its times; see {@link WallClocks}. */
+    WALL_CLOCKS,
+
+    /** Values that history omits from their changes. */
+    LARGE_VALUES;
+
+    static final Set<Feature> ALL = Set.of(values());
+}
