@@ -125,7 +125,7 @@
     </dependency>
   </dependencies>
   <build>
-    <finalName>benchmarks</finalName>
+    <finalName>benchmarks-classes</finalName>
     <plugins>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
@@ -169,6 +169,8 @@
               <goal>shade</goal>
             </goals>
             <configuration>
+              <!-- Unlike outputFile, this renames the finished jar, so a running benchmark keeps its file. -->
+              <finalName>benchmarks</finalName>
               <createDependencyReducedPom>false</createDependencyReducedPom>
               <filters>
                 <filter>

@@ -12,6 +12,8 @@
   <name>Balsa server</name>
   <properties>
     <executable.jar>${project.basedir}/target/kv-server.jar</executable.jar>
+    <!-- Servers may be running from the executable jar, so it is built under this name and renamed last. -->
+    <unfinished.jar>${project.build.directory}/kv-server-unfinished.jar</unfinished.jar>
   </properties>
   <dependencies>
     <dependency>
@@ -154,7 +156,7 @@
               <goal>shade</goal>
             </goals>
             <configuration>
-              <outputFile>${executable.jar}</outputFile>
+              <outputFile>${unfinished.jar}</outputFile>
               <createDependencyReducedPom>false</createDependencyReducedPom>
               <filters>
                 <filter>
@@ -218,6 +220,7 @@
                 <argument>-cp</argument>
                 <classpath/>
                 <argument>${project.basedir}/src/build/StartUpClasses.java</argument>
+                <argument>${unfinished.jar}</argument>
                 <argument>${executable.jar}</argument>
               </arguments>
             </configuration>

@@ -70,6 +70,11 @@ record_class_archives() {
   kill -TERM ${pids[@]+"${pids[@]}"} 2>/dev/null || true
   wait || true
   pids=()
-  [[ ! -f $work/server.jsa ]] || mv "$work/server.jsa" "$1"
-  [[ ! -f $work/command.jsa ]] || mv "$work/command.jsa" "$2"
+  install_archive "$work/server.jsa" "$1"
+  install_archive "$work/command.jsa" "$2"
+}
+
+# install_archive SOURCE TARGET: renames last, because mv copies between file systems, and a JVM must not map a partial copy.
+install_archive() {
+  [[ ! -f $1 ]] || { mv "$1" "$2.$$" && mv -f "$2.$$" "$2"; } || rm -f "$2.$$"
 }

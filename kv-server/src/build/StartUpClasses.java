@@ -31,8 +31,9 @@ import org.objectweb.asm.Type;
  *       cannot be archived. Each call site is replaced by a generated method that uses a {@code StringBuilder}.
  * </ul>
  *
- * <p>{@code kv-server/pom.xml} runs {@code java -cp asm.jar StartUpClasses.java the.jar}. Every rewritten class is
- * verified before the jar is replaced. A jar without such classes is left unchanged.
+ * <p>{@code kv-server/pom.xml} runs {@code java -cp asm.jar StartUpClasses.java JAR [TARGET]}. Every rewritten class is
+ * verified before the jar is replaced. The jar is then renamed to the target, so JVMs that run from an earlier target
+ * keep their file.
  */
 public final class StartUpClasses {
     /** The first class file version with stack map frames. */
@@ -45,15 +46,13 @@ public final class StartUpClasses {
 
     public static void main(String... arguments) throws IOException {
         Path jar = Path.of(arguments[0]);
+        Path target = arguments.length > 1 ? Path.of(arguments[1]) : jar;
         Path written = jar.resolveSibling(jar.getFileName() + ".new");
         List<String> changed = rewrite(jar, written);
-        if (changed.isEmpty()) {
-            Files.delete(written);
-            return;
-        }
         verify(written, changed);
         Files.move(written, jar, StandardCopyOption.ATOMIC_MOVE);
-        System.out.println(changed.size() + " class files of " + jar.getFileName() + " were made fit for a class archive");
+        Files.move(jar, target, StandardCopyOption.ATOMIC_MOVE);
+        System.out.println(changed.size() + " class files of " + target.getFileName() + " were made fit for a class archive");
     }
 
     /** Copies {@code source} to {@code target}, and returns the names of the classes that were rewritten. */
