@@ -33,6 +33,11 @@ public sealed interface AccessCommand extends Command
     }
 
     @Override
+    default boolean mayDeleteKeys() {
+        return false;
+    }
+
+    @Override
     default int version() {
         return 4;
     }

@@ -12,6 +12,8 @@ public sealed interface AccessEdit extends AccessCommand {
     /** The name of etcd's administrator and of that user's role. The role is created with all permissions. */
     String ROOT = "root";
 
+    <R> R accept(EditHandler<R> handler);
+
     @Override
     default <R> R accept(AccessHandler<R> handler) {
         return handler.onEdit(this);
@@ -27,12 +29,22 @@ public sealed interface AccessEdit extends AccessCommand {
         public AddUser {
             Role.checkName(name);
         }
+
+        @Override
+        public <R> R accept(EditHandler<R> handler) {
+            return handler.onAddUser(this);
+        }
     }
 
     /** Replaces a user's password, or removes it. Other tokens stay valid. */
     record SetPassword(String user, @Nullable Password password) implements AccessEdit {
         public SetPassword {
             Role.checkName(user);
+        }
+
+        @Override
+        public <R> R accept(EditHandler<R> handler) {
+            return handler.onSetPassword(this);
         }
     }
 
@@ -42,12 +54,22 @@ public sealed interface AccessEdit extends AccessCommand {
             Role.checkName(user);
             Role.checkName(role);
         }
+
+        @Override
+        public <R> R accept(EditHandler<R> handler) {
+            return handler.onSetUserRole(this);
+        }
     }
 
     /** Creates a role without permissions. */
     record AddRole(String name) implements AccessEdit {
         public AddRole {
             Role.checkName(name);
+        }
+
+        @Override
+        public <R> R accept(EditHandler<R> handler) {
+            return handler.onAddRole(this);
         }
     }
 
@@ -56,6 +78,11 @@ public sealed interface AccessEdit extends AccessCommand {
         public RemoveRole {
             Role.checkName(name);
         }
+
+        @Override
+        public <R> R accept(EditHandler<R> handler) {
+            return handler.onRemoveRole(this);
+        }
     }
 
     /** Removes a role's grants on exactly the keys of {@code grant}, and then adds that grant if {@code granted}. */
@@ -63,8 +90,35 @@ public sealed interface AccessEdit extends AccessCommand {
         public SetGrant {
             Role.checkName(role);
         }
+
+        @Override
+        public <R> R accept(EditHandler<R> handler) {
+            return handler.onSetGrant(this);
+        }
     }
 
     /** Turns authentication on if the user {@link #ROOT} may operate the cluster. The operator user is left without tokens. */
-    record EnableForRoot() implements AccessEdit {}
+    record EnableForRoot() implements AccessEdit {
+        @Override
+        public <R> R accept(EditHandler<R> handler) {
+            return handler.onEnableForRoot(this);
+        }
+    }
+
+    /** A visitor with one method per kind of edit. */
+    interface EditHandler<R> {
+        R onAddUser(AddUser add);
+
+        R onSetPassword(SetPassword set);
+
+        R onSetUserRole(SetUserRole set);
+
+        R onAddRole(AddRole add);
+
+        R onRemoveRole(RemoveRole remove);
+
+        R onSetGrant(SetGrant set);
+
+        R onEnableForRoot(EnableForRoot enable);
+    }
 }

@@ -26,6 +26,17 @@ public sealed interface Command
     /** Returns whether the command may enlarge the state, in which case it is rejected while disk space is low. */
     boolean mayGrowState();
 
+    /** Returns whether a client can delete keys with this command, in which case history is frozen first on a full disk. */
+    boolean mayDeleteKeys();
+
+    /**
+     * Returns whether the leader proposes this kind of command itself, so that it needs no authenticated caller. The result for a
+     * released command must not change, because it decides how the log replays.
+     */
+    default boolean isProposedByLeader() {
+        return false;
+    }
+
     /** Returns the oldest command version that supports every part of this command; see {@code CommandCodec}. */
     default int version() {
         return 1;
@@ -61,6 +72,11 @@ public sealed interface Command
         public boolean mayGrowState() {
             return true;
         }
+
+        @Override
+        public boolean mayDeleteKeys() {
+            return false;
+        }
     }
 
     /** Removes a key. A missing key is not an error, unless the precondition requires it to exist. */
@@ -78,6 +94,11 @@ public sealed interface Command
         @Override
         public boolean mayGrowState() {
             return false;
+        }
+
+        @Override
+        public boolean mayDeleteKeys() {
+            return true;
         }
     }
 
@@ -124,6 +145,11 @@ public sealed interface Command
         public boolean mayGrowState() {
             return false;
         }
+
+        @Override
+        public boolean mayDeleteKeys() {
+            return true;
+        }
     }
 
     /**
@@ -158,6 +184,11 @@ public sealed interface Command
         @Override
         public int version() {
             return command.version();
+        }
+
+        @Override
+        public boolean mayDeleteKeys() {
+            return command.mayDeleteKeys();
         }
     }
 
@@ -319,6 +350,11 @@ public sealed interface Command
             return operations.stream()
                     .anyMatch(operation -> operation instanceof TxnOperation.Put put && put.lease() != 0);
         }
+
+        @Override
+        public boolean mayDeleteKeys() {
+            return operations().anyMatch(TxnOperation::writes);
+        }
     }
 
     /**
@@ -364,6 +400,11 @@ public sealed interface Command
         @Override
         public int version() {
             return Math.max(2, Key.commandVersion(prefix.length() + DIGITS));
+        }
+
+        @Override
+        public boolean mayDeleteKeys() {
+            return false;
         }
     }
 
@@ -412,6 +453,11 @@ public sealed interface Command
         public int version() {
             return Math.max(3, command.version());
         }
+
+        @Override
+        public boolean mayDeleteKeys() {
+            return command.mayDeleteKeys();
+        }
     }
 
     /**
@@ -448,6 +494,11 @@ public sealed interface Command
         public int version() {
             return Math.max(3, command.version());
         }
+
+        @Override
+        public boolean mayDeleteKeys() {
+            return false;
+        }
     }
 
     /**
@@ -475,6 +526,11 @@ public sealed interface Command
         @Override
         public int version() {
             return Math.max(caller.version(), command.version());
+        }
+
+        @Override
+        public boolean mayDeleteKeys() {
+            return command.mayDeleteKeys();
         }
     }
 

@@ -14,6 +14,8 @@ public sealed interface HistoryCommand extends Command {
     /** The command version that introduced {@link Stamp}. */
     int FIRST_VERSION_WITH_TIMES = 7;
 
+    <R> R accept(HistoryHandler<R> handler);
+
     @Override
     default <R> R accept(Command.Handler<R> handler) {
         return handler.onHistory(this);
@@ -22,6 +24,11 @@ public sealed interface HistoryCommand extends Command {
     /** Returns false: history has its own size limit, which an operator must be able to lower on a full disk. */
     @Override
     default boolean mayGrowState() {
+        return false;
+    }
+
+    @Override
+    default boolean mayDeleteKeys() {
         return false;
     }
 
@@ -53,13 +60,28 @@ public sealed interface HistoryCommand extends Command {
                         "the history age limit must be 1 second to 365 days, got " + ageMillisMax + " ms");
             }
         }
+
+        @Override
+        public <R> R accept(HistoryHandler<R> handler) {
+            return handler.onEnable(this);
+        }
     }
 
     /**
      * Prepares the store for the etcd API: turns history on, and advances a store at revision 0 to revision 1, where an
      * empty etcd starts.
      */
-    record EnableForEtcd() implements HistoryCommand {}
+    record EnableForEtcd() implements HistoryCommand {
+        @Override
+        public <R> R accept(HistoryHandler<R> handler) {
+            return handler.onEnableForEtcd(this);
+        }
+
+        @Override
+        public boolean isProposedByLeader() {
+            return true;
+        }
+    }
 
     /**
      * Like {@link EnableForEtcd}, but also ensures that a watch can start at the current revision, which etcd clients
@@ -69,6 +91,16 @@ public sealed interface HistoryCommand extends Command {
         @Override
         public int version() {
             return FIRST_VERSION_WITH_FREEZE;
+        }
+
+        @Override
+        public <R> R accept(HistoryHandler<R> handler) {
+            return handler.onAdvanceForEtcd(this);
+        }
+
+        @Override
+        public boolean isProposedByLeader() {
+            return true;
         }
     }
 
@@ -81,6 +113,16 @@ public sealed interface HistoryCommand extends Command {
         @Override
         public int version() {
             return FIRST_VERSION_WITH_FREEZE;
+        }
+
+        @Override
+        public <R> R accept(HistoryHandler<R> handler) {
+            return handler.onFreeze(this);
+        }
+
+        @Override
+        public boolean isProposedByLeader() {
+            return true;
         }
     }
 
@@ -101,10 +143,25 @@ public sealed interface HistoryCommand extends Command {
         public int version() {
             return FIRST_VERSION_WITH_TIMES;
         }
+
+        @Override
+        public <R> R accept(HistoryHandler<R> handler) {
+            return handler.onStamp(this);
+        }
+
+        @Override
+        public boolean isProposedByLeader() {
+            return true;
+        }
     }
 
     /** Turns history off and discards it. The limits are kept for the next {@link Enable}. */
-    record Disable() implements HistoryCommand {}
+    record Disable() implements HistoryCommand {
+        @Override
+        public <R> R accept(HistoryHandler<R> handler) {
+            return handler.onDisable(this);
+        }
+    }
 
     /**
      * Makes a revision the oldest readable one. The changes of that revision remain available to watches.
@@ -116,6 +173,11 @@ public sealed interface HistoryCommand extends Command {
             if (revision < Query.At.NOW) {
                 throw new IllegalArgumentException("a revision must not be negative, got " + revision);
             }
+        }
+
+        @Override
+        public <R> R accept(HistoryHandler<R> handler) {
+            return handler.onCompact(this);
         }
     }
 
@@ -131,5 +193,34 @@ public sealed interface HistoryCommand extends Command {
                 throw new IllegalArgumentException("elapsed time must not be negative, got " + elapsedMillis);
             }
         }
+
+        @Override
+        public <R> R accept(HistoryHandler<R> handler) {
+            return handler.onTrim(this);
+        }
+
+        @Override
+        public boolean isProposedByLeader() {
+            return true;
+        }
+    }
+
+    /** A visitor with one method per kind of history command. */
+    interface HistoryHandler<R> {
+        R onEnable(Enable enable);
+
+        R onEnableForEtcd(EnableForEtcd enable);
+
+        R onAdvanceForEtcd(AdvanceForEtcd advance);
+
+        R onFreeze(Freeze freeze);
+
+        R onStamp(Stamp stamp);
+
+        R onDisable(Disable disable);
+
+        R onCompact(Compact compact);
+
+        R onTrim(Trim trim);
     }
 }

@@ -42,6 +42,11 @@ public sealed interface LeaseCommand extends Command {
     }
 
     @Override
+    default boolean mayDeleteKeys() {
+        return false;
+    }
+
+    @Override
     default int version() {
         return 3;
     }
@@ -97,6 +102,12 @@ public sealed interface LeaseCommand extends Command {
         public <R> R accept(LeaseHandler<R> handler) {
             return handler.onKeepAlive(this);
         }
+
+        /** Returns true for a native lease, because the leader extends the leases of clients that wait for a lock. */
+        @Override
+        public boolean isProposedByLeader() {
+            return kind == LeaseKind.NATIVE;
+        }
     }
 
     /** Revokes a lease, which deletes its keys and removes it from its lock's queue. */
@@ -113,6 +124,11 @@ public sealed interface LeaseCommand extends Command {
         @Override
         public <R> R accept(LeaseHandler<R> handler) {
             return handler.onRevoke(this);
+        }
+
+        @Override
+        public boolean mayDeleteKeys() {
+            return true;
         }
     }
 
@@ -158,6 +174,11 @@ public sealed interface LeaseCommand extends Command {
         @Override
         public <R> R accept(LeaseHandler<R> handler) {
             return handler.onElapsed(this);
+        }
+
+        @Override
+        public boolean isProposedByLeader() {
+            return true;
         }
     }
 

@@ -8,7 +8,6 @@ import io.balsa.kv.MalformedCommandException;
 import io.balsa.kv.Outcome;
 import io.balsa.kv.Query;
 import io.balsa.kv.QueryResult;
-import io.balsa.kv.TxnOperation;
 import io.balsa.kv.codec.CommandCodec;
 import java.nio.ByteBuffer;
 import java.util.function.Consumer;
@@ -100,11 +99,7 @@ public final class SpaceGuard extends DelegatingNode {
 
     private static boolean mayDelete(ByteBuffer encoded) {
         try {
-            Command command = CommandCodec.decode(encoded).unwrapped();
-            return command instanceof Command.Delete
-                    || command instanceof Command.DeleteRange
-                    || command instanceof LeaseCommand.Revoke
-                    || (command instanceof Command.Txn txn && txn.operations().anyMatch(TxnOperation::writes));
+            return CommandCodec.decode(encoded).mayDeleteKeys();
         } catch (MalformedCommandException malformed) {
             return false;
         }

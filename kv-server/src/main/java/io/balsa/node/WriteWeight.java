@@ -2,6 +2,7 @@ package io.balsa.node;
 
 import io.balsa.kv.AccessCommand;
 import io.balsa.kv.Command;
+import io.balsa.kv.HistoryCommand;
 import io.balsa.kv.KeyRange;
 import io.balsa.kv.LeaseCommand;
 import io.balsa.kv.MalformedCommandException;
@@ -25,6 +26,8 @@ public final class WriteWeight {
     private static final int ACCESS_COMMAND = 32;
     private static final int RANGE_DELETE = 256;
 
+    private static final Weigher WEIGHER = new Weigher();
+
     private WriteWeight() {}
 
     /**
@@ -47,28 +50,8 @@ public final class WriteWeight {
         }
     }
 
-    private static int of(Command wrapped) {
-        Command command = wrapped.unwrapped();
-        if (command instanceof Command.Put put) {
-            return put.returnPrevious() ? RETURNED_VALUE : 1;
-        }
-        if (command instanceof Command.Delete delete) {
-            return delete.returnPrevious() ? RETURNED_VALUE : 1;
-        }
-        if (command instanceof Command.Txn txn) {
-            int weight = 1 + Math.max(of(txn.then()), of(txn.otherwise()));
-            for (TxnCondition condition : txn.conditions()) {
-                weight += of(condition);
-            }
-            return weight;
-        }
-        if (command instanceof Command.DeleteRange) {
-            return RANGE_DELETE;
-        }
-        if (command instanceof AccessCommand) {
-            return ACCESS_COMMAND;
-        }
-        return command instanceof LeaseCommand.KeepAlive ? NONE : 1;
+    private static int of(Command command) {
+        return command.accept(WEIGHER);
     }
 
     private static int of(TxnCondition condition) {
@@ -94,5 +77,71 @@ public final class WriteWeight {
 
     private static int of(KeyRange range) {
         return range.singleKey() != null ? 1 : RANGE_DELETE;
+    }
+
+    private static final class Weigher implements Command.Handler<Integer> {
+        @Override
+        public Integer onPut(Command.Put put) {
+            return put.returnPrevious() ? RETURNED_VALUE : 1;
+        }
+
+        @Override
+        public Integer onDelete(Command.Delete delete) {
+            return delete.returnPrevious() ? RETURNED_VALUE : 1;
+        }
+
+        @Override
+        public Integer onDeleteRange(Command.DeleteRange delete) {
+            return RANGE_DELETE;
+        }
+
+        @Override
+        public Integer onIdempotent(Command.Idempotent idempotent) {
+            return of(idempotent.command());
+        }
+
+        @Override
+        public Integer onTxn(Command.Txn txn) {
+            int weight = 1 + Math.max(of(txn.then()), of(txn.otherwise()));
+            for (TxnCondition condition : txn.conditions()) {
+                weight += of(condition);
+            }
+            return weight;
+        }
+
+        @Override
+        public Integer onAppend(Command.Append append) {
+            return 1;
+        }
+
+        @Override
+        public Integer onFenced(Command.Fenced fenced) {
+            return of(fenced.command());
+        }
+
+        @Override
+        public Integer onWithLease(Command.WithLease withLease) {
+            return of(withLease.command());
+        }
+
+        @Override
+        public Integer onAuthenticated(Command.Authenticated authenticated) {
+            return of(authenticated.command());
+        }
+
+        @Override
+        public Integer onLease(LeaseCommand command) {
+            return command instanceof LeaseCommand.KeepAlive ? NONE : 1;
+        }
+
+        @Override
+        public Integer onAccess(AccessCommand command) {
+            return ACCESS_COMMAND;
+        }
+
+        @Override
+        public Integer onHistory(HistoryCommand command) {
+            return 1;
+        }
     }
 }

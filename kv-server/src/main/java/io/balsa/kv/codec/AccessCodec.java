@@ -147,7 +147,8 @@ public final class AccessCodec implements AccessCommand.AccessHandler<ByteBuffer
                 yield new AccessCommand.PutToken(
                         token, readName(in), kind == PUT_TOKEN ? TokenDetails.NONE : readDetails(in));
             }
-            default -> new AccessCommand.DeleteToken(in.getLong());
+            case DELETE_TOKEN -> new AccessCommand.DeleteToken(in.getLong());
+            default -> throw new MalformedCommandException("unknown command type " + kind);
         };
     }
 

@@ -45,28 +45,55 @@ final class AccessEditCodec {
     /** Returns {@code head} and the body, positioned at the end. */
     static ByteBuffer write(byte[] head, AccessEdit edit) {
         ByteBuffer out = ByteBuffer.allocate(head.length + BODY_BYTES_MAX).put(head);
-        if (edit instanceof AccessEdit.AddUser add) {
+        ByteBuffer written = edit.accept(new Writer(out));
+        return ByteBuffer.allocate(written.position()).put(written.flip());
+    }
+
+    private record Writer(ByteBuffer out) implements AccessEdit.EditHandler<ByteBuffer> {
+        @Override
+        public ByteBuffer onAddUser(AccessEdit.AddUser add) {
             AccessCodec.writeName(add.name(), out.put(ADD_USER));
             writePassword(add.password(), out);
-        } else if (edit instanceof AccessEdit.SetPassword set) {
+            return out;
+        }
+
+        @Override
+        public ByteBuffer onSetPassword(AccessEdit.SetPassword set) {
             AccessCodec.writeName(set.user(), out.put(SET_PASSWORD));
             writePassword(set.password(), out);
-        } else if (edit instanceof AccessEdit.SetUserRole set) {
+            return out;
+        }
+
+        @Override
+        public ByteBuffer onSetUserRole(AccessEdit.SetUserRole set) {
             AccessCodec.writeName(set.user(), out.put(SET_USER_ROLE));
             AccessCodec.writeName(set.role(), out);
-            out.put((byte) (set.granted() ? 1 : 0));
-        } else if (edit instanceof AccessEdit.AddRole add) {
+            return out.put((byte) (set.granted() ? 1 : 0));
+        }
+
+        @Override
+        public ByteBuffer onAddRole(AccessEdit.AddRole add) {
             AccessCodec.writeName(add.name(), out.put(ADD_ROLE));
-        } else if (edit instanceof AccessEdit.RemoveRole remove) {
+            return out;
+        }
+
+        @Override
+        public ByteBuffer onRemoveRole(AccessEdit.RemoveRole remove) {
             AccessCodec.writeName(remove.name(), out.put(REMOVE_ROLE));
-        } else if (edit instanceof AccessEdit.SetGrant set) {
+            return out;
+        }
+
+        @Override
+        public ByteBuffer onSetGrant(AccessEdit.SetGrant set) {
             AccessCodec.writeName(set.role(), out.put(SET_GRANT));
             AccessCodec.writeGrant(set.grant(), out);
-            out.put((byte) (set.granted() ? 1 : 0));
-        } else {
-            out.put(ENABLE_FOR_ROOT);
+            return out.put((byte) (set.granted() ? 1 : 0));
         }
-        return ByteBuffer.allocate(out.position()).put(out.flip());
+
+        @Override
+        public ByteBuffer onEnableForRoot(AccessEdit.EnableForRoot enable) {
+            return out.put(ENABLE_FOR_ROOT);
+        }
     }
 
     /** Decodes a command whose {@code kind} byte has already been read from {@code in}. */
@@ -82,7 +109,9 @@ final class AccessEditCodec {
                 new AccessEdit.SetUserRole(name, AccessCodec.readName(in), CommandCodec.readFlag(in, "granted"));
             case ADD_ROLE -> new AccessEdit.AddRole(name);
             case REMOVE_ROLE -> new AccessEdit.RemoveRole(name);
-            default -> new AccessEdit.SetGrant(name, AccessCodec.readGrant(in), CommandCodec.readFlag(in, "granted"));
+            case SET_GRANT ->
+                new AccessEdit.SetGrant(name, AccessCodec.readGrant(in), CommandCodec.readFlag(in, "granted"));
+            default -> throw new MalformedCommandException("unknown command type " + kind);
         };
     }
 

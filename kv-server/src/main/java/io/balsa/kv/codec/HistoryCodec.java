@@ -2,6 +2,7 @@ package io.balsa.kv.codec;
 
 import io.balsa.kv.HistoryCommand;
 import io.balsa.kv.HistoryStatus;
+import io.balsa.kv.MalformedCommandException;
 import java.nio.ByteBuffer;
 
 /**
@@ -33,28 +34,53 @@ final class HistoryCodec {
     /** Returns {@code head} followed by the command's body, positioned at the end. */
     static ByteBuffer write(byte[] head, HistoryCommand command) {
         ByteBuffer out = ByteBuffer.allocate(head.length + 1 + 2 * Long.BYTES).put(head);
-        if (command instanceof HistoryCommand.Enable enable) {
+        return command.accept(new Writer(out));
+    }
+
+    private record Writer(ByteBuffer out) implements HistoryCommand.HistoryHandler<ByteBuffer> {
+        @Override
+        public ByteBuffer onEnable(HistoryCommand.Enable enable) {
             return out.put(ENABLE).putLong(enable.bytesMax()).putLong(enable.ageMillisMax());
         }
-        if (command instanceof HistoryCommand.Compact compact) {
-            return out.put(COMPACT).putLong(compact.revision());
+
+        @Override
+        public ByteBuffer onEnableForEtcd(HistoryCommand.EnableForEtcd enable) {
+            return out.put(ENABLE_FOR_ETCD);
         }
-        if (command instanceof HistoryCommand.AdvanceForEtcd) {
+
+        @Override
+        public ByteBuffer onAdvanceForEtcd(HistoryCommand.AdvanceForEtcd advance) {
             return out.put(ADVANCE_FOR_ETCD);
         }
-        if (command instanceof HistoryCommand.Freeze) {
+
+        @Override
+        public ByteBuffer onFreeze(HistoryCommand.Freeze freeze) {
             return out.put(FREEZE);
         }
-        if (command instanceof HistoryCommand.Stamp stamp) {
+
+        @Override
+        public ByteBuffer onStamp(HistoryCommand.Stamp stamp) {
             return out.put(STAMP).putLong(stamp.timeMillis());
         }
-        return command instanceof HistoryCommand.Trim trim
-                ? out.put(TRIM).putInt(trim.elapsedMillis())
-                : out.put(command instanceof HistoryCommand.Disable ? DISABLE : ENABLE_FOR_ETCD);
+
+        @Override
+        public ByteBuffer onDisable(HistoryCommand.Disable disable) {
+            return out.put(DISABLE);
+        }
+
+        @Override
+        public ByteBuffer onCompact(HistoryCommand.Compact compact) {
+            return out.put(COMPACT).putLong(compact.revision());
+        }
+
+        @Override
+        public ByteBuffer onTrim(HistoryCommand.Trim trim) {
+            return out.put(TRIM).putInt(trim.elapsedMillis());
+        }
     }
 
     /** Decodes a command whose {@code kind} byte has already been read from {@code in}. */
-    static HistoryCommand read(byte kind, ByteBuffer in) {
+    static HistoryCommand read(byte kind, ByteBuffer in) throws MalformedCommandException {
         return switch (kind) {
             case ENABLE -> new HistoryCommand.Enable(in.getLong(), in.getLong());
             case COMPACT -> new HistoryCommand.Compact(in.getLong());
@@ -63,7 +89,8 @@ final class HistoryCodec {
             case ADVANCE_FOR_ETCD -> new HistoryCommand.AdvanceForEtcd();
             case FREEZE -> new HistoryCommand.Freeze();
             case STAMP -> new HistoryCommand.Stamp(in.getLong());
-            default -> new HistoryCommand.Disable();
+            case DISABLE -> new HistoryCommand.Disable();
+            default -> throw new MalformedCommandException("unknown command type " + kind);
         };
     }
 

@@ -291,26 +291,44 @@ final class AccessTable implements AccessCommand.AccessHandler<Outcome> {
 
     @Override
     public Outcome onEdit(AccessEdit edit) {
-        return publishOutcome(apply(edit));
+        return publishOutcome(edit.accept(new Editor()));
     }
 
-    private Result apply(AccessEdit edit) {
-        if (edit instanceof AccessEdit.AddUser add) {
+    private final class Editor implements AccessEdit.EditHandler<Result> {
+        @Override
+        public Result onAddUser(AccessEdit.AddUser add) {
             return addUser(add);
         }
-        if (edit instanceof AccessEdit.SetPassword set) {
+
+        @Override
+        public Result onSetPassword(AccessEdit.SetPassword set) {
             return setPassword(set.user(), set.password());
         }
-        if (edit instanceof AccessEdit.SetUserRole set) {
+
+        @Override
+        public Result onSetUserRole(AccessEdit.SetUserRole set) {
             return setUserRole(set);
         }
-        if (edit instanceof AccessEdit.AddRole add) {
+
+        @Override
+        public Result onAddRole(AccessEdit.AddRole add) {
             return addRole(add.name());
         }
-        if (edit instanceof AccessEdit.RemoveRole remove) {
+
+        @Override
+        public Result onRemoveRole(AccessEdit.RemoveRole remove) {
             return removeRole(remove.name());
         }
-        return edit instanceof AccessEdit.SetGrant set ? setGrant(set) : enableForRoot();
+
+        @Override
+        public Result onSetGrant(AccessEdit.SetGrant set) {
+            return setGrant(set);
+        }
+
+        @Override
+        public Result onEnableForRoot(AccessEdit.EnableForRoot enable) {
+            return enableForRoot();
+        }
     }
 
     private Result addUser(AccessEdit.AddUser add) {

@@ -12,7 +12,7 @@ import java.util.List;
  * Decides what history retains: applies the history commands, and enforces the size and age limits (ADR 32). It writes
  * nothing until history is first turned on. Call {@link #reload} first. Owned by the state machine's thread.
  */
-final class History {
+final class History implements HistoryCommand.HistoryHandler<Outcome> {
     /** The maximum size of the changes recorded for one log entry, which stay in memory until it is fully applied. */
     static final long ENTRY_BYTES_MAX = 16 << 20;
 
@@ -195,38 +195,79 @@ final class History {
         return times.hasBegun() && Tables.valueBytes(record) >= RecordedChange.LARGE_VALUE_BYTES;
     }
 
-    Outcome apply(HistoryCommand command) {
-        if (command instanceof HistoryCommand.Enable enable) {
-            enable(enable);
-        } else if (command instanceof HistoryCommand.EnableForEtcd) {
-            enable(new HistoryCommand.Enable(0, 0));
-            if (revision.last() == 0) {
-                revision.skip(1);
-            }
-        } else if (command instanceof HistoryCommand.AdvanceForEtcd) {
-            enable(new HistoryCommand.Enable(0, 0));
-            if (changesAfter() >= revision.last()) {
-                revision.skip(1);
-            }
-        } else if (command instanceof HistoryCommand.Freeze && enabled) {
+    @Override
+    public Outcome onEnable(HistoryCommand.Enable enable) {
+        enable(enable);
+        return changed();
+    }
+
+    @Override
+    public Outcome onEnableForEtcd(HistoryCommand.EnableForEtcd enable) {
+        enable(new HistoryCommand.Enable(0, 0));
+        if (revision.last() == 0) {
+            revision.skip(1);
+        }
+        return changed();
+    }
+
+    @Override
+    public Outcome onAdvanceForEtcd(HistoryCommand.AdvanceForEtcd advance) {
+        enable(new HistoryCommand.Enable(0, 0));
+        if (changesAfter() >= revision.last()) {
+            revision.skip(1);
+        }
+        return changed();
+    }
+
+    @Override
+    public Outcome onFreeze(HistoryCommand.Freeze freeze) {
+        if (enabled) {
             freeze();
-        } else if (command instanceof HistoryCommand.Stamp stamp && enabled) {
+        }
+        return changed();
+    }
+
+    @Override
+    public Outcome onStamp(HistoryCommand.Stamp stamp) {
+        if (enabled) {
             times.stamp(revision.last(), stamp.timeMillis());
-        } else if (command instanceof HistoryCommand.Trim trim && hasBeenEnabled) {
-            trim(trim.elapsedMillis());
-        } else if (command instanceof HistoryCommand.Disable && enabled) {
+        }
+        return changed();
+    }
+
+    @Override
+    public Outcome onDisable(HistoryCommand.Disable disable) {
+        if (enabled) {
             enabled = false;
             times.end();
             unfreeze();
             blocks.discardThrough(revision.last());
             trim(0);
-        } else if (command instanceof HistoryCommand.Compact compact && enabled) {
+        }
+        return changed();
+    }
+
+    @Override
+    public Outcome onCompact(HistoryCommand.Compact compact) {
+        if (enabled) {
             if (compact.revision() > revision.last()) {
                 return new Outcome.FutureRevision(revision.last());
             }
             compacted = Math.max(compacted, compact.revision() == Query.At.NOW ? revision.last() : compact.revision());
             trim(0);
         }
+        return changed();
+    }
+
+    @Override
+    public Outcome onTrim(HistoryCommand.Trim trim) {
+        if (hasBeenEnabled) {
+            trim(trim.elapsedMillis());
+        }
+        return changed();
+    }
+
+    private Outcome changed() {
         return new Outcome.HistoryChanged(revision.last(), status());
     }
 

@@ -8,7 +8,6 @@ import io.balsa.kv.HistoryCommand;
 import io.balsa.kv.HistoryStatus;
 import io.balsa.kv.IdempotencyLookup;
 import io.balsa.kv.LeaseCommand;
-import io.balsa.kv.LeaseKind;
 import io.balsa.kv.LockListener;
 import io.balsa.kv.MalformedCommandException;
 import io.balsa.kv.Outcome;
@@ -165,7 +164,7 @@ public final class KvStateMachine {
             Command decoded = CommandCodec.decode(command);
             outcome = access.current().isAuthEnabled()
                             && !(decoded instanceof Command.Authenticated)
-                            && !isProposedByLeader(decoded)
+                            && !decoded.isProposedByLeader()
                     ? new Outcome.Denied(revision.last(), false)
                     : decoded.accept(new Dispatcher(command, null));
         } catch (MalformedCommandException malformed) {
@@ -218,20 +217,6 @@ public final class KvStateMachine {
      */
     public long work() {
         return state.work();
-    }
-
-    /**
-     * Returns whether the leader proposes this kind of command itself, so that it needs no authenticated caller. This
-     * includes renewals, because the leader extends the leases of clients that wait for a lock.
-     */
-    private static boolean isProposedByLeader(Command command) {
-        return command instanceof LeaseCommand.Elapsed
-                || (command instanceof LeaseCommand.KeepAlive renewal && renewal.kind() == LeaseKind.NATIVE)
-                || command instanceof HistoryCommand.Trim
-                || command instanceof HistoryCommand.Freeze
-                || command instanceof HistoryCommand.Stamp
-                || command instanceof HistoryCommand.EnableForEtcd
-                || command instanceof HistoryCommand.AdvanceForEtcd;
     }
 
     /** Returns a denial if the caller is not authorized for the command, and otherwise null. */
@@ -572,7 +557,7 @@ public final class KvStateMachine {
 
         @Override
         public Outcome onHistory(HistoryCommand command) {
-            return history.apply(command);
+            return command.accept(history);
         }
     }
 }
