@@ -60,6 +60,14 @@ class MalformedHttpTest {
         }
     }
 
+    /** A proxy would see other request boundaries than the server, which allows request smuggling. */
+    @Test
+    void misspelledContentLengthDoesNotDeclareABody() throws IOException {
+        String head = "PUT /v1/kv/misspelled HTTP/1.1\r\n" + HOST + "Content-Xength: 4\r\n\r\n";
+        assertThat(status(ask(head + "body"))).isEqualTo(201);
+        assertThat(server.get("/v1/kv/misspelled?raw").text()).isEmpty();
+    }
+
     @Test
     void requestPathIsNotNormalized() throws IOException {
         for (String key : new String[] {"//", "a//b", "a/./b", "a/../b", "..", ".", "a;b=c", "/"}) {

@@ -538,6 +538,21 @@ final class EtcdServerTest {
         watch.disconnect();
     }
 
+    /** A proxy would see other request boundaries than the server, which allows request smuggling. */
+    @Test
+    void misspelledContentLengthDoesNotDeclareABody() throws IOException {
+        assertThat(putWithLengthIn("Content-Length")).contains("aw==");
+        assertThat(putWithLengthIn("Content-Xength")).startsWith("HTTP/1.1 ").doesNotContain("aw==");
+    }
+
+    private String putWithLengthIn(String header) throws IOException {
+        try (Socket socket = socket(echo.port)) {
+            String head = "POST /v3/kv/put HTTP/1.1\r\nHost: a\r\nConnection: close\r\n" + header + ": 14\r\n\r\n";
+            socket.getOutputStream().write((head + "{\"key\":\"aw==\"}").getBytes(StandardCharsets.UTF_8));
+            return new String(socket.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        }
+    }
+
     @Test
     void webPagesOfOtherSitesCannotPost() throws IOException {
         try (Socket socket = socket(echo.port)) {
