@@ -1959,6 +1959,18 @@ paths:
           $ref: '#/components/responses/Problem'
         default:
           $ref: '#/components/responses/Problem'
+  /:
+    get:
+      operationId: root
+      tags: [operation]
+      summary: Redirect a browser to the dashboard
+      responses:
+        '302':
+          $ref: '#/components/responses/Moved'
+        '400':
+          $ref: '#/components/responses/Problem'
+        default:
+          $ref: '#/components/responses/Problem'
   /ui:
     get:
       operationId: dashboard
@@ -2652,7 +2664,7 @@ components:
         text/plain: {}
         application/openmetrics-text: {}
     Moved:
-      description: A permanent redirect to the dashboard.
+      description: A redirect to the dashboard.
       headers:
         Cache-Control: {$ref: '#/components/headers/No-Store'}
         Raft-Node: {$ref: '#/components/headers/Raft-Node'}

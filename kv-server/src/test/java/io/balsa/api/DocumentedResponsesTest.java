@@ -323,6 +323,8 @@ class DocumentedResponsesTest {
                 wire.close();
             }
         }
+        server.get("/");
+        server.get("/?x=1");
         server.get("/ui");
         server.get("/ui?x=1");
         String tag = server.get("/ui/").header("etag");

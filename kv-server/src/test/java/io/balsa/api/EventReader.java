@@ -61,7 +61,7 @@ public final class EventReader implements AutoCloseable {
             Thread.currentThread().interrupt();
             throw new AssertionError(interrupted);
         }
-        media = response.headers().firstValue("content-type").orElse("");
+        media = response.headers().firstValue("content-type").orElse("").split(";", 2)[0];
         document.check(
                 "HEAD", "/v1/watch", response.statusCode(), response.headers().map(), new byte[0]);
         lines = new BufferedReader(new InputStreamReader(response.body(), StandardCharsets.UTF_8));

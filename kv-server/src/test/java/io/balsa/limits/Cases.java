@@ -179,6 +179,7 @@ public final class Cases {
                 Case.of("DELETE /v1/roles/{name}", "", client -> "/v1/roles/r" + client)
                         .expecting("200|404 .*"),
                 Case.of("PUT /v1/access", "", "/v1/access").withBody("{\"enabled\":false}"),
+                Case.of("GET /", "", "/").expecting("302"),
                 Case.of("GET /ui", "", "/ui").expecting("30."),
                 Case.of("GET /ui/{file}", "", "/ui/main.js"),
                 Case.of("GET /v1/cluster/elections/{term}", "", "/v1/cluster/elections/1"),

@@ -56,14 +56,16 @@ public final class UiService implements Service {
 
     @Override
     public void register(Routes routes) {
-        routes.get("/ui", UiService::start).requires(RoutePermission.NOTHING);
+        // Temporary, because browsers cache a permanent redirect even if another program later uses the port.
+        routes.get("/", exchange -> redirect(exchange, 302)).requires(RoutePermission.NOTHING);
+        routes.get("/ui", exchange -> redirect(exchange, 308)).requires(RoutePermission.NOTHING);
         routes.get(FILES, this::serve).requires(RoutePermission.NOTHING);
     }
 
     /** Redirects to a relative location, because a proxy may serve the dashboard under another path. */
-    private static void start(Exchange exchange) {
+    private static void redirect(Exchange exchange, int status) {
         exchange.response().header(Headers.LOCATION, "ui/");
-        exchange.response().send(308, Headers.TEXT, "the dashboard is at /ui/\n");
+        exchange.response().send(status, Headers.TEXT, "the dashboard is at /ui/\n");
     }
 
     private void serve(Exchange exchange) {

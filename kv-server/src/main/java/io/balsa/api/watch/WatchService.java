@@ -48,8 +48,8 @@ public final class WatchService implements Service {
 
     private static final String EVENTS = "text/event-stream";
     private static final String LINES = "application/x-ndjson";
-    private static final CharSequence EVENTS_TYPE = Headers.of(EVENTS);
-    private static final CharSequence LINES_TYPE = Headers.of(LINES);
+    private static final CharSequence EVENTS_TYPE = Headers.of(EVENTS + "; charset=utf-8");
+    private static final CharSequence LINES_TYPE = Headers.of(LINES + "; charset=utf-8");
     private static final CharSequence BUFFERING = Headers.of("X-Accel-Buffering");
     private static final CharSequence NO = Headers.of("no");
 

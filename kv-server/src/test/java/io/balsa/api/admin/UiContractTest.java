@@ -72,6 +72,12 @@ class UiContractTest {
     }
 
     @Test
+    void rootRedirectsToTheDashboard() {
+        assertThat(server.get("/").status()).isEqualTo(302);
+        assertThat(server.get("/").header("location")).isEqualTo("ui/");
+    }
+
+    @Test
     void unknownAndTraversalPathsUnderUiAreNotServed() {
         assertThat(server.get("/ui").header("location")).isEqualTo("ui/");
         for (String none :

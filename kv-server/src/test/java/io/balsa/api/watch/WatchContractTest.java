@@ -61,7 +61,7 @@ class WatchContractTest {
     void jsonLinesFormatDeliversTheSameEventsAsSse() {
         long revision = put("line", "x");
         try (EventReader events = new EventReader(server, "/v1/watch?key=line&from=" + revision, "Accept", LINES)) {
-            assertThat(events.head().header("content-type")).isEqualTo(LINES);
+            assertThat(events.head().header("content-type")).isEqualTo(LINES + "; charset=utf-8");
             assertThat(events.next(2)).containsExactly("put " + revision + " line=x", "progress " + revision);
         }
     }
@@ -244,7 +244,7 @@ class WatchContractTest {
     void headRequestReturnsImmediatelyWithoutCreatingAWatch() {
         Answer head = server.send("HEAD", "/v1/watch", null);
         assertThat(head.status()).isEqualTo(200);
-        assertThat(head.header("content-type")).isEqualTo("text/event-stream");
+        assertThat(head.header("content-type")).isEqualTo("text/event-stream; charset=utf-8");
         assertThat(head.header("cache-control")).isEqualTo("no-store");
         assertThat(server.node.watches.size()).isZero();
     }

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 final class JoinGuardTest {
     /** The routes that describe the server itself. */
     private static final Pattern LOCAL = Pattern.compile(
-            "GET (/v1/(status|access|limits|cluster.*)|/livez|/readyz|/metrics|/version|/ui.*|/openapi.yaml)");
+            "GET (/v1/(status|access|limits|cluster.*)|/livez|/readyz|/metrics|/version|/|/ui.*|/openapi.yaml)");
 
     private static final Map<String, String> BODIES = Map.of(
             "POST /v1/txn", "{\"then\":[{\"get\":{\"key\":\"k\"}}]}",
