@@ -168,8 +168,8 @@ public final class History {
     }
 
     /**
-     * Turns history on, starting at the current revision. Afterwards the servers cannot be downgraded to a release
-     * without history. If history is already on, this only makes it record times, which earlier releases did not.
+     * Turns history on, starting at the current revision. After this, you cannot downgrade the servers below
+     * 0.2.0. If history is already on, this only makes it record times, which earlier releases did not.
      *
      * @param options overrides of the client's defaults for this call
      * @return the new status
