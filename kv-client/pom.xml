@@ -272,14 +272,14 @@
         <!-- Compatibility is transitive, so the newest release suffices. kv-server/compatibility records its public classes. -->
         <executions>
           <execution>
-            <id>api-of-008a0bd</id>
+            <id>api-of-5b7b62d</id>
             <goals>
               <goal>cmp</goal>
             </goals>
             <configuration>
               <oldVersion>
                 <file>
-                  <path>${project.basedir}/src/released/008a0bd.jar</path>
+                  <path>${project.basedir}/src/released/5b7b62d.jar</path>
                 </file>
               </oldVersion>
             </configuration>

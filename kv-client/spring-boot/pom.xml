@@ -258,11 +258,6 @@
             <includes>
               <include>io.balsa.spring</include>
             </includes>
-            <!-- New annotation elements with defaults are compatible, but japicmp reports them as abstract methods. -->
-            <excludes>
-              <exclude>io.balsa.spring.LeaderOnly#name()</exclude>
-              <exclude>io.balsa.spring.LeaderOnly#catchUp()</exclude>
-            </excludes>
             <onlyModified>true</onlyModified>
             <ignoreMissingClasses>true</ignoreMissingClasses>
             <breakBuildOnBinaryIncompatibleModifications>true</breakBuildOnBinaryIncompatibleModifications>
@@ -274,14 +269,14 @@
         <!-- The public classes of the newest release, which kv-server/compatibility records. -->
         <executions>
           <execution>
-            <id>api-of-008a0bd</id>
+            <id>api-of-5b7b62d</id>
             <goals>
               <goal>cmp</goal>
             </goals>
             <configuration>
               <oldVersion>
                 <file>
-                  <path>${project.basedir}/src/released/008a0bd.jar</path>
+                  <path>${project.basedir}/src/released/5b7b62d.jar</path>
                 </file>
               </oldVersion>
             </configuration>

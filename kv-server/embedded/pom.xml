@@ -152,14 +152,14 @@
         <!-- The public classes of the newest release, which kv-server/compatibility records. -->
         <executions>
           <execution>
-            <id>api-of-008a0bd</id>
+            <id>api-of-5b7b62d</id>
             <goals>
               <goal>cmp</goal>
             </goals>
             <configuration>
               <oldVersion>
                 <file>
-                  <path>${project.basedir}/src/released/008a0bd.jar</path>
+                  <path>${project.basedir}/src/released/5b7b62d.jar</path>
                 </file>
               </oldVersion>
             </configuration>

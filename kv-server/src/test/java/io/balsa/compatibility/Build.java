@@ -69,6 +69,11 @@ record Build(String name, List<String> java) {
 
     /** Restores a backup into a new directory under {@code work} and returns its server, not started yet. */
     ServerProcess restore(Path backup, Path work, String... options) throws IOException, InterruptedException {
+        return restore(backup, work, List.of(), options);
+    }
+
+    ServerProcess restore(Path backup, Path work, List<String> serverOptions, String... options)
+            throws IOException, InterruptedException {
         Path data = Files.createTempDirectory(work, "restored");
         Path log = work.resolve("restored.log");
         int raftPort = Ports.free();
@@ -81,7 +86,9 @@ record Build(String name, List<String> java) {
                 "--new-cluster-id=restored"));
         arguments.addAll(List.of(options));
         run(log, arguments.toArray(String[]::new));
-        return server("n1", data, log, Ports.free(), raftPort, "--cluster-id=restored");
+        List<String> more = new ArrayList<>(serverOptions);
+        more.add("--cluster-id=restored");
+        return server("n1", data, log, Ports.free(), raftPort, more.toArray(String[]::new));
     }
 
     /** Starts a server and waits until it serves. */

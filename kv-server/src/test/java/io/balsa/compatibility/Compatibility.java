@@ -30,7 +30,7 @@ public final class Compatibility {
             System.out.println("the full data directory was recovered");
         } else {
             upgrade(released, today, work);
-            if (Releases.hasVersion6(commit)) {
+            if (Releases.hasVersion6(commit) && !Releases.hasVersion7(commit)) {
                 EtcdUsersCheck.run(released, Path.of(arguments[2]), today, work);
                 System.out.println(
                         "passwords waited for the last server, and released clients kept a grant on one key");

@@ -13,9 +13,13 @@ final class CoordinationData {
     /** Lease time passes only while a server leads, so a recording does not age. */
     private static final String TTL = "60m";
 
+    /** The etcd request body that creates the user with a password, and that logs in. */
+    static final String LOGIN = "{\"name\":\"system:etcd\",\"password\":\"secret\"}";
+
     private final boolean isSupported;
     private final boolean hasVersion5;
     private final boolean hasVersion6;
+    private final boolean hasVersion7;
     private final int etcdPort;
     private final List<Exchange> reads = new ArrayList<>();
     private final List<Exchange> writes = new ArrayList<>();
@@ -27,6 +31,7 @@ final class CoordinationData {
         this.isSupported = !Releases.hasOnlyKeys(released.name());
         this.hasVersion5 = Releases.hasVersion5(released.name());
         this.hasVersion6 = Releases.hasVersion6(released.name());
+        this.hasVersion7 = Releases.hasVersion7(released.name());
         this.etcdPort = Ports.free();
     }
 
@@ -49,6 +54,14 @@ final class CoordinationData {
         }
     }
 
+    /** Creates the user of {@link #LOGIN} through the etcd port. */
+    void writePassword() throws IOException, InterruptedException {
+        if (hasVersion7) {
+            Exchange.of("POST /v3/auth/user/add", LOGIN).succeedAt(URI.create("http://127.0.0.1:" + etcdPort));
+            reads.add(Exchange.of("GET /v1/users/system:etcd/tokens", ""));
+        }
+    }
+
     /** Writes one object of each kind, named after {@code name}. */
     void write(ServerProcess server, String name) throws IOException, InterruptedException {
         if (isSupported) {
@@ -63,6 +76,25 @@ final class CoordinationData {
         if (hasVersion6) {
             history(server, name);
         }
+        if (hasVersion7) {
+            longKeyWithLargeValues(server, name);
+            String role = "/v1/roles/" + name + "-exact";
+            Exchange.of("PUT " + role, "{\"grants\":[{\"key\":\"one\",\"rights\":[\"read\"]}]}")
+                    .succeedAt(server);
+            reads.add(Exchange.of("GET " + role, ""));
+        }
+    }
+
+    /** Writes two versions, which have times and values that history stores only once. */
+    private void longKeyWithLargeValues(ServerProcess server, String name) throws IOException, InterruptedException {
+        String key = name + "/long/" + "k".repeat(600);
+        String revision = Exchange.of("PUT /v1/kv/" + key, "a".repeat(1_024))
+                .succeedAt(server)
+                .field("modRevision");
+        Exchange.of("PUT /v1/kv/" + key, "b".repeat(1_024)).succeedAt(server);
+        reads.add(Exchange.of("GET /v1/versions/" + key, ""));
+        reads.add(Exchange.of("GET /v1/history/revision?revision=" + revision, ""));
+        writes.add(Exchange.of("DELETE /v1/kv/" + key, ""));
     }
 
     private void history(ServerProcess server, String name) throws IOException, InterruptedException {

@@ -19,9 +19,7 @@ final class HistoryCheck {
         return ENABLE.sendTo(server).status() == 200 ? List.of("history was turned on in a mixed cluster") : List.of();
     }
 
-    /** Returns a violation unless the released build refuses the server's backup because of its format. */
-    static List<String> backupIsRefused(ServerProcess server, Build released, Build today, Path work, int format)
-            throws IOException, InterruptedException {
+    static Path backup(ServerProcess server, Build today, Path work) throws IOException, InterruptedException {
         Path backup = work.resolve("history.backup");
         today.run(
                 work.resolve("backup.log"),
@@ -29,6 +27,13 @@ final class HistoryCheck {
                 backup.toString(),
                 "--endpoints",
                 server.http().toString());
+        return backup;
+    }
+
+    /** Returns a violation unless the released build refuses the server's backup because of its format. */
+    static List<String> backupIsRefused(ServerProcess server, Build released, Build today, Path work, int format)
+            throws IOException, InterruptedException {
+        Path backup = backup(server, today, work);
         try {
             released.restore(backup, work);
             return List.of(released.name() + " restored a backup with history");

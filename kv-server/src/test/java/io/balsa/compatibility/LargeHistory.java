@@ -28,7 +28,7 @@ final class LargeHistory {
         HistoryCheck.succeed(
                 released, "PUT /v1/history?forward", "{\"enabled\":true,\"maxBytes\":" + HISTORY_BYTES + "}");
         String filler = "x".repeat(FILLER_BYTES);
-        for (int bytes = 0; bytes <= HISTORY_BYTES; bytes += 2 * FILLER_BYTES) {
+        for (int bytes = 0; bytes <= HISTORY_BYTES; bytes += FILLER_BYTES) {
             HistoryCheck.succeed(released, "PUT /v1/kv/history-filler?forward", filler);
         }
         HistoryCheck.succeed(released, "DELETE /v1/kv/history-filler?forward", "");

@@ -62,6 +62,7 @@ final class Recorder {
                 released.server("n1", data, work.resolve("stopped.log"), coordination.withEtcdPort(SHORT_LOG));
         Build.start(server);
         coordination.writeEtcdLease();
+        coordination.writePassword();
         coordination.write(server, "early");
         write(server, 0, KEYS / 2);
         ServerProcess guest = takeIn(server, "guest");
@@ -83,6 +84,7 @@ final class Recorder {
                 "n1", work.resolve("first"), work.resolve("first.log"), coordination.withEtcdPort(SHORT_LOG));
         Build.start(first);
         coordination.writeEtcdLease();
+        coordination.writePassword();
         coordination.write(first, "early"); // Reaches n2 in a snapshot.
         write(first, 0, KEYS / 2);
         first.terminate(); // The log is cut only up to what the state has on disk.
@@ -104,10 +106,12 @@ final class Recorder {
 
     /** Records a backup, and the responses of a server that the same release restored from it. */
     void backup(Path folder) throws IOException, InterruptedException {
-        ServerProcess server = released.server("n1", work.resolve("source"), work.resolve("source.log"));
+        CoordinationData coordination = new CoordinationData(released);
+        ServerProcess server =
+                released.server("n1", work.resolve("source"), work.resolve("source.log"), coordination.withEtcdPort());
         Build.start(server);
         write(server, 0, 10);
-        CoordinationData coordination = new CoordinationData(released);
+        coordination.writePassword();
         coordination.write(server, "app");
         coordination.enableAuthentication(server);
         Path token = Files.writeString(Files.createTempFile(work, "operator", ".token"), coordination.operatorToken());

@@ -9,7 +9,7 @@ import java.util.stream.Stream;
 /** The releases that have recordings, one folder each. */
 final class Releases {
     static final String FIRST = "2a941bb";
-    static final String NEWEST = "008a0bd";
+    static final String NEWEST = "5b7b62d";
 
     /** The first revision after a restore. It is ahead of the clock, which would otherwise determine it. */
     static final String RESTORED_REVISION = "7000000000000000";
@@ -44,6 +44,11 @@ final class Releases {
     /** Returns whether the release has command version 6: history, ranges in transactions and the etcd port. */
     static boolean hasVersion6(String commit) {
         return hasVersion5(commit) && !commit.equals("b45940f");
+    }
+
+    /** Returns whether the release has command version 7: long keys, passwords and times in history. */
+    static boolean hasVersion7(String commit) {
+        return hasVersion6(commit) && !commit.equals("f99d68f") && !commit.equals("008a0bd");
     }
 
     /** Returns whether the release predates transactions, leases, locks, users and backups. */

@@ -137,7 +137,22 @@ final class RollingUpgrade implements AutoCloseable {
                     load.acknowledged() + " writes were acknowledged; a restart without a change kept them waiting for "
                             + usual + " ms at most");
         }
-        if (held != null) {
+        violations.addAll(Releases.hasVersion7(released.name()) ? downgrade(history) : downgradeIsRefused(history));
+        return violations;
+    }
+
+    /** Checks that a release with the same formats restores a backup of the upgraded cluster, and rejoins it. */
+    private List<String> downgrade(@Nullable LargeHistory history) throws IOException, InterruptedException {
+        released.restore(HistoryCheck.backup(server(today, "n1"), today, work), work);
+        server(today, "n1").terminate();
+        running.put("n1", server(released, "n1"));
+        Build.start(server(released, "n1"));
+        return writeAndReplay(history);
+    }
+
+    private List<String> downgradeIsRefused(@Nullable LargeHistory history) throws IOException, InterruptedException {
+        List<String> violations = new ArrayList<>();
+        if (!Releases.hasOnlyKeys(released.name())) {
             int format = history == null ? 2 : 3;
             violations.addAll(HistoryCheck.backupIsRefused(server(today, "n1"), released, today, work, format));
         }
