@@ -19,6 +19,7 @@ import io.balsa.client.internal.support.DaemonThreads;
 import io.balsa.client.internal.support.Scheduler;
 import io.balsa.client.internal.support.Supervisor;
 import io.balsa.client.internal.support.SuspendAwareClock;
+import io.balsa.client.internal.support.TimerThread;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.time.Duration;
@@ -30,9 +31,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
-import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.ScheduledFuture;
-import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -47,15 +45,16 @@ final class Calls implements AutoCloseable {
      */
     private static final long TIMER_GRACE_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
-    private static final String TIMER_THREAD = "balsa-client-timer";
-
     private final Endpoints endpoints;
     private final HttpTransport transport;
     private final TokenSource credentials;
     private final Sender sender;
     private final Sender renewals;
     private final CallOptions defaults;
-    private final ScheduledThreadPoolExecutor timer;
+    private final TimerThread timer;
+    /** Times deadlines, retries, batches and failover. It is {@link #timer}, except in tests. */
+    private final Scheduler clock;
+
     private final Observers observers;
     private final int inFlightMax;
     private final Semaphore freeSlots;
@@ -91,7 +90,9 @@ final class Calls implements AutoCloseable {
             int inFlightMax,
             boolean batching,
             Duration watchIdleTimeout,
-            Observers observers) {
+            Observers observers,
+            TimerThread timer,
+            Scheduler clock) {
         this.endpoints = endpoints;
         this.transport = credentials == TokenSource.NONE ? rawTransport : new TokenTransport(rawTransport, credentials);
         this.credentials = credentials;
@@ -100,31 +101,27 @@ final class Calls implements AutoCloseable {
         this.inFlightMax = inFlightMax;
         this.freeSlots = new Semaphore(inFlightMax);
         this.releaseSlot = freeSlots::release;
-        this.timer = new ScheduledThreadPoolExecutor(1, new DaemonThreads(TIMER_THREAD));
-        timer.setRemoveOnCancelPolicy(true);
-        timer.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
-        this.sender = sender(transport::open, batching, this::schedule);
-        this.renewals = sender(transport::openUrgent, batching, this::schedule);
-        MemberDiscovery discovery = new MemberDiscovery(endpoints, transport, rawTransport, this::schedule);
+        this.timer = timer;
+        this.clock = clock;
+        this.sender = sender(transport::open, batching, clock);
+        this.renewals = sender(transport::openUrgent, batching, clock);
+        MemberDiscovery discovery = new MemberDiscovery(endpoints, transport, rawTransport, timer);
         endpoints.onUnverifiedLeader(discovery::verifySoon);
         rawTransport.onResponse((endpoint, term) -> {
             endpoints.recordTerm(endpoint, term);
             discovery.start();
         });
-        this.leaderSearch = new LeaderSearch(endpoints, transport, this::schedule);
-        this.leaderMonitor = new LeaderMonitor(endpoints, leaderSearch, inFlight, this::schedule);
+        this.leaderSearch = new LeaderSearch(endpoints, transport, clock);
+        this.leaderMonitor = new LeaderMonitor(endpoints, leaderSearch, inFlight, clock);
         ExecutorService threads = Executors.newCachedThreadPool(new DaemonThreads("balsa-client-watch"));
         this.supervisor = new Supervisor(SuspendAwareClock.SYSTEM, threads);
-        this.watches =
-                new Watches(endpoints, transport, credentials, this::schedule, threads, supervisor, watchIdleTimeout);
-        this.leases = new Leases(this, this::schedule, threads, observers, supervisor);
+        this.watches = new Watches(endpoints, transport, credentials, timer, threads, supervisor, watchIdleTimeout);
+        this.leases = new Leases(this, timer, threads, observers, supervisor);
         supervisor.add(new OverdueCalls(supervisor, inFlight));
         supervisor.add(new Supervisor.Task() {
             @Override
             protected void repair(long nowNanos) {
-                if (!timer.getQueue().isEmpty()) {
-                    timer.prestartCoreThread(); // Replaces a timer thread that died while the heap was full.
-                }
+                timer.restartIfDead();
                 leaderMonitor.resumeIfStalled();
                 discovery.refreshIfDue();
             }
@@ -212,19 +209,10 @@ final class Calls implements AutoCloseable {
         return await(call, Endpoints.only(endpoint));
     }
 
-    private Runnable schedule(Duration time, Runnable late) {
-        try {
-            ScheduledFuture<?> armed = timer.schedule(late, time.toNanos(), TimeUnit.NANOSECONDS);
-            return () -> armed.cancel(false);
-        } catch (RejectedExecutionException closed) {
-            return () -> {};
-        }
-    }
-
     private <T> Invocation<T> invocation(Call<T> call, Endpoints targets, Sender by, @Nullable ObservedCall observed) {
         Operation<T> operation = observed == null ? call.operation() : observed.withObserverHeaders(call.operation());
         Sender reporting = observed == null ? by : observed.reporting(by);
-        return new Invocation<>(operation, call.options(), targets, leaderSearch, reporting, credentials, timer);
+        return new Invocation<>(operation, call.options(), targets, leaderSearch, reporting, credentials, clock);
     }
 
     private static <T> CompletableFuture<T> reported(@Nullable ObservedCall observed, CompletableFuture<T> result) {
@@ -274,8 +262,11 @@ final class Calls implements AutoCloseable {
             result.release();
             throw notStarted;
         }
-        invocation.start();
-        leaderMonitor.callStarted();
+        if (!closed) {
+            invocation.start();
+            leaderMonitor.callStarted();
+        }
+        // Check again: close() may have missed this call.
         if (closed) {
             invocation.end("closed", "the client is closed");
         }
@@ -334,7 +325,7 @@ final class Calls implements AutoCloseable {
     /** Returns whether blocking the current thread would stall the client's responses or timers. */
     boolean mustNotBlock() {
         Thread thread = Thread.currentThread();
-        return transport.isIoThread(thread) || thread.getName().startsWith(TIMER_THREAD);
+        return transport.isIoThread(thread) || TimerThread.isTimer(thread);
     }
 
     void checkMayBlock(String name) {
@@ -360,8 +351,7 @@ final class Calls implements AutoCloseable {
         sender.stop();
         renewals.stop();
         inFlight.forEach(invocation -> invocation.end("closed", "the client was closed"));
-        // Do not interrupt the timer thread: it may be running the callback that is closing the client.
-        timer.shutdown();
+        timer.close();
         transport.close();
     }
 }

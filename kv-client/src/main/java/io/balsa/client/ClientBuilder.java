@@ -9,6 +9,8 @@ import io.balsa.client.internal.net.Tls;
 import io.balsa.client.internal.net.TlsFiles;
 import io.balsa.client.internal.net.TokenSource;
 import io.balsa.client.internal.routing.Endpoints;
+import io.balsa.client.internal.support.Scheduler;
+import io.balsa.client.internal.support.TimerThread;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.nio.file.Path;
@@ -42,6 +44,7 @@ public final class ClientBuilder {
     private @Nullable Executor callbackExecutor;
     private final List<ClientObserver> observers = new ArrayList<>();
     private Duration watchIdleTimeout = Watches.IDLE_TIMEOUT;
+    private @Nullable Scheduler callClock;
 
     ClientBuilder() {}
 
@@ -256,6 +259,12 @@ public final class ClientBuilder {
         return this;
     }
 
+    /** Sets the clock of deadlines, retries, batches and failover, for tests. Leases and watches use real time. */
+    ClientBuilder callClock(Scheduler clock) {
+        callClock = clock;
+        return this;
+    }
+
     /** Sets the idle timeout of watch connections, for tests. */
     ClientBuilder watchIdleTimeout(Duration silence) {
         watchIdleTimeout = silence;
@@ -283,10 +292,21 @@ public final class ClientBuilder {
                 InetAddress::getAllByName,
                 callbackExecutor,
                 observing);
-        Endpoints known = new Endpoints(parsed, discovery);
+        TimerThread timer = new TimerThread();
+        Scheduler clock = callClock == null ? timer : callClock;
+        Endpoints known = new Endpoints(parsed, discovery, clock::nanoTime);
         CallOptions defaults = new CallOptions(deadline, consistency, null, null, null, known::newestRevision);
-        Calls calls =
-                new Calls(known, transport, credentials, defaults, inFlightMax, batching, watchIdleTimeout, observing);
+        Calls calls = new Calls(
+                known,
+                transport,
+                credentials,
+                defaults,
+                inFlightMax,
+                batching,
+                watchIdleTimeout,
+                observing,
+                timer,
+                clock);
         calls.leases().releaseLocksOnClose(releaseLocksOnClose);
         return new BalsaClient(calls);
     }

@@ -16,14 +16,12 @@ import io.balsa.client.internal.routing.Endpoints;
 import io.balsa.client.internal.routing.LeaderSearch;
 import io.balsa.client.internal.support.Backoff;
 import io.balsa.client.internal.support.OneLine;
+import io.balsa.client.internal.support.Scheduler;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -54,7 +52,7 @@ final class Invocation<T> {
     private final LeaderSearch leaderSearch;
     private final Sender sender;
     private final TokenSource credentials;
-    private final ScheduledExecutorService timer;
+    private final Scheduler timer;
     private final Duration deadline;
     private final long endNanos;
     private final CallFuture<T> result = new CallFuture<>();
@@ -78,6 +76,9 @@ final class Invocation<T> {
     private boolean maybeApplied;
     private @Nullable Endpoint currentEndpoint;
     private long sentAtNanos;
+    /** When the current attempt read the token, in real time as {@link TokenSource} measures it. */
+    private long tokenReadAtNanos;
+
     private HttpTransport.@Nullable Exchange exchange;
     /**
      * The first timed-out attempt of a lease renewal, or null. Its request is not aborted and may still succeed,
@@ -85,8 +86,8 @@ final class Invocation<T> {
      */
     private HttpTransport.@Nullable Exchange overdue;
 
-    private @Nullable ScheduledFuture<?> attemptTimer;
-    private @Nullable ScheduledFuture<?> backoffTimer;
+    private @Nullable Runnable cancelAttemptTimeout;
+    private @Nullable Runnable cancelBackoff;
 
     Invocation(
             Operation<T> operation,
@@ -95,7 +96,7 @@ final class Invocation<T> {
             LeaderSearch leaderSearch,
             Sender sender,
             TokenSource credentials,
-            ScheduledExecutorService timer) {
+            Scheduler timer) {
         this.operation = operation;
         this.idempotencyKey = options.idempotencyKey();
         this.retryable = operation.reads() || idempotencyKey != null;
@@ -107,7 +108,7 @@ final class Invocation<T> {
         this.timer = timer;
         this.deadline = options.deadline();
         this.backoff = operation.isRenewal() ? Backoff.atMost(deadline.toNanos() / 8) : new Backoff();
-        this.endNanos = System.nanoTime() + deadline.toNanos();
+        this.endNanos = timer.nanoTime() + deadline.toNanos();
     }
 
     CallFuture<T> result() {
@@ -119,23 +120,17 @@ final class Invocation<T> {
     }
 
     void start() {
-        try {
-            ScheduledFuture<?> deadlineTimer =
-                    timer.schedule(this::deadlinePassed, deadline.toNanos(), TimeUnit.NANOSECONDS);
-            var unused = result.whenComplete((value, error) -> {
-                deadlineTimer.cancel(false);
-                release();
-            });
-        } catch (RejectedExecutionException closed) {
-            fail("closed", "the client is closed", null);
-            return;
-        }
+        Runnable cancelDeadline = timer.arm(deadline, this::deadlinePassed);
+        var unused = result.whenComplete((value, error) -> {
+            cancelDeadline.run();
+            release();
+        });
         attemptNext();
     }
 
     /** Returns whether an internal error or a blocked timer keeps the call from finishing. Called once per tick. */
     boolean isStuck() {
-        boolean isLate = result.isDone() || System.nanoTime() - endNanos > 0;
+        boolean isLate = result.isDone() || timer.nanoTime() - endNanos > 0;
         return (isLate && ++lateTicks % LATE_TICKS_MAX == 0) || (!isLate && internalError != null);
     }
 
@@ -245,11 +240,11 @@ final class Invocation<T> {
             overdue = null;
             unfinished = exchange;
             exchange = null;
-            if (attemptTimer != null) {
-                attemptTimer.cancel(false);
+            if (cancelAttemptTimeout != null) {
+                cancelAttemptTimeout.run();
             }
-            if (backoffTimer != null) {
-                backoffTimer.cancel(false);
+            if (cancelBackoff != null) {
+                cancelBackoff.run();
             }
         }
         if (unfinished != null) {
@@ -301,14 +296,15 @@ final class Invocation<T> {
             }
             // Taken before open() reads the token, so that a token reloaded after that counts as newer than this
             // attempt.
-            sentAtNanos = System.nanoTime();
+            tokenReadAtNanos = System.nanoTime();
+            sentAtNanos = timer.nanoTime();
             started = sender.open(endpoint, operation);
             currentEndpoint = endpoint;
             exchange = started;
             if (retryable) {
-                long left = endNanos - System.nanoTime();
+                long left = endNanos - sentAtNanos;
                 long nanos = Math.max(left / (operation.isRenewal() ? 4 : 2), ATTEMPT_MIN_NANOS);
-                attemptTimer = schedule(() -> onAttemptTimeout(started, nanos), nanos);
+                cancelAttemptTimeout = schedule(() -> onAttemptTimeout(started, nanos), nanos);
             }
         }
         var unused = started.reply().whenComplete((reply, error) -> {
@@ -326,13 +322,9 @@ final class Invocation<T> {
         started.start();
     }
 
-    /** Schedules a task. Returns null if the client is closing, which also fails this call. */
-    private @Nullable ScheduledFuture<?> schedule(Runnable task, long nanos) {
-        try {
-            return timer.schedule(() -> guarded(task), nanos, TimeUnit.NANOSECONDS);
-        } catch (RejectedExecutionException closed) {
-            return null;
-        }
+    /** Schedules a step of this call, and returns an action that cancels it. */
+    private Runnable schedule(Runnable task, long nanos) {
+        return timer.arm(Duration.ofNanos(nanos), () -> guarded(task));
     }
 
     private synchronized void pause(Duration retryAfter) {
@@ -340,7 +332,7 @@ final class Invocation<T> {
         triedThisRound.clear();
         triedThisRound.addAll(wrongServers);
         if (!result.isDone()) {
-            backoffTimer = schedule(this::attemptNext, backoff.nextNanos(retryAfter));
+            cancelBackoff = schedule(this::attemptNext, backoff.nextNanos(retryAfter));
         }
     }
 
@@ -410,8 +402,8 @@ final class Invocation<T> {
             return false;
         }
         exchange = null;
-        if (attemptTimer != null) {
-            attemptTimer.cancel(false);
+        if (cancelAttemptTimeout != null) {
+            cancelAttemptTimeout.run();
         }
         return true;
     }
@@ -584,8 +576,9 @@ final class Invocation<T> {
     private void unauthenticated(Endpoint endpoint, Outcome.Refused refused) {
         CompletableFuture<Boolean> hasNewToken;
         synchronized (this) {
-            hasNewToken =
-                    hasTriedNewToken ? CompletableFuture.completedFuture(false) : credentials.isNewerThan(sentAtNanos);
+            hasNewToken = hasTriedNewToken
+                    ? CompletableFuture.completedFuture(false)
+                    : credentials.isNewerThan(tokenReadAtNanos);
             hasTriedNewToken = true;
         }
         var unused = hasNewToken.thenAccept(again -> {

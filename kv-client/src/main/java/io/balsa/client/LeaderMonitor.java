@@ -35,7 +35,7 @@ final class LeaderMonitor {
     private final Set<Invocation<?>> inFlight;
     private final Scheduler timer;
     private final AtomicBoolean armed = new AtomicBoolean();
-    private volatile long armedAtNanos = System.nanoTime();
+    private volatile long armedAtNanos;
     /** The unresponsive servers for which a leader search is running. */
     private final Set<Endpoint> searchingFor = ConcurrentHashMap.newKeySet();
 
@@ -45,19 +45,20 @@ final class LeaderMonitor {
         this.search = search;
         this.inFlight = inFlight;
         this.timer = timer;
+        this.armedAtNanos = timer.nanoTime();
     }
 
     /** Starts the periodic check, which runs until no call is in flight. */
     void callStarted() {
         if (endpoints.hasSeveral() && !armed.get() && armed.compareAndSet(false, true)) {
-            armedAtNanos = System.nanoTime();
+            armedAtNanos = timer.nanoTime();
             timer.arm(CHECK_INTERVAL, this::check);
         }
     }
 
     /** Restarts the periodic check if an internal error has dropped its timer. */
     void resumeIfStalled() {
-        if (!inFlight.isEmpty() && endpoints.hasSeveral() && System.nanoTime() - armedAtNanos > STALLED_NANOS) {
+        if (!inFlight.isEmpty() && endpoints.hasSeveral() && timer.nanoTime() - armedAtNanos > STALLED_NANOS) {
             searchingFor.clear();
             armed.set(false);
             callStarted();
@@ -76,7 +77,7 @@ final class LeaderMonitor {
                 waitingSince.merge(waiting.on(), waiting.sinceNanos(), LeaderMonitor::earlier);
             }
         }
-        long now = System.nanoTime();
+        long now = timer.nanoTime();
         waitingSince.forEach((endpoint, since) -> {
             if (now - since > UNRESPONSIVE_AFTER.toNanos()
                     && endpoints.nanosSinceResponse(endpoint, now) > UNRESPONSIVE_AFTER.toNanos()) {
@@ -95,12 +96,12 @@ final class LeaderMonitor {
             return;
         }
         try {
-            TimeLimit grace = new TimeLimit(gracePeriod(unresponsive));
+            long graceEndNanos = timer.nanoTime() + gracePeriod(unresponsive).toNanos();
             var unused = search.find().thenAccept(found -> {
                 searchingFor.remove(unresponsive);
                 Endpoint leader = found.server();
                 if (leader != null && found.leads() && !leader.equals(unresponsive)) {
-                    moveFrom(unresponsive, leader, found.term(), grace);
+                    moveFrom(unresponsive, leader, found.term(), graceEndNanos);
                 }
             });
         } catch (RuntimeException | Error failure) {
@@ -117,11 +118,11 @@ final class LeaderMonitor {
      */
     private Duration gracePeriod(Endpoint unresponsive) {
         long nanos = Math.max(
-                UNRESPONSIVE_AFTER.toNanos(), endpoints.nanosSinceResponse(unresponsive, System.nanoTime()) / 2);
+                UNRESPONSIVE_AFTER.toNanos(), endpoints.nanosSinceResponse(unresponsive, timer.nanoTime()) / 2);
         return TimeLimit.min(Duration.ofNanos(nanos), GRACE_MAX);
     }
 
-    private void moveFrom(Endpoint unresponsive, Endpoint leader, long term, TimeLimit grace) {
+    private void moveFrom(Endpoint unresponsive, Endpoint leader, long term, long graceEndNanos) {
         boolean led = unresponsive.equals(endpoints.leader());
         endpoints.failed(unresponsive);
         endpoints.setLeader(leader);
@@ -130,7 +131,7 @@ final class LeaderMonitor {
         inFlight.forEach(call -> call.failOverUnsent(endpoints, unresponsive, leader));
         inFlight.forEach(call -> call.failOver(endpoints, unresponsive, leader, false));
         if (led) {
-            timer.arm(grace.left(), () -> {
+            timer.arm(Duration.ofNanos(Math.max(0, graceEndNanos - timer.nanoTime())), () -> {
                 // An old leader that knows the new term forwards its pending writes to the new leader and reports their
                 // outcome. So abandon those writes only if it is still in an older term.
                 if (term > endpoints.termAt(unresponsive)) {

@@ -18,11 +18,13 @@ import org.junit.jupiter.api.Timeout;
 /** Which calls go together, and that none waits for another longer than it must. */
 @Timeout(30)
 final class BatchTest extends BatchFixture {
+    private final ManualClock clock = new ManualClock();
+
     @Test
     void callsStartedWhileOneIsInFlightAreBatchedInOrderInBothFormats() throws Exception {
         FakeServer server = holdingTheFirst(request ->
                 isBinary(request) ? Answer.problem(400, "bad_request", "not_applied", false) : allWritten(request));
-        BalsaClient client = client(server.url());
+        BalsaClient client = clientOnManualClock(server.url());
         CompletableFuture<PutResult> first = client.putAsync("k0", "v");
         firstIsThere.await();
         List<CompletableFuture<?>> others = List.of(
@@ -68,7 +70,7 @@ final class BatchTest extends BatchFixture {
     void sequentialCallsAreNotBatched() throws Exception {
         FakeServer server =
                 server(request -> request.method().equals("GET") ? Answer.found("k", "v", 57) : Answer.written(57));
-        BalsaClient client = client(server.url());
+        BalsaClient client = clientOnManualClock(server.url());
         for (int i = 0; i < 20; i++) {
             client.put("k", "v");
             client.putAsync("k", "v").get();
@@ -84,7 +86,7 @@ final class BatchTest extends BatchFixture {
                 "{\"results\":[" + result(404, "key_not_found", "not_applied", false)
                         + ",{\"status\":200,\"key\":\"k2\",\"value\":\"Yf8A\",\"encoding\":\"base64\",\"version\":1,"
                         + "\"createRevision\":1,\"modRevision\":57}]}"));
-        BalsaClient client = client(server.url());
+        BalsaClient client = clientOnManualClock(server.url());
         keepBusy(client.getAsync("k"));
         CompletableFuture<Optional<KeyValue>> absent = client.getAsync("k1");
         CompletableFuture<Optional<KeyValue>> present = client.getAsync("k2");
@@ -97,7 +99,7 @@ final class BatchTest extends BatchFixture {
     void slowLinearizableReadDoesNotDelayWritesOrStaleReads() throws Exception {
         FakeServer server = holdingTheFirst(
                 request -> request.method().equals("GET") ? Answer.found("k", "v", 57) : allWritten(request));
-        BalsaClient client = client(server.url());
+        BalsaClient client = clientOnManualClock(server.url());
         CompletableFuture<?> slow = client.getAsync("slow");
         firstIsThere.await();
         CompletableFuture<?> behind = client.getAsync("k");
@@ -110,7 +112,7 @@ final class BatchTest extends BatchFixture {
     @Test
     void batchesStayWithinTheOperationCountAndByteLimits() throws Exception {
         FakeServer server = holdingTheFirst(BatchFixture::allWritten);
-        BalsaClient client = client(server.url());
+        BalsaClient client = clientOnManualClock(server.url());
         List<CompletableFuture<?>> calls = new ArrayList<>();
         calls.add(client.putAsync("k", "v"));
         firstIsThere.await();
@@ -151,8 +153,7 @@ final class BatchTest extends BatchFixture {
     /** Checks that this many puts are sent while the first request is in flight, and that one more waits. */
     private void assertBatchIsFullAt(int puts, byte[] value) throws Exception {
         FakeServer server = holdingTheFirst(BatchFixture::allWritten);
-        BalsaClient client = client(server.url());
-        long start = System.nanoTime();
+        BalsaClient client = clientOnManualClock(server.url());
         keepBusy(client.putAsync("k", "v"));
         List<CompletableFuture<?>> full = new ArrayList<>();
         for (int i = 0; i < puts; i++) {
@@ -162,9 +163,6 @@ final class BatchTest extends BatchFixture {
         for (CompletableFuture<?> call : full) {
             call.get();
         }
-        assertThat(Duration.ofNanos(System.nanoTime() - start))
-                .as("after this time, the first request no longer blocks others")
-                .isLessThan(BatchLane.REQUEST_MAX);
         assertThat(left).isNotDone();
         firstMayEnd.countDown();
         left.get();
@@ -180,15 +178,17 @@ final class BatchTest extends BatchFixture {
             batchMayEnd.await();
             return allWritten(request);
         });
-        BalsaClient client = client(server.url());
+        BalsaClient client = clientOnManualClock(server.url());
         keepBusy(client.putAsync("k", "v"));
         var never = client.putAsync("never", "v", CallOption.deadline(Duration.ofMillis(100)));
+        clock.advance(Duration.ofMillis(100));
         // It has not left, so it is certain that it will not.
         assertThat(failure(NotAppliedException.class, never).code()).isEqualTo("deadline");
         var impatient = client.putAsync("impatient", "v", CallOption.deadline(Duration.ofSeconds(2)));
         var patient = client.putAsync("patient", "v", CallOption.deadline(Duration.ofSeconds(20)));
         firstMayEnd.countDown();
         batchIsThere.await();
+        clock.advance(Duration.ofSeconds(2));
         assertThat(failure(UnknownOutcomeException.class, impatient).code()).isEqualTo("deadline");
         assertThat(patient).isNotDone();
         batchMayEnd.countDown();
@@ -210,13 +210,15 @@ final class BatchTest extends BatchFixture {
             }
             return allWritten(request);
         });
-        BalsaClient client = client(server.url());
+        BalsaClient client = clientOnManualClock(server.url());
         CallOption patient = CallOption.deadline(Duration.ofSeconds(25));
         CompletableFuture<PutResult> alone = client.putAsync("k", "v", patient);
         keepBusy(alone);
         List<CompletableFuture<PutResult>> together =
                 List.of(client.putAsync("k1", "v", patient), client.putAsync("k2", "v", patient));
+        clock.advance(BatchLane.REQUEST_MAX);
         bothAreThere.await();
+        clock.advance(BatchLane.REQUEST_MAX);
         assertThat(client.put("k3", "v", patient).modRevision()).isEqualTo(57);
         assertThat(alone).isNotDone();
         assertThat(together).noneMatch(CompletableFuture::isDone);
@@ -233,12 +235,14 @@ final class BatchTest extends BatchFixture {
             }
             return allWritten(request);
         });
-        BalsaClient client = client(server.url());
+        BalsaClient client = clientOnManualClock(server.url());
         keepBusy(client.putAsync("k", "v"));
-        CallOption soon = CallOption.deadline(Duration.ofSeconds(2));
+        CallOption soon = CallOption.deadline(Duration.ofSeconds(1));
         var one = client.putAsync("k1", "v", soon);
         var two = client.putAsync("k2", "v", soon);
         firstMayEnd.countDown();
+        Await.until(() -> !hangs.get());
+        clock.advance(Duration.ofSeconds(1));
         failure(UnknownOutcomeException.class, one);
         failure(UnknownOutcomeException.class, two);
         assertThat(client.put("k3", "v").modRevision()).isEqualTo(57);
@@ -248,7 +252,7 @@ final class BatchTest extends BatchFixture {
     @Test
     void blockingCallbackDoesNotDelayOtherCalls() throws Exception {
         FakeServer server = holdingTheFirst(BatchFixture::allWritten);
-        BalsaClient client = client(server.url());
+        BalsaClient client = clientOnManualClock(server.url());
         keepBusy(client.putAsync("k", "v"));
         CountDownLatch blocked = new CountDownLatch(1);
         CountDownLatch unblock = new CountDownLatch(1);
@@ -259,6 +263,7 @@ final class BatchTest extends BatchFixture {
         var behind = client.putAsync("k2", "v");
         firstMayEnd.countDown();
         blocked.await();
+        clock.advance(Duration.ofMillis(5));
         assertThat(client.put("k3", "v").modRevision()).isEqualTo(57);
         unblock.countDown();
         assertThat(behind.get().modRevision()).isEqualTo(57);
@@ -267,7 +272,7 @@ final class BatchTest extends BatchFixture {
     @Test
     void nonUtf8KeyIsSentOutsideTheBatch() throws Exception {
         FakeServer server = holdingTheFirst(BatchFixture::allWritten);
-        BalsaClient client = client(server.url());
+        BalsaClient client = clientOnManualClock(server.url());
         keepBusy(client.putAsync("k", "v"));
         client.putAsync(Key.of(new byte[] {(byte) 0xff}), new byte[0]).get();
         assertThat(server.seen().get(1).target()).isEqualTo("/v1/kv/%FF");
@@ -291,7 +296,7 @@ final class BatchTest extends BatchFixture {
     @Test
     void closingTheClientFailsSentAndQueuedCalls() throws Exception {
         FakeServer server = holdingTheFirst(BatchFixture::allWritten);
-        BalsaClient client = client(server.url());
+        BalsaClient client = clientOnManualClock(server.url());
         var sent = client.putAsync("k", "v");
         firstIsThere.await();
         List<CompletableFuture<PutResult>> waiting = new ArrayList<>();
@@ -303,5 +308,11 @@ final class BatchTest extends BatchFixture {
         for (CompletableFuture<PutResult> call : waiting) {
             failure(NotAppliedException.class, call);
         }
+    }
+
+    private BalsaClient clientOnManualClock(String url) {
+        BalsaClient client = clock.client(url).build();
+        opened.add(0, client);
+        return client;
     }
 }

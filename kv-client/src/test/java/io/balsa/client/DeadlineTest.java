@@ -24,8 +24,6 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.Executors;
-import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
@@ -37,17 +35,21 @@ import org.junit.jupiter.api.Timeout;
 final class DeadlineTest {
     private static final Duration SHORT = Duration.ofMillis(300);
     private static final Duration SECOND = Duration.ofSeconds(1);
-    /** How late a call may end on a busy machine. */
+    /** How late a call may end in real time on a busy machine. */
     private static final Duration LATE_MAX = Duration.ofSeconds(2);
+
+    private final ManualClock clock = new ManualClock();
 
     @Test
     void writeToAnUnresponsiveServerTimesOutWithUnknownOutcome() throws Exception {
         try (ServerSocket hole = FakeServer.blackHole();
-                BalsaClient client = BalsaClient.connect(FakeServer.url(hole))) {
-            long begin = System.nanoTime();
-            var failure = catchThrowableOfType(
-                    UnknownOutcomeException.class, () -> client.put("k", "v", CallOption.deadline(SHORT)));
-            assertThat(Duration.ofNanos(System.nanoTime() - begin)).isBetween(SHORT, SHORT.plus(LATE_MAX));
+                BalsaClient client = clock.client(FakeServer.url(hole)).build()) {
+            var write = client.putAsync("k", "v", CallOption.deadline(SHORT));
+            Socket connection = awaitRequest(hole);
+            try (connection) {
+                assertEndsAfter(SHORT, write);
+            }
+            var failure = BatchFixture.failure(UnknownOutcomeException.class, write);
             assertThat(failure.code()).isEqualTo("deadline");
             assertThat(failure.attempts()).hasSize(1);
             assertThat(failure)
@@ -101,34 +103,30 @@ final class DeadlineTest {
             public void close() {}
         };
         Endpoints one = new Endpoints(List.of(new Endpoint("http://h:1")));
-        ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
-        try {
-            Invocation<String> invocation = new Invocation<>(
-                    new Operation<>(
-                            "put",
-                            null,
-                            false,
-                            false,
-                            () -> Operation.getRequest(RequestTarget.path("/")),
-                            null,
-                            reply -> "done"),
-                    new CallOptions(Duration.ofSeconds(20), Consistency.LINEARIZABLE, null, null, null, () -> -1),
-                    one,
-                    new LeaderSearch(one, noOther, (time, late) -> () -> {}),
-                    (endpoint, operation) -> hanging,
-                    TokenSource.NONE,
-                    timer);
-            call.set(invocation);
-            CompletableFuture<String> result = invocation.result();
-            invocation.start();
-            invocation.end("deadline", "the first");
-            assertThatThrownBy(result::join)
-                    .hasCauseInstanceOf(UnknownOutcomeException.class)
-                    .hasMessageContaining("the second")
-                    .hasMessageContaining("tried http://h:1 (no response yet)");
-        } finally {
-            timer.shutdownNow();
-        }
+
+        Invocation<String> invocation = new Invocation<>(
+                new Operation<>(
+                        "put",
+                        null,
+                        false,
+                        false,
+                        () -> Operation.getRequest(RequestTarget.path("/")),
+                        null,
+                        reply -> "done"),
+                new CallOptions(Duration.ofSeconds(20), Consistency.LINEARIZABLE, null, null, null, () -> -1),
+                one,
+                new LeaderSearch(one, noOther, clock),
+                (endpoint, operation) -> hanging,
+                TokenSource.NONE,
+                clock);
+        call.set(invocation);
+        CompletableFuture<String> result = invocation.result();
+        invocation.start();
+        invocation.end("deadline", "the first");
+        assertThatThrownBy(result::join)
+                .hasCauseInstanceOf(UnknownOutcomeException.class)
+                .hasMessageContaining("the second")
+                .hasMessageContaining("tried http://h:1 (no response yet)");
     }
 
     @Test
@@ -166,12 +164,14 @@ final class DeadlineTest {
     @Test
     void stalledResponseBodyFailsAtTheDeadline() throws Exception {
         try (ServerSocket half = FakeServer.blackHole();
-                BalsaClient client = BalsaClient.connect(FakeServer.url(half))) {
+                BalsaClient client = clock.client(FakeServer.url(half)).build()) {
             CompletableFuture<?> result = client.putAsync("k", "v", CallOption.deadline(SHORT));
-            try (var connection = half.accept()) {
+            try (var connection = awaitRequest(half)) {
                 connection
                         .getOutputStream()
                         .write("HTTP/1.1 200 OK\r\nContent-Length: 99\r\n\r\n{".getBytes(StandardCharsets.US_ASCII));
+                Await.aWhile();
+                assertEndsAfter(SHORT, result);
                 assertThatThrownBy(result::join)
                         .isInstanceOf(CompletionException.class)
                         .hasCauseInstanceOf(UnknownOutcomeException.class);
@@ -228,17 +228,21 @@ final class DeadlineTest {
     @Test
     void callOverTheInFlightLimitFailsImmediatelyAsNotApplied() throws Exception {
         try (ServerSocket hole = FakeServer.blackHole();
-                BalsaClient client = BalsaClient.builder()
-                        .endpoints(List.of(FakeServer.url(hole)))
-                        .inFlightMax(1)
-                        .build()) {
+                BalsaClient client =
+                        clock.client(FakeServer.url(hole)).inFlightMax(1).build()) {
             var first = client.putAsync("a", "v");
             var failure = catchThrowableOfType(NotAppliedException.class, () -> client.put("b", "v"));
             assertThat(failure.code()).isEqualTo("client_busy");
             assertThat(failure).hasMessageContaining("1 call").hasMessageContaining("inFlightMax");
+            Socket cancelled = awaitRequest(hole);
             first.cancel(true);
-            assertThatThrownBy(() -> client.put("c", "v", CallOption.deadline(SHORT)))
-                    .isInstanceOf(UnknownOutcomeException.class);
+            var next = client.putAsync("c", "v", CallOption.deadline(SHORT));
+            Socket connection = awaitRequest(hole);
+            try (cancelled;
+                    connection) {
+                assertEndsAfter(SHORT, next);
+            }
+            assertThatThrownBy(next::join).hasCauseInstanceOf(UnknownOutcomeException.class);
         }
     }
 
@@ -269,7 +273,7 @@ final class DeadlineTest {
                 awaitQuietly(release);
             });
             blocked.await();
-            assertThatThrownBy(() -> client.put("b", "v", CallOption.deadline(SHORT)))
+            assertThatThrownBy(() -> client.put("b", "v", CallOption.deadline(SECOND)))
                     .isInstanceOf(UnknownOutcomeException.class);
             release.countDown();
         }
@@ -295,6 +299,14 @@ final class DeadlineTest {
                     .hasMessageContaining("closed");
         }
         awaitNoThreads();
+    }
+
+    /** Advances the clock, and checks that the call ends after exactly this time. */
+    private void assertEndsAfter(Duration time, CompletableFuture<?> call) {
+        clock.advance(time.minusNanos(1));
+        assertThat(call).isNotDone();
+        clock.advance(Duration.ofNanos(1));
+        assertThat(call).isDone();
     }
 
     /** Accepts a connection, and waits for the first byte of a request on it. */

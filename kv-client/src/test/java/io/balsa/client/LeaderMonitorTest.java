@@ -65,21 +65,36 @@ final class LeaderMonitorTest {
 
     @Test
     void nonIdempotentWriteKeepsWaitingWhileAFormerLeaderForwardsIt() throws Exception {
-        Thread.sleep(4_000); // An idle client misses the election.
+        ManualClock clock = new ManualClock();
+        client = clock.client(first.url(), second.url())
+                .callbackExecutor(Runnable::run)
+                .build();
+        opened.add(0, client);
+        client.put("k", "v");
+        clock.advance(Duration.ofSeconds(4)); // An idle client misses the election.
         secondLeads();
-        Semaphore probes = new Semaphore(0);
+        CountDownLatch writeArrived = new CountDownLatch(1);
+        CountDownLatch newLeaderFound = new CountDownLatch(1);
         first.script(request -> {
             if (request.target().equals("/v1/status")) {
-                Thread.sleep(150); // The new leader responds first.
-                probes.release();
+                newLeaderFound.await();
                 return status("follower");
             }
+            writeArrived.countDown();
             resumed.await();
             return Answer.written(58).with("Raft-Leader-Url", second.url());
         });
         var write = client.putAsync("k", "v", PATIENT);
-        probes.acquire();
-        Thread.sleep(2_500); // Longer than the grace period for an unresponsive server.
+        writeArrived.await();
+        clock.advance(Duration.ofMillis(200)); // Starts a leader search.
+        Duration gracePeriod = Duration.ofSeconds(2);
+        Await.until(() -> clock.delays().contains(gracePeriod));
+        newLeaderFound.countDown();
+        Duration probeTimeout = Duration.ofSeconds(1);
+        Await.until(() -> !clock.delays().contains(probeTimeout));
+        client.status(second.url()); // Returns after the I/O thread has handled the probe's response.
+        clock.advance(gracePeriod);
+        assertThat(write).isNotDone();
         resumed.countDown();
         assertThat(write.get().modRevision()).isEqualTo(58);
         assertThat(second.seen())
@@ -170,21 +185,19 @@ final class LeaderMonitorTest {
             }
             return Answer.written(57);
         });
-        BalsaClient single = BalsaClient.builder()
-                .endpoints(first.url(), second.url())
-                .batching(false)
-                .build();
+        ManualClock clock = new ManualClock();
+        BalsaClient single =
+                clock.client(first.url(), second.url()).batching(false).build();
         opened.add(0, single);
         single.put("k", "v");
         int before = second.seen().size();
         var slow = single.putAsync("slow", "v", PATIENT);
         slowIsThere.await();
-        long end = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(500);
-        while (System.nanoTime() < end) {
+        for (int i = 0; i < 20; i++) {
+            clock.advance(Duration.ofMillis(25));
             single.put("k", "v");
         }
-        // A pause of this process may look like silence of the server; it is then asked about once or twice, not
-        // always.
+        // Member discovery, which uses real time, may also query the server.
         assertThat(second.seen().size() - before).isLessThan(4);
         resumed.countDown();
         assertThat(slow.handle((value, error) -> true).get()).isTrue();

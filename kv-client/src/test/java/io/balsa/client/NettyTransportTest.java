@@ -2,6 +2,7 @@ package io.balsa.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.balsa.client.FakeServer.Answer;
 import io.balsa.client.internal.call.Observers;
@@ -20,6 +21,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.NetworkInterface;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
@@ -36,6 +38,8 @@ import java.util.function.Supplier;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.opentest4j.TestAbortedException;
@@ -214,6 +218,7 @@ final class NettyTransportTest {
     @ParameterizedTest
     @ValueSource(strings = {"[::1]", "[::1%25lo]"})
     void connectsToAnIpv6Address(String host) throws Exception {
+        assumeTrue(!host.contains("%") || NetworkInterface.getByName("lo") != null, "no interface is named lo");
         try (ServerSocket listener = listen(InetAddress.getAllByName("::1")[0]);
                 HttpTransport transport = transport(1)) {
             Thread server = new Thread(() -> answerOne(listener), "ipv6-server");
@@ -227,6 +232,7 @@ final class NettyTransportTest {
     }
 
     @Test
+    @EnabledOnOs(value = OS.LINUX, disabledReason = "needs the loopback address 127.0.0.3")
     void everyResolvedAddressOfAHostIsTried() throws Exception {
         InetAddress[] addresses = {InetAddress.getAllByName("127.0.0.3")[0], InetAddress.getAllByName("127.0.0.1")[0]};
         try (FakeServer server = new FakeServer(request -> Answer.json(200, "{}"));
@@ -239,6 +245,7 @@ final class NettyTransportTest {
 
     /** As with the JVM's own memory of names, which keeps an address for 30 s whether it serves or not. */
     @Test
+    @EnabledOnOs(value = OS.LINUX, disabledReason = "needs the loopback address 127.0.0.3")
     void hostIsResolvedAgainWhenItsOldAddressFails() throws Exception {
         AtomicReference<InetAddress[]> now = new AtomicReference<>(InetAddress.getAllByName("127.0.0.1"));
         Map<String, InetAddress[]> remembered = new ConcurrentHashMap<>();
@@ -321,6 +328,7 @@ final class NettyTransportTest {
     @ParameterizedTest
     @ValueSource(strings = {"[::ffff:127.0.0.1]", "[::ffff:7f00:1]"})
     void connectsToAnIpv4MappedIpv6Address(String host) throws Exception {
+        assumeTrue(!host.contains("%") || NetworkInterface.getByName("lo") != null, "no interface is named lo");
         try (FakeServer server = new FakeServer(request -> Answer.json(200, "{}"));
                 HttpTransport transport = transport(1)) {
             assertThat(answer(transport, "http://" + host + ":" + server.port()))

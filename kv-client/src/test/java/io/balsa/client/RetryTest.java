@@ -7,8 +7,8 @@ import static org.assertj.core.api.Assertions.catchThrowableOfType;
 import io.balsa.client.FakeServer.Answer;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -18,8 +18,10 @@ final class RetryTest {
     private static final String NO_ROOM = """
             {"status":507,"code":"space_quota","outcome":"not_applied","retryable":false,"limit":100,"actual":120}""";
 
-    private static final CallOption PATIENT = CallOption.deadline(Duration.ofSeconds(20));
+    private static final Duration DEADLINE = Duration.ofSeconds(20);
+    private static final CallOption PATIENT = CallOption.deadline(DEADLINE);
 
+    private final ManualClock clock = new ManualClock();
     private final List<AutoCloseable> opened = new ArrayList<>();
 
     @AfterEach
@@ -162,12 +164,25 @@ final class RetryTest {
     void redirectLoopIsRetriedWithBackoff() throws Exception {
         FakeServer one = server(request -> Answer.written(1));
         FakeServer two = server(request -> Answer.redirect(one.url() + request.target()));
-        one.script(request -> Answer.redirect(two.url() + request.target()));
-        BalsaClient client = client(one.url(), two.url());
-        assertThatThrownBy(() -> client.put("k", "v", CallOption.deadline(Duration.ofMillis(700))))
+        CountDownLatch started = new CountDownLatch(1);
+        one.script(request -> {
+            started.await(); // A call that starts with only one known server schedules no leader check.
+            return Answer.redirect(two.url() + request.target());
+        });
+        var write = clientOnManualClock(one.url()).putAsync("k", "v", PATIENT);
+        started.countDown();
+        for (int round = 1; round <= 5; round++) {
+            Duration backoff = clock.awaitBackoff();
+            assertThat(backoff).isPositive();
+            assertThat(one.calls().size() + two.calls().size())
+                    .as("each round has one request and three redirects")
+                    .isEqualTo(4 * round);
+            clock.advance(round < 5 ? backoff : DEADLINE);
+        }
+        assertThatThrownBy(write::join)
+                .cause()
                 .isInstanceOf(BalsaException.class)
                 .hasMessageContaining("redirected to");
-        assertThat(one.calls().size() + two.seen().size()).isBetween(5, 60);
     }
 
     @Test
@@ -197,33 +212,30 @@ final class RetryTest {
 
     @Test
     void retryAfterOfABusyServerIsHonouredUpToACap() throws Exception {
-        assertThat(timeOfAPutAfter(Answer.problem(429, "busy", "not_applied", true)))
-                .isBetween(Duration.ofMillis(240), Duration.ofMillis(2_000));
+        assertThat(retryDelayAfter(Answer.problem(429, "busy", "not_applied", true)))
+                .isBetween(Duration.ofMillis(250), Duration.ofMillis(500));
     }
 
     /** An election takes a tenth of a second, and Retry-After cannot say less than a whole one. */
     @Test
     void noLeaderErrorIsRetriedSoonerThanRetryAfter() throws Exception {
-        // A busy machine can only add time, so the fastest put shows what the client itself waits.
-        List<Duration> times = new ArrayList<>();
-        for (int i = 0; i < 3; i++) {
-            times.add(timeOfAPutAfter(Answer.problem(503, "no_leader", "not_applied", true)));
-        }
-        assertThat(Collections.min(times)).isLessThan(Duration.ofMillis(240));
+        assertThat(retryDelayAfter(Answer.problem(503, "no_leader", "not_applied", true)))
+                .isLessThanOrEqualTo(Duration.ofMillis(5));
     }
 
-    private Duration timeOfAPutAfter(Answer refusal) throws Exception {
+    private Duration retryDelayAfter(Answer refusal) throws Exception {
         AtomicInteger count = new AtomicInteger();
         FakeServer server = server(request -> switch (count.getAndIncrement()) {
-            case 1 -> refusal.with("Retry-After", "3600");
+            case 0 -> refusal.with("Retry-After", "3600");
             default -> Answer.written(57);
         });
-        BalsaClient client = client(server.url());
-        client.put("k", "warm");
-        long begin = System.nanoTime();
-        client.put("k", "v");
-        assertThat(server.calls()).hasSize(3);
-        return Duration.ofNanos(System.nanoTime() - begin);
+        var write = clientOnManualClock(server.url()).putAsync("k", "v");
+        Duration delay = clock.awaitBackoff();
+        assertThat(server.calls()).hasSize(1);
+        clock.advance(delay);
+        assertThat(write.get().modRevision()).isEqualTo(57);
+        assertThat(server.calls()).hasSize(2);
+        return delay;
     }
 
     @Test
@@ -258,11 +270,12 @@ final class RetryTest {
         FakeServer server = server(request -> count.getAndIncrement() == 0
                 ? Answer.problem(504, "commit_timeout", "unknown", true)
                 : Answer.problem(503, "no_leader", "not_applied", true));
-        BalsaClient client = client(server.url());
-        assertThatThrownBy(() -> client.put(
-                        "k", "v", CallOption.idempotencyKey("mine"), CallOption.deadline(Duration.ofMillis(300))))
-                .isInstanceOf(UnknownOutcomeException.class);
-        assertThat(server.calls().size()).isGreaterThan(1);
+        var write = clientOnManualClock(server.url()).putAsync("k", "v", CallOption.idempotencyKey("mine"), PATIENT);
+        clock.advance(clock.awaitBackoff());
+        clock.awaitBackoff();
+        assertThat(server.calls()).hasSize(2);
+        clock.advance(DEADLINE);
+        assertThatThrownBy(write::join).hasCauseInstanceOf(UnknownOutcomeException.class);
     }
 
     @Test
@@ -285,6 +298,12 @@ final class RetryTest {
 
     private BalsaClient client(String... urls) {
         BalsaClient client = BalsaClient.connect(urls);
+        opened.add(0, client);
+        return client;
+    }
+
+    private BalsaClient clientOnManualClock(String url) {
+        BalsaClient client = clock.client(url).build();
         opened.add(0, client);
         return client;
     }

@@ -6,6 +6,7 @@ import io.balsa.client.FakeServer.Answer;
 import io.balsa.client.internal.call.Observers;
 import io.balsa.client.internal.support.Supervisor;
 import io.balsa.client.internal.support.SuspendAwareClock;
+import io.balsa.client.internal.support.TimerThread;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
@@ -20,20 +21,21 @@ final class SuspendTest {
     private final FakeServer server =
             new FakeServer(request -> Answer.json(200, "{\"lease\":7,\"ttlMillis\":3600000}"));
     private final BalsaClient client = BalsaClient.connect(server.url());
+    private final TimerThread timer = new TimerThread();
     private final Supervisor supervisor;
     private final Lease lease;
 
     SuspendTest() throws Exception {
         SuspendAwareClock clock = new SuspendAwareClock(() -> System.currentTimeMillis() + jumpMillis.get());
         supervisor = new Supervisor(clock, client.calls.watches().threads);
-        Leases leases =
-                new Leases(client.calls, client.calls.watches()::schedule, Runnable::run, Observers.NONE, supervisor);
+        Leases leases = new Leases(client.calls, timer, Runnable::run, Observers.NONE, supervisor);
         lease = leases.startRenewing(new LeaseCalls.Granted(7, Duration.ofHours(1)), clock.nanos());
     }
 
     @AfterEach
     void close() {
         supervisor.close();
+        timer.close();
         client.close();
         server.close();
     }

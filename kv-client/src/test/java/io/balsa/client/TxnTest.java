@@ -20,8 +20,10 @@ import io.balsa.client.FakeServer.Seen;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Function;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -142,11 +144,9 @@ final class TxnTest {
 
     @Test
     void lostResponseThrowsUnknownOutcomeAndRejectionThrowsNotApplied() throws Exception {
-        FakeServer silent = server(request -> Answer.drop());
-        CallOption soon = CallOption.deadline(Duration.ofMillis(300));
-        assertThatThrownBy(() -> client(silent).commit(ONE, soon)).isInstanceOf(UnknownOutcomeException.class);
-        assertThatThrownBy(() -> client(silent).append("q/", "x", soon)).isInstanceOf(UnknownOutcomeException.class);
-        assertThatThrownBy(() -> client(silent).counter("n").add(1, soon)).isInstanceOf(UnknownOutcomeException.class);
+        assertOutcomeIsUnknownWithoutResponse(client -> client.commitAsync(ONE));
+        assertOutcomeIsUnknownWithoutResponse(client -> client.appendAsync("q/", "x"));
+        assertOutcomeIsUnknownWithoutResponse(client -> client.counter("n").addAsync(1));
         FakeServer strict = server(request -> Answer.problem(409, "not_a_number", "not_applied", false));
         var refused = catchThrowableOfType(
                 NotAppliedException.class, () -> client(strict).counter("n").add(1));
@@ -231,5 +231,17 @@ final class TxnTest {
         BalsaClient client = BalsaClient.connect(server.url());
         opened.add(0, client);
         return client;
+    }
+
+    private void assertOutcomeIsUnknownWithoutResponse(Function<BalsaClient, CompletableFuture<?>> call)
+            throws Exception {
+        ManualClock clock = new ManualClock();
+        try (BalsaClient client =
+                clock.client(server(request -> Answer.drop()).url()).build()) {
+            CompletableFuture<?> result = call.apply(client);
+            clock.awaitBackoff();
+            clock.advance(Duration.ofMinutes(1));
+            assertThatThrownBy(result::join).hasCauseInstanceOf(UnknownOutcomeException.class);
+        }
     }
 }

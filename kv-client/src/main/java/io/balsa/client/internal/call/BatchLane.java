@@ -79,7 +79,7 @@ public final class BatchLane {
         this.transport = transport;
         this.timer = timer;
         this.stopped = stopped;
-        this.formats = new BatchFormatChoice(queue, System::nanoTime);
+        this.formats = new BatchFormatChoice(queue, timer::nanoTime);
     }
 
     void enter(BatchedExchange exchange) {
@@ -158,7 +158,7 @@ public final class BatchLane {
 
     // Guarded by this.
     private boolean canSend() {
-        while (!slots.isEmpty() && System.nanoTime() - slots.element().takenAtNanos > SLOT_NANOS_MAX) {
+        while (!slots.isEmpty() && timer.nanoTime() - slots.element().takenAtNanos > SLOT_NANOS_MAX) {
             slots.remove();
         }
         int requests = slots.size();
@@ -202,7 +202,7 @@ public final class BatchLane {
 
     /** A permit for one in-flight request. It is released once, on the response or after a timeout. */
     private final class Slot {
-        private final long takenAtNanos = System.nanoTime();
+        private final long takenAtNanos = timer.nanoTime();
         private Runnable disarm = () -> {};
         private boolean released;
 

@@ -11,6 +11,7 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -32,6 +33,7 @@ public final class Endpoints {
 
     private final int configured;
     private final boolean learns;
+    private final LongSupplier nanoTime;
     private final Map<Endpoint, Long> respondedAtNanos = new ConcurrentHashMap<>();
     private final AtomicLong newestRevision = new AtomicLong();
     private final Map<Endpoint, Long> terms = new ConcurrentHashMap<>();
@@ -53,19 +55,20 @@ public final class Endpoints {
     private volatile @Nullable Endpoint leader;
 
     public Endpoints(List<Endpoint> configured) {
-        this(configured, true);
+        this(configured, true, System::nanoTime);
     }
 
-    public Endpoints(List<Endpoint> configured, boolean learns) {
+    public Endpoints(List<Endpoint> configured, boolean learns, LongSupplier nanoTime) {
         this.known = new ArrayList<>(configured.stream().distinct().toList());
         this.configured = known.size();
         this.learns = learns;
+        this.nanoTime = nanoTime;
         this.preferred = ThreadLocalRandom.current().nextInt(known.size());
     }
 
     /** Returns an instance with a single endpoint, which never learns others. */
     public static Endpoints only(Endpoint endpoint) {
-        return new Endpoints(List.of(endpoint), false);
+        return new Endpoints(List.of(endpoint), false, System::nanoTime);
     }
 
     /** Returns the server to try next, or null if all are in {@code tried}. */
@@ -170,7 +173,7 @@ public final class Endpoints {
 
     /** Records a failed or unanswered request, and drops a discovered endpoint that has never responded. */
     public void unresponsive(Endpoint endpoint) {
-        failedAtNanos.put(endpoint, System.nanoTime());
+        failedAtNanos.put(endpoint, nanoTime.getAsLong());
         if (!respondedAtNanos.containsKey(endpoint)) {
             remove(endpoint);
         }
@@ -182,7 +185,8 @@ public final class Endpoints {
      */
     public synchronized boolean isWorthTrying(Endpoint endpoint) {
         Long failedAt = failedAtNanos.get(endpoint);
-        return known.contains(endpoint) || (learns && (failedAt == null || System.nanoTime() - failedAt > AVOID_NANOS));
+        return known.contains(endpoint)
+                || (learns && (failedAt == null || nanoTime.getAsLong() - failedAt > AVOID_NANOS));
     }
 
     public void recordTerm(Endpoint endpoint, long term) {
@@ -238,11 +242,11 @@ public final class Endpoints {
     public boolean isUncertain(Endpoint chosen) {
         return !chosen.equals(leader())
                 && hasSeveral()
-                && nanosSinceResponse(chosen, System.nanoTime()) > ALIVE_NANOS_MAX;
+                && nanosSinceResponse(chosen, nanoTime.getAsLong()) > ALIVE_NANOS_MAX;
     }
 
     void recordResponse(Endpoint endpoint) {
-        respondedAtNanos.put(endpoint, System.nanoTime());
+        respondedAtNanos.put(endpoint, nanoTime.getAsLong());
         failedAtNanos.remove(endpoint);
     }
 

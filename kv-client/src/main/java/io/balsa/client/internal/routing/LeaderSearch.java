@@ -77,7 +77,7 @@ public final class LeaderSearch {
     public CompletableFuture<Found> find() {
         Round begun;
         synchronized (this) {
-            if (round != null && System.nanoTime() - round.begunAtNanos < RESTART_NANOS) {
+            if (round != null && timer.nanoTime() - round.begunAtNanos < RESTART_NANOS) {
                 return round.found;
             }
             begun = new Round(round == null ? new CompletableFuture<>() : round.found);
@@ -129,7 +129,7 @@ public final class LeaderSearch {
         private static final String NO_RESPONSE = "no response yet";
 
         private final CompletableFuture<Found> found;
-        private final long begunAtNanos = System.nanoTime();
+        private final long begunAtNanos = timer.nanoTime();
 
         // Guarded by this.
         private final Map<Endpoint, String> responses = new LinkedHashMap<>();
@@ -219,7 +219,7 @@ public final class LeaderSearch {
             if (status != null) {
                 // Keep polling this server. The server that has not responded may be a failed leader, in which case
                 // this one will soon know its successor.
-                long waited = System.nanoTime() - begunAtNanos;
+                long waited = timer.nanoTime() - begunAtNanos;
                 timer.arm(
                         Duration.ofNanos(Math.max(POLL_DELAY_MIN.toNanos(), waited / POLL_DELAY_DIVISOR)),
                         () -> query(server));

@@ -2,8 +2,11 @@ package io.balsa.client.internal.support;
 
 import java.time.Duration;
 
-/** Runs tasks after a delay, on the client's timer thread. */
+/** A monotonic clock that runs tasks after a delay. */
 public interface Scheduler {
-    /** Schedules the task and returns an action that cancels it. */
+    /** Returns the current time. It is comparable only with other readings of this clock. */
+    long nanoTime();
+
+    /** Schedules the task and returns an action that cancels it. A closed client drops the task. */
     Runnable arm(Duration delay, Runnable task);
 }
