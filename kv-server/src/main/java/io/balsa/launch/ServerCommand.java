@@ -4,6 +4,7 @@ import io.balsa.cli.settings.Settings;
 import io.balsa.cli.support.RawArguments;
 import io.balsa.logging.Logging;
 import io.balsa.node.Compaction;
+import io.balsa.node.StorageException;
 import io.balsa.node.Timeouts;
 import io.balsa.raft.NodeId;
 import io.balsa.server.Host;
@@ -13,6 +14,7 @@ import io.balsa.server.check.StartupReport;
 import io.balsa.server.config.ServerConfig;
 import io.balsa.storage.DiskSpace;
 import io.balsa.storage.Store;
+import io.balsa.storage.datadir.Platform;
 import io.vertx.core.net.HostAndPort;
 import java.nio.file.Path;
 import java.util.Locale;
@@ -320,6 +322,12 @@ public final class ServerCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws InterruptedException {
+        try {
+            Platform.requireSupported();
+        } catch (StorageException unsupported) {
+            spec.commandLine().getErr().println("balsa: " + unsupported.getMessage());
+            return ServerRunner.EXIT_COULD_NOT_START;
+        }
         Logging.use(logFormat);
         ServerConfig config = config();
         if (checkOnly) {

@@ -14,6 +14,7 @@ final class IsolatedServer {
     }
 
     static IsolatedServer start(String id, long memoryBytes, List<String> arguments) {
+        JvmRequirements.checkOperatingSystem(id);
         JvmRequirements.checkModules(id);
         Thread thread = Thread.currentThread();
         ClassLoader application = thread.getContextClassLoader();

@@ -97,6 +97,10 @@ public final class TestCluster implements AutoCloseable {
         if (nodes < 1 || nodes > 9) {
             throw new IllegalArgumentException("a test cluster must have 1 to 9 servers; got " + nodes);
         }
+        if (System.getProperty("os.name", "").startsWith("Windows")) {
+            throw new UnsupportedOperationException(
+                    "Balsa's server does not run on Windows; use WSL 2 (Windows Subsystem for Linux)");
+        }
         NodeTesting.limitLog(logLevel());
         try {
             TestCluster cluster = new TestCluster(nodes, etcd);

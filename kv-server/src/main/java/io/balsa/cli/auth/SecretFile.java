@@ -1,5 +1,6 @@
 package io.balsa.cli.auth;
 
+import io.balsa.cli.support.FileModes;
 import io.balsa.cli.support.RawArguments;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -9,7 +10,6 @@ import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Set;
 
 /** A new file that only its owner can read. It is deleted on close if nothing was written. */
@@ -27,7 +27,7 @@ final class SecretFile implements AutoCloseable {
             channel = FileChannel.open(
                     path,
                     Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE),
-                    PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
+                    FileModes.initial(path, "rw-------"));
         } catch (FileAlreadyExistsException taken) {
             throw new IllegalArgumentException(name + " already exists; choose another file name", taken);
         } catch (IOException impossible) {

@@ -1,5 +1,6 @@
 package io.balsa.cli.cert;
 
+import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.Charset;
@@ -26,10 +27,10 @@ final class Keytool implements AutoCloseable {
     private static final String PASSWORD = "BALSA_KEYTOOL_PASSWORD";
     private static final int PASSWORD_BYTES = 24;
     /** JVM flags for a fast startup, since each invocation runs for only about half a second. */
-    private static final List<String> JVM =
-            List.of("-J-XX:TieredStopAtLevel=1", "-J-XX:+UseSerialGC", "-J-Duser.language=en");
+    private static final List<String> JVM = List.of("-J-XX:TieredStopAtLevel=1", "-J-Duser.language=en");
 
-    private final Path program = Path.of(System.getProperty("java.home", ""), "bin", "keytool");
+    private final Path program =
+            Path.of(System.getProperty("java.home", ""), "bin", File.separatorChar == '/' ? "keytool" : "keytool.exe");
     private final Path directory;
     private final Path store;
     private final String password;

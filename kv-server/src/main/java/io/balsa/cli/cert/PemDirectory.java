@@ -1,5 +1,6 @@
 package io.balsa.cli.cert;
 
+import io.balsa.cli.support.FileModes;
 import io.balsa.client.internal.pem.CertifiedKey;
 import io.balsa.client.internal.pem.PemFile;
 import java.io.IOException;
@@ -69,8 +70,7 @@ final class PemDirectory {
      * cannot be prepared, both stay as they are.
      */
     void write(String name, IssuedCertificate issued) throws IOException {
-        Files.createDirectories(
-                directory, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
+        Files.createDirectories(directory, FileModes.initial(directory, "rwx------"));
         try {
             stage(key(name), "PRIVATE KEY", issued.key().getEncoded(), "rw-------");
             stage(certificate(name), "CERTIFICATE", issued.certificate().getEncoded(), "rw-r--r--");
@@ -96,12 +96,15 @@ final class PemDirectory {
         try (FileChannel out = FileChannel.open(
                 written,
                 Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE),
-                PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")))) {
+                FileModes.initial(written, "rw-------"))) {
             ByteBuffer bytes = StandardCharsets.US_ASCII.encode(pem);
             while (bytes.hasRemaining()) {
                 out.write(bytes);
             }
             out.force(true);
+        }
+        if (!FileModes.areSupported(written)) {
+            return;
         }
         PosixFileAttributeView attributes =
                 Files.getFileAttributeView(written, PosixFileAttributeView.class, LinkOption.NOFOLLOW_LINKS);

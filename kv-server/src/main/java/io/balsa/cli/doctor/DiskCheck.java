@@ -1,5 +1,6 @@
 package io.balsa.cli.doctor;
 
+import io.balsa.cli.support.FileModes;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
@@ -140,7 +141,8 @@ final class DiskCheck {
 
     /** Returns whether users outside the owner and the group can enter the directory. */
     private static boolean isPublic(Path directory) throws IOException {
-        return Files.getPosixFilePermissions(directory).contains(PosixFilePermission.OTHERS_EXECUTE);
+        return FileModes.areSupported(directory)
+                && Files.getPosixFilePermissions(directory).contains(PosixFilePermission.OTHERS_EXECUTE);
     }
 
     private void flush(Path existing, Diagnosis diagnosis) {

@@ -10,7 +10,6 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Set;
 
 /** Writes a file that only its owner can read, and that gets its name only when it is complete and durable. */
@@ -70,7 +69,7 @@ public final class AtomicFile {
             return FileChannel.open(
                     part,
                     Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE),
-                    PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
+                    FileModes.initial(part, "rw-------"));
         } catch (NoSuchFileException missing) {
             throw new IOException("cannot create " + displayName + ": its directory does not exist", missing);
         } catch (AccessDeniedException denied) {

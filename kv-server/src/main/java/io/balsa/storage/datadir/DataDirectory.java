@@ -114,6 +114,7 @@ public final class DataDirectory implements AutoCloseable {
     }
 
     private static DataDirectory open(Path directory, Identification identification) {
+        Platform.requireSupported();
         Path path;
         try {
             Directories.create(directory);
