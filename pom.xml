@@ -88,6 +88,9 @@
     <balsa.opens>--add-opens=java.base/java.nio=ALL-UNNAMED --add-opens=java.base/sun.nio.ch=ALL-UNNAMED</balsa.opens>
     <!-- Most test code runs too briefly for the optimizing compiler to pay off. The long simulation has a JVM of its own. -->
     <balsa.jvmArgs>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC</balsa.jvmArgs>
+    <!-- Tests choose their JVMs' flags, compare their output, and connect only to this machine. -->
+    <surefire.excludedEnvironmentVariables>JAVA_TOOL_OPTIONS,JDK_JAVA_OPTIONS,_JAVA_OPTIONS,http_proxy,https_proxy,all_proxy,HTTP_PROXY,HTTPS_PROXY,ALL_PROXY</surefire.excludedEnvironmentVariables>
+    <failsafe.excludedEnvironmentVariables>${surefire.excludedEnvironmentVariables}</failsafe.excludedEnvironmentVariables>
     <!-- Set by the profile "coverage". -->
     <balsa.coverageAgent/>
     <!-- Test classes run in this many JVMs at a time: much of their time is spent waiting. -->

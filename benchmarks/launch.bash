@@ -3,6 +3,8 @@
 set -euo pipefail
 
 ROOT=$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)
+# shellcheck source=deploy/local/jvm.bash
+source "$ROOT/deploy/local/jvm.bash" # For collector_flag.
 
 # launch JVM_FLAG... CLASS ARGUMENT...: runs a main class of the benchmarks jar.
 launch() {
@@ -20,6 +22,7 @@ launch_with_servers() {
   local flags server_flags
   read -ra flags <<<"$1"
   cd "$ROOT"
-  server_flags=$(deploy/local/cluster jvm-flags)
+  # The flags are split at spaces, so the path of the class archive must not include that of the checkout.
+  server_flags=$(ARCHIVES=kv-server/target deploy/local/cluster jvm-flags)
   launch "${flags[@]}" "$2" --balsa-java-opts "$server_flags" "${@:3}"
 }

@@ -71,7 +71,6 @@
               <arguments>
                 <argument>-Xmx1g</argument>
                 <argument>-XX:TieredStopAtLevel=1</argument>
-                <argument>-XX:+UseSerialGC</argument>
                 <argument>-cp</argument>
                 <classpath/>
                 <argument>clojure.main</argument>

@@ -216,7 +216,6 @@
               <executable>${java.home}/bin/java</executable>
               <arguments>
                 <argument>-XX:TieredStopAtLevel=1</argument>
-                <argument>-XX:+UseSerialGC</argument>
                 <argument>-cp</argument>
                 <classpath/>
                 <argument>${project.basedir}/src/build/StartUpClasses.java</argument>

@@ -54,9 +54,11 @@ record_class_archives() {
   url=http://127.0.0.1:${ports[2]}
   for _ in {1..600}; do
     # The cluster ID ensures that the write below never goes to another server that took the port first.
-    if curl -sf --max-time 5 -o /dev/null "$url/readyz" && [[ $(curl -sf --max-time 5 "$url/v1/status") == *"\"$cluster\""* ]]; then
-      curl -sfL -o /dev/null -X PUT --data-binary hello "$url/v1/kv/greeting" || true
-      curl -sfL -o /dev/null "$url/v1/kv/greeting" -o /dev/null "$url/v1/kv?prefix=g" -o /dev/null "$url/metrics" || true
+    if curl -sf --noproxy '*' --max-time 5 -o /dev/null "$url/readyz" &&
+      [[ $(curl -sf --noproxy '*' --max-time 5 "$url/v1/status") == *"\"$cluster\""* ]]; then
+      curl -sfL --noproxy '*' -o /dev/null -X PUT --data-binary hello "$url/v1/kv/greeting" || true
+      curl -sfL --noproxy '*' -o /dev/null "$url/v1/kv/greeting" -o /dev/null "$url/v1/kv?prefix=g" \
+        -o /dev/null "$url/metrics" || true
       command_flags
       "$JAVA" "${FLAGS[@]}" "-XX:ArchiveClassesAtExit=$work/command.jsa" -jar "$JAR" get greeting --endpoints "$url" \
         </dev/null &>"$work/command.log" || true

@@ -41,16 +41,21 @@ report_build_progress() {
   done
 }
 
-# Builds the executable jar without tests. Maven's output is shown only if the build fails.
-build_jar() {
+# run_maven ARGUMENT...: reports the progress of a build. Maven's output is shown only if the build fails.
+run_maven() {
   local output escape=$'\033'
-  command -v mvn >/dev/null || die $EXIT_BUILD "$JAR is missing and Maven (mvn) is not installed to build it"
-  printf 'building %s\n' "${JAR#"$ROOT"/}" >&2
-  if ! output=$(set -o pipefail && cd "$ROOT" && mvn -B -Dquick -pl kv-server -am package 2>&1 | report_build_progress); then
+  if ! output=$(set -o pipefail && cd "$ROOT" && mvn -B "$@" 2>&1 | report_build_progress); then
     # Debian's Maven prints escape codes even in batch mode.
     printf '%s\n' "$output" | LC_ALL=C sed "s/$escape\\[[0-9;]*m//g" >&2
-    die $EXIT_BUILD "the build failed; see above"
+    return 1
   fi
+}
+
+# Builds the executable jar without tests.
+build_jar() {
+  command -v mvn >/dev/null || die $EXIT_BUILD "$JAR is missing and Maven (mvn) is not installed to build it"
+  printf 'building %s\n' "${JAR#"$ROOT"/}" >&2
+  run_maven -Dquick -pl kv-server -am package || die $EXIT_BUILD "the build failed; see above"
   [[ -f $JAR ]] || die $EXIT_BUILD "the build did not produce $JAR"
   touch "$JAR" # Maven leaves one that needs no change as it is: it would be stale each time.
 }

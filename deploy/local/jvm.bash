@@ -57,6 +57,14 @@ find_java() {
   JAVA_VERSION=$version
 }
 
+# collector_flag NAME: prints the flag that selects this garbage collector, unless the environment already selects one. The JVM
+# refuses to start with two.
+collector_flag() {
+  local selected='-XX:[+]Use(Serial|Parallel|G1|Z|Shenandoah|Epsilon)GC'
+  [[ "${JAVA_TOOL_OPTIONS:-} ${JDK_JAVA_OPTIONS:-} ${_JAVA_OPTIONS:-}" =~ $selected ]] || echo "-XX:+Use$1GC"
+}
+COLLECTOR=$(collector_flag Serial)
+
 # The server's JVM flags are defined only here:
 # - The heap starts small and grows on demand. By default, the JVM would start with the maximum size.
 # - The young generation is large enough that few requests and log entries are promoted. A full collection pauses a server for
@@ -66,7 +74,7 @@ find_java() {
 #   their first seconds compiling startup code. Methods called for every request are compiled as early as usual.
 # - Direct memory holds the key index (20 to 40 bytes per key) and must fit as many keys as the default quota allows.
 SERVER_JVM_OPTS=${BALSA_JAVA_OPTS:--Xms44m -Xmx${BALSA_HEAP:-256m} -XX:MaxDirectMemorySize=4g -XX:NewSize=28m -XX:MaxNewSize=28m -XX:SurvivorRatio=3 \
--XX:TargetSurvivorRatio=85 -XX:+UseSerialGC -XX:Tier4MinInvocationThreshold=2400 -XX:Tier4CompileThreshold=60000 \
+-XX:TargetSurvivorRatio=85 $COLLECTOR -XX:Tier4MinInvocationThreshold=2400 -XX:Tier4CompileThreshold=60000 \
 -XX:Tier4BackEdgeThreshold=160000}
 
 # Every two seconds, returns native memory freed by the compilers and LMDB to the operating system (JDK 17.0.9 and 21).
@@ -74,7 +82,7 @@ TRIM_NATIVE_HEAP=(-XX:+IgnoreUnrecognizedVMOptions -XX:TrimNativeHeapInterval=20
 
 # Client commands are short-lived, so they use the serial collector and write no file for jstat. Only the fast compiler runs,
 # and only for methods that are called thousands of times.
-COMMAND_JVM_OPTS=(-XX:TieredStopAtLevel=1 -XX:CompileThresholdScaling=10 -XX:+UseSerialGC -XX:-UsePerfData)
+COMMAND_JVM_OPTS=(-XX:TieredStopAtLevel=1 -XX:CompileThresholdScaling=10 ${COLLECTOR:+"$COLLECTOR"} -XX:-UsePerfData)
 
 # Sets FLAGS to all JVM flags of a server.
 server_flags() {

@@ -88,7 +88,6 @@
               <executable>${java.home}/bin/java</executable>
               <arguments>
                 <argument>-XX:TieredStopAtLevel=1</argument>
-                <argument>-XX:+UseSerialGC</argument>
                 <argument>-cp</argument>
                 <argument>${server.jar}</argument>
                 <argument>${project.basedir}/src/build/PackServer.java</argument>

@@ -25,7 +25,8 @@ host() { echo "$SET-$(($1 - 1)).$SET-servers.$POD_NAMESPACE.svc"; }
 # kubernetes METHOD PATH [CURL-OPTION…]: a request as this pod's service account, whose token no list of processes shows.
 kubernetes() {
   local account=/var/run/secrets/kubernetes.io/serviceaccount
-  curl -sSf --max-time 10 --cacert "$account/ca.crt" -H "@"<(printf 'Authorization: Bearer %s' "$(<"$account/token")") \
+  curl -sSf --noproxy '*' --max-time 10 --cacert "$account/ca.crt" \
+    -H "@"<(printf 'Authorization: Bearer %s' "$(<"$account/token")") \
     -X "$1" "https://kubernetes.default.svc$2" "${@:3}"
 }
 
@@ -47,7 +48,7 @@ write_record() {
 
 # balsa_api METHOD URL [CURL-OPTION…]: a request to a server, as the operator where access is limited.
 balsa_api() {
-  local options=(-sS --max-time 10 -X "$1")
+  local options=(-sS --noproxy '*' --max-time 10 -X "$1")
   [[ -z ${BALSA_SERVER_TLS_CA:-} ]] || options+=(--cacert "$BALSA_SERVER_TLS_CA")
   [[ -z ${BALSA_CERT:-} ]] || options+=(--cert "$BALSA_CERT" --key "${BALSA_KEY:-$BALSA_CERT}")
   if [[ -n ${BALSA_SERVER_OPERATOR_TOKEN:-} ]]; then

@@ -4,9 +4,13 @@
             [clojure.string :as str])
   (:import (java.io File)))
 
+(def serial-collector
+  "Selects the serial collector even if JAVA_TOOL_OPTIONS selects another: the JVM refuses to start with two."
+  ["-XX:-UseG1GC" "-XX:-UseParallelGC" "-XX:-UseShenandoahGC" "-XX:-UseZGC" "-XX:+UseSerialGC"])
+
 (def ^:private flags
   "What runs `balsa`: small, since several share the machine."
-  ["-Xmx256m" "-XX:+UseSerialGC" "-XX:TieredStopAtLevel=1"
+  ["-Xmx256m" "-XX:TieredStopAtLevel=1"
    "--add-opens=java.base/java.nio=ALL-UNNAMED" "--add-opens=java.base/sun.nio.ch=ALL-UNNAMED"])
 
 (def ^:private class-archive
@@ -18,6 +22,7 @@
   "Java with the server's classes; those in :classes, when there are any, come before the jar's."
   [{:keys [jar classes]}]
   (concat [(str (io/file (System/getProperty "java.home") "bin" "java"))]
+          serial-collector
           flags
           (when-not classes class-archive)
           ["-cp" (str/join File/pathSeparator (remove nil? [classes jar])) "io.balsa.Main"]))

@@ -5,7 +5,8 @@
             [clojure.java.io :as io]
             [clojure.java.shell :as shell]
             [clojure.string :as str]
-            [jepsen.balsa.db :as db])
+            [jepsen.balsa.db :as db]
+            [jepsen.balsa.jvm :as jvm])
   (:import (java.io BufferedReader File IOException Writer)
            (java.lang ProcessBuilder$Redirect)))
 
@@ -16,8 +17,9 @@
 (defn- java-command
   "Java with the harness's classes; those in :classes, when there are any, come before them."
   [{:keys [classes]} main arguments]
-  (concat [(str (io/file (System/getProperty "java.home") "bin" "java"))
-           "-Xmx64m" "-XX:+UseSerialGC" "-XX:TieredStopAtLevel=1"
+  (concat [(str (io/file (System/getProperty "java.home") "bin" "java"))]
+          jvm/serial-collector
+          ["-Xmx64m" "-XX:TieredStopAtLevel=1"
            "-cp" (str/join File/pathSeparator (remove nil? [classes (System/getProperty "java.class.path")]))
            ;; What libraries log must not pass for an answer: it goes to standard error.
            "clojure.main" "-e" "(System/setOut System/err)" "-m" main]

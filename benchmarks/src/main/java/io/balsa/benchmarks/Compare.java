@@ -204,13 +204,18 @@ public final class Compare implements Callable<Integer> {
     }
 
     public static void main(String... arguments) {
+        System.exit(execute(System.out, arguments));
+    }
+
+    /** Runs the comparison and returns its exit code. */
+    static int execute(PrintStream console, String... arguments) {
         String command = "benchmarks/compare "
                 + Arrays.stream(arguments)
                         .map(word -> word.matches("[-\\w.,=/:+]+") ? word : "'" + word + "'")
                         .collect(Collectors.joining(" "));
-        System.exit(new CommandLine(new Compare(command, System.out))
+        return new CommandLine(new Compare(command, console))
                 .setCaseInsensitiveEnumValuesAllowed(true)
-                .execute(arguments));
+                .execute(arguments);
     }
 
     @Override
@@ -250,7 +255,7 @@ public final class Compare implements Callable<Integer> {
         }
         report.write(out);
         console.println("Wrote " + out.resolve("RESULTS.md"));
-        return 0;
+        return results.hasFailed() ? EXIT_FAILURE : 0;
     }
 
     private void breakLeaders(MeasuredSystem system, FailOvers failoverRuns) throws IOException, InterruptedException {
@@ -272,7 +277,7 @@ public final class Compare implements Callable<Integer> {
         try {
             part.run();
         } catch (IOException e) {
-            results.note(what + " failed: "
+            results.fail(what + " failed: "
                     + String.valueOf(e.getMessage()).lines().findFirst().orElse(""));
             console.println("FAILED: " + what + ": " + e.getMessage());
         }
@@ -307,6 +312,10 @@ public final class Compare implements Callable<Integer> {
             String missing = missing(system);
             if (missing == null) {
                 systems.add(system);
+            } else if (system.servers() instanceof BalsaServers
+                    && system.servers().missing() != null) {
+                results.fail(name + " failed: " + missing);
+                console.println("FAILED: " + name + ": " + missing);
             } else {
                 String note = "SKIPPED: " + name + ": " + missing;
                 results.note(note);

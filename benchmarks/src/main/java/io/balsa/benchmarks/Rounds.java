@@ -78,7 +78,7 @@ final class Rounds {
                 }
                 inTurns(started);
             } catch (IOException e) {
-                results.note("the --together run failed: " + firstLine(e));
+                results.fail("the --together run failed: " + firstLine(e));
                 out.println("FAILED: --together: " + e.getMessage());
             } finally {
                 for (Started each : started) {
@@ -119,7 +119,7 @@ final class Rounds {
     }
 
     private void failed(MeasuredSystem system, int round, IOException e) {
-        results.note(system.name() + " failed in round " + round + ": " + firstLine(e));
+        results.fail(system.name() + " failed in round " + round + ": " + firstLine(e));
         out.println("FAILED: " + system.name() + ": " + e.getMessage());
     }
 

@@ -111,7 +111,7 @@ public final class BalsaServers implements ServerKind {
     public List<String> prepare(Address self, List<Address> all, Tuning tuning) {
         List<String> command = new ArrayList<>();
         command.add(java);
-        command.addAll(javaOptions);
+        javaOptions.forEach(option -> command.add(withAbsoluteArchive(option)));
         command.addAll(List.of("-jar", jar.toString(), "server", "--id", self.id()));
         command.addAll(List.of("--data-dir", self.directory().resolve("data").toString()));
         command.addAll(List.of("--http", self.clientHostAndPort(), "--raft", raft(self)));
@@ -175,5 +175,13 @@ public final class BalsaServers implements ServerKind {
         return features.contains(Feature.ETCD_PORT)
                 ? EtcdServers.write(etcdUrl(member))
                 : !Http.put(member.clientUrl() + "/v1/kv/first", "1").isEmpty();
+    }
+
+    /** Resolves the path of a class archive, because each server runs in its own directory. */
+    private static String withAbsoluteArchive(String option) {
+        String prefix = "-XX:SharedArchiveFile=";
+        return option.startsWith(prefix)
+                ? prefix + Path.of(option.substring(prefix.length())).toAbsolutePath()
+                : option;
     }
 }

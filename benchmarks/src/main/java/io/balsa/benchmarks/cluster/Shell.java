@@ -10,6 +10,8 @@ import java.util.concurrent.TimeUnit;
 /** Runs short commands and captures their output. */
 public final class Shell {
     private static final long TIMEOUT_SECONDS = 20;
+    /** What a JVM prints first if the environment has options for it. */
+    private static final String JVM_NOTICE = "(NOTE: )?Picked up \\w+_OPTIONS: .*";
 
     private Shell() {}
 
@@ -25,7 +27,12 @@ public final class Shell {
 
     /** Returns the command's first line of output, or an empty string if there is none or it cannot be run. */
     public static String firstLine(List<String> command) {
-        return output(command).lines().findFirst().orElse("").trim();
+        return output(command)
+                .lines()
+                .filter(line -> !line.matches(JVM_NOTICE))
+                .findFirst()
+                .orElse("")
+                .trim();
     }
 
     /** Returns the command's standard output and error, or an empty string if it cannot be run. */

@@ -12,6 +12,7 @@ public final class Results {
     private final List<Outage> outages = new ArrayList<>();
     private final List<ColdStart> coldStarts = new ArrayList<>();
     private final List<String> notes = new ArrayList<>();
+    private boolean failed;
 
     public void add(Run run) {
         runs.add(run);
@@ -25,11 +26,21 @@ public final class Results {
         coldStarts.add(coldStart);
     }
 
-    /** Adds a note for the report's reader, such as a skipped system or a failed run. */
+    /** Adds a note for the report's reader, such as a skipped system. */
     public void note(String note) {
         if (!notes.contains(note)) {
             notes.add(note);
         }
+    }
+
+    /** Adds a note about a measurement that failed. */
+    public void fail(String note) {
+        failed = true;
+        note(note);
+    }
+
+    public boolean hasFailed() {
+        return failed;
     }
 
     public List<Run> runs() {

@@ -1,0 +1,38 @@
+package io.balsa.benchmarks;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.PrintStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+@EnabledOnOs(OS.LINUX)
+final class CompareTest {
+    @ParameterizedTest
+    @CsvSource({"corrupt.jar, --rounds=1", "corrupt.jar, --together", "missing.jar, --rounds=1"})
+    void failsIfBalsaCannotStart(String jar, String mode, @TempDir Path directory) throws IOException {
+        Files.writeString(directory.resolve("corrupt.jar"), "not a jar");
+        ByteArrayOutputStream output = new ByteArrayOutputStream();
+
+        int code = Compare.execute(
+                new PrintStream(output, true, UTF_8),
+                mode,
+                "--systems=balsa",
+                "--workloads=put",
+                "--clients=1",
+                "--balsa-jar=" + directory.resolve(jar),
+                "--out=" + directory.resolve("report"),
+                "--work-dir=" + directory.resolve("work"));
+
+        assertThat(output.toString(UTF_8)).contains("FAILED: ");
+        assertThat(code).isEqualTo(1);
+    }
+}
