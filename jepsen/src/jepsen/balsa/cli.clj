@@ -10,6 +10,7 @@
             [jepsen.balsa.etcd.workloads :as etcd]
             [jepsen.balsa.nemesis :as nemesis]
             [jepsen.balsa.obstacles :as obstacles]
+            [jepsen.balsa.progress :as progress]
             [jepsen.balsa.serve :as serve]
             [jepsen.balsa.tests :as tests]))
 
@@ -79,26 +80,27 @@
 
 (defn- report!
   "Prints the results, in full or only the verdict, and returns it."
-  [{:keys [dir seed]} {:keys [valid?] :as results} full?]
+  [test {:keys [valid?] :as results} full?]
   (when (or full? (not (true? valid?)))
     (pprint/pprint results))
-  (println (str (case valid? true "Valid" false "INVALID" "Unknown") ": " dir " (--seed " seed ")"))
+  (println (progress/verdict test results))
+  (run! println (progress/files test))
   valid?)
 
 (defn- test!
   "Runs one test; its verdict, or nil when it cannot run here."
-  [opts full?]
+  [opts]
   (let [{:keys [dir] :as test} (tests/prepare opts)]
     (if-let [obstacle (obstacles/obstacle opts)]
       (println (str "SKIPPED: " (.getName (.getParentFile dir)) ": " obstacle))
-      (report! test (core/run-test! test) full?))))
+      (report! test (core/run-test! (assoc test :progress? true)) false))))
 
 (defn- test-all!
   "Runs the matrix; the worst verdict."
   [opts matrix]
   (checker/merge-valid
    (remove nil? (mapv (fn [[workload nemesis more]]
-                        (test! (assoc (merge opts more) :workload workload :nemesis nemesis) false))
+                        (test! (assoc (merge opts more) :workload workload :nemesis nemesis)))
                       matrix))))
 
 (defn run-command!
@@ -114,7 +116,7 @@
            (not (or (= ["test-jetcd"] arguments)
                     (and (= ["test"] arguments) (some #{(:workload options)} etcd/through-jetcd)))))
       (do (println (str "--etcd needs test-jetcd, or one of these workloads: " (str/join ", " etcd/through-jetcd))) 2)
-      (= ["test"] arguments) (exit-code (test! options true))
+      (= ["test"] arguments) (exit-code (test! options))
       (= ["test-all"] arguments) (exit-code (test-all! options tests/matrix))
       (= ["test-recipes"] arguments) (exit-code (test-all! options tests/recipe-matrix))
       (= ["test-jetcd"] arguments) (exit-code (test-all! options tests/jetcd-matrix))

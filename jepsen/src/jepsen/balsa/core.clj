@@ -16,6 +16,7 @@
             [jepsen.balsa.net.namespaces :as namespaces]
             [jepsen.balsa.net.proxies :as proxies]
             [jepsen.balsa.perf :as perf]
+            [jepsen.balsa.progress :as progress]
             [jepsen.balsa.random :as random]
             [jepsen.balsa.timeline :as timeline])
   (:import (clojure.lang ExceptionInfo)))
@@ -122,7 +123,9 @@
   [{:keys [final-generator final-phases over? history] :as test} clients]
   (try
     (make-peace! test)
+    (progress/log! test (str "run " (count clients) " clients for at least " (:time-limit test) " s"))
     (let [processes (break-and-load! test clients)]
+      (progress/log! test "end all faults and wait for the servers")
       (make-peace! test)
       (reduce (fn [processes ops]
                 (if (and final-phases over? (over? @history))
@@ -174,10 +177,12 @@
         teardown (Thread. #(db/teardown! test))]
     (.addShutdownHook (Runtime/getRuntime) teardown)
     (try
+      (progress/log! test (str "start " (count nodes) " server(s) for the " (:workload test) " workload"))
       (run! #(db/start! test %) nodes)
       (let [cut-short (with-clients test #(run-all! test %))
             history @(:history test)
             test (assoc test :cut-short cut-short, :ended-by-themselves (vec (db/ended-by-themselves test)))]
+        (progress/log! test "check the history")
         (history/write! (io/file dir "history.edn") history)
         (when (seq history) ; A server may have ended before anybody asked anything.
           (spit (io/file dir "perf.svg") (perf/svg test history))

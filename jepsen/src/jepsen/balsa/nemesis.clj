@@ -10,6 +10,7 @@
             [jepsen.balsa.disk :as disk]
             [jepsen.balsa.history :as history]
             [jepsen.balsa.net :as net]
+            [jepsen.balsa.progress :as progress]
             [jepsen.balsa.random :as random]
             [jepsen.balsa.signals :as signals])
   (:import (java.io IOException)
@@ -185,6 +186,7 @@
   [{:keys [db history] :as test} fault f]
   (let [op (history/record! history {:process :nemesis, :type :info, :fault fault, :f f, :value nil})
         {:keys [await] :as done} (locking db (attempt op #(invoke! test %)))
+        _ (progress/log! test (progress/fault done))
         done (cond-> (dissoc done :await)
                await (attempt #(assoc % :proof (await))))]
     (history/record! history (assoc done :done? true))))

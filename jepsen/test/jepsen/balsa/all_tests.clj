@@ -25,6 +25,7 @@
             [jepsen.balsa.net-test]
             [jepsen.balsa.past-test]
             [jepsen.balsa.program-test]
+            [jepsen.balsa.progress-test]
             [jepsen.balsa.queue-test]
             [jepsen.balsa.report-test]
             [jepsen.balsa.revisions-test]

@@ -1,0 +1,46 @@
+(ns jepsen.balsa.progress
+  "Describes a run on the console: each fault as it happens, and the verdict."
+  (:require [clojure.java.io :as io]
+            [clojure.string :as str]
+            [jepsen.balsa.history :as history]))
+
+(defn log!
+  "Prints a line with the seconds since the harness started, if the test reports its progress."
+  [{:keys [progress?]} text]
+  (when progress?
+    (print (format "%4d s  %s%n" (quot (history/now) 1000000000) text))
+    (flush)))
+
+(defn fault
+  "Describes a completed step of a fault."
+  [{:keys [f value error]}]
+  (let [words #(if (keyword? %) (str/replace (name %) "-" " ") (str %))
+        detail (cond
+                 error (str "failed with " error)
+                 (= :start-partition f) (str "cut " (str/join ", " (map #(str/join " -> " %) (second value))))
+                 :else (str/join ", " (map words (remove nil? (flatten [value])))))]
+    (cond-> (if (= :start f) "start the stopped servers" (words f))
+      (seq detail) (str ": " detail))))
+
+(def ^:private linearizable-workloads #{"register" "batch" "lease-read" "member" "etcd-register"})
+
+(defn verdict
+  "Returns a sentence that states the result of a run."
+  [{:keys [workload faults seed]} {:keys [valid? stats] :as results}]
+  (let [operations (reduce + (mapcat vals (vals (:by-f stats))))
+        subject (str "the history of " operations " " workload " operations "
+                     (if (seq faults) (str "under " (str/join " and " (map name (keys faults))) " faults") "without faults"))
+        checks (str/join ", " (sort (for [[check result] results :when (= valid? (:valid? result))] (name check))))]
+    (str (case valid?
+           true (str "Valid: " subject (if (linearizable-workloads workload) " is linearizable" " has no anomalies"))
+           false (str "INVALID: " subject " fails these checks: " checks)
+           (str "Unknown: " subject " leaves these checks inconclusive: " checks))
+         " (--seed " seed ").")))
+
+(defn files
+  "Returns a line for each report that a run has left."
+  [{:keys [dir]}]
+  (for [[label file-name] [["Results:  " "results.edn"] ["Timeline: " "timeline.html"] ["Plots:    " "perf.svg"]]
+        :let [file (io/file dir file-name)]
+        :when (.isFile file)]
+    (str label file)))
