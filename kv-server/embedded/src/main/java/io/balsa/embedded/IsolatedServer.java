@@ -14,7 +14,6 @@ final class IsolatedServer {
     }
 
     static IsolatedServer start(String id, long memoryBytes, List<String> arguments) {
-        JvmRequirements.checkOperatingSystem(id);
         JvmRequirements.checkModules(id);
         Thread thread = Thread.currentThread();
         ClassLoader application = thread.getContextClassLoader();
