@@ -83,7 +83,7 @@ public final class Documents {
 
     private static String changelog(String version, String maintainer, Instant time) {
         // As in the control file: a tilde sorts a snapshot before its release.
-        return "balsa (1:" + version.replace("-SNAPSHOT", "~SNAPSHOT") + ") unstable; urgency=medium\n\n"
+        return "balsa (1:" + version.replace("-SNAPSHOT", "~snapshot") + ") unstable; urgency=medium\n\n"
                 + "  * See CHANGELOG.md in the Balsa source repository.\n\n -- " + maintainer + "  "
                 + DateTimeFormatter.RFC_1123_DATE_TIME.format(time.atOffset(ZoneOffset.UTC)).replace("GMT", "+0000") + "\n";
     }
