@@ -160,6 +160,52 @@
         </executions>
       </plugin>
       <plugin>
+        <groupId>org.codehaus.mojo</groupId>
+        <artifactId>exec-maven-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>notices</id>
+            <phase>prepare-package</phase>
+            <goals>
+              <goal>exec</goal>
+            </goals>
+            <configuration>
+              <executable>${java.home}/bin/java</executable>
+              <arguments>
+                <argument>-XX:TieredStopAtLevel=1</argument>
+                <argument>-XX:+UseSerialGC</argument>
+                <argument>${project.basedir}/../deploy/licenses/Notices.java</argument>
+                <argument>${project.basedir}/../deploy/licenses</argument>
+                <classpath/>
+                <argument>${project.build.outputDirectory}</argument>
+                <argument>${project.build.directory}/NOTICE</argument>
+              </arguments>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-failsafe-plugin</artifactId>
+        <executions>
+          <execution>
+            <goals>
+              <goal>integration-test</goal>
+              <goal>verify</goal>
+            </goals>
+            <configuration>
+              <skipITs>${balsa.skipFastTests}</skipITs>
+              <argLine>${balsa.jvmArgs}</argLine>
+              <systemPropertyVariables>
+                <client.jar>${project.basedir}/../kv-client/target/kv-client-${project.version}.jar</client.jar>
+                <server.jar>${project.basedir}/../kv-server/target/kv-server.jar</server.jar>
+                <benchmarks.jar>${project.build.directory}/benchmarks.jar</benchmarks.jar>
+              </systemPropertyVariables>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-shade-plugin</artifactId>
         <executions>
@@ -181,6 +227,12 @@
                     <exclude>META-INF/*.RSA</exclude>
                     <exclude>META-INF/versions/*/module-info.class</exclude>
                     <exclude>module-info.class</exclude>
+                    <!-- Notices.java has copied these to META-INF/licenses. -->
+                    <exclude>META-INF/*LICENSE*</exclude>
+                    <exclude>META-INF/NOTICE*</exclude>
+                    <exclude>LICENSE</exclude>
+                    <exclude>NOTICE</exclude>
+                    <exclude>THIRD-PARTY</exclude>
                   </excludes>
                 </filter>
                 <!-- The server's own logging would write to its console; the benchmarks bring theirs. -->
@@ -190,8 +242,23 @@
                     <exclude>META-INF/services/ch.qos.logback.classic.spi.Configurator</exclude>
                   </excludes>
                 </filter>
+                <filter>
+                  <artifact>io.balsa:kv-*</artifact>
+                  <excludes>
+                    <exclude>META-INF/licenses/**</exclude>
+                    <exclude>META-INF/maven/**</exclude>
+                  </excludes>
+                </filter>
               </filters>
               <transformers>
+                <transformer implementation="org.apache.maven.plugins.shade.resource.IncludeResourceTransformer">
+                  <resource>META-INF/LICENSE</resource>
+                  <file>${project.basedir}/../LICENSE</file>
+                </transformer>
+                <transformer implementation="org.apache.maven.plugins.shade.resource.IncludeResourceTransformer">
+                  <resource>META-INF/NOTICE</resource>
+                  <file>${project.build.directory}/NOTICE</file>
+                </transformer>
                 <transformer implementation="org.apache.maven.plugins.shade.resource.ServicesResourceTransformer"/>
                 <transformer implementation="org.apache.maven.plugins.shade.resource.ManifestResourceTransformer">
                   <mainClass>org.openjdk.jmh.Main</mainClass>

@@ -49,6 +49,27 @@
         <groupId>org.codehaus.mojo</groupId>
         <artifactId>exec-maven-plugin</artifactId>
         <executions>
+          <execution>
+            <id>notices</id>
+            <phase>prepare-package</phase>
+            <goals>
+              <goal>exec</goal>
+            </goals>
+            <configuration>
+              <executable>${java.home}/bin/java</executable>
+              <arguments>
+                <argument>-XX:TieredStopAtLevel=1</argument>
+                <argument>-XX:+UseSerialGC</argument>
+                <argument>${project.basedir}/../deploy/licenses/Notices.java</argument>
+                <argument>${project.basedir}/../deploy/licenses</argument>
+                <classpath/>
+                <argument>${project.build.outputDirectory}</argument>
+                <argument>${project.build.directory}/NOTICE</argument>
+                <!-- Not bundled. -->
+                <argument>org.jspecify</argument>
+              </arguments>
+            </configuration>
+          </execution>
           <!-- By itself: the module has no libraries, while the classes are compiled with theirs. -->
           <execution>
             <id>module-info</id>
@@ -146,7 +167,7 @@
                 <filter>
                   <artifact>io.netty:*</artifact>
                   <excludes>
-                    <exclude>META-INF/**</exclude>
+                    <exclude>%regex[META-INF.(?!maven).*]</exclude>
                     <!-- Without these Netty logs through java.util.logging, whatever else is there. -->
                     <exclude>io/netty/util/internal/logging/*Slf4J*</exclude>
                     <exclude>io/netty/util/internal/logging/Log4J*</exclude>
@@ -164,6 +185,7 @@
                 <filter>
                   <artifact>io.netty:netty-handler</artifact>
                   <includes>
+                    <include>META-INF/maven/**</include>
                     <include>io/netty/handler/ssl/ApplicationProtocolAccessor.class</include>
                     <include>io/netty/handler/ssl/AsyncRunnable.class</include>
                     <include>io/netty/handler/ssl/ConscryptAlpnSslEngine.class</include>
@@ -185,7 +207,7 @@
                   <artifact>com.fasterxml.jackson.core:*</artifact>
                   <includes>
                     <include>com/**</include>
-                    <include>META-INF/*-LICENSE</include>
+                    <include>META-INF/maven/**</include>
                   </includes>
                 </filter>
               </filters>
@@ -200,7 +222,7 @@
                 </transformer>
                 <transformer implementation="org.apache.maven.plugins.shade.resource.IncludeResourceTransformer">
                   <resource>META-INF/NOTICE</resource>
-                  <file>${project.basedir}/src/module/NOTICE</file>
+                  <file>${project.build.directory}/NOTICE</file>
                 </transformer>
               </transformers>
             </configuration>
@@ -316,6 +338,10 @@
             <executions>
               <execution>
                 <id>module-info</id>
+                <phase>none</phase>
+              </execution>
+              <execution>
+                <id>notices</id>
                 <phase>none</phase>
               </execution>
             </executions>

@@ -23,6 +23,7 @@ import org.objectweb.asm.Opcodes;
  *   <li>Calls that read or set system properties are redirected to {@code PrivateProperties}.
  *   <li>The names of local variables are dropped, which saves memory. Line numbers remain.
  *   <li>{@code SystemLogProvider} replaces Logback, whose core remains for the audit log.
+ *   <li>The notice, licenses and Maven metadata go to the parent directory, {@code META-INF}, where scanners look.
  * </ul>
  *
  * <p>Usage: {@code java -cp kv-server.jar PackServer.java kv-server.jar DIRECTORY}. The server's jar contains ASM.
@@ -41,13 +42,23 @@ public final class PackServer {
             "java/lang/System.clearProperty",
             "java/lang/Boolean.getBoolean");
     private static final List<String> OMITTED = List.of(
-            "ch/qos/logback/classic/", "META-INF/services/ch.qos.", "META-INF/native-image/", "META-INF/versions/");
+            "ch/qos/logback/classic/",
+            "META-INF/maven/ch.qos.logback/logback-classic/",
+            "META-INF/services/ch.qos.",
+            "META-INF/LICENSE",
+            "META-INF/native-image/",
+            "META-INF/versions/");
+    private static final List<String> LEGAL = List.of("META-INF/NOTICE", "META-INF/licenses/", "META-INF/maven/");
 
     private PackServer() {}
 
     public static void main(String... arguments) throws IOException {
         Path directory = Path.of(arguments[1]);
+        Path root = directory.getParent().getParent();
         delete(directory);
+        for (String name : LEGAL) {
+            delete(root.resolve(name));
+        }
         try (JarFile jar = new JarFile(arguments[0])) {
             for (JarEntry entry : Collections.list(jar.entries())) {
                 String name = entry.getName();
@@ -56,7 +67,8 @@ public final class PackServer {
                 }
                 byte[] bytes = jar.getInputStream(entry).readAllBytes();
                 boolean isClass = name.endsWith(".class");
-                Path file = directory.resolve(isClass ? name + "data" : name);
+                Path base = LEGAL.stream().anyMatch(name::startsWith) ? root : directory;
+                Path file = base.resolve(isClass ? name + "data" : name);
                 Files.createDirectories(file.getParent());
                 Files.write(file, isClass && !name.startsWith(PROPERTIES) ? rewrite(bytes) : bytes);
                 if (name.startsWith(FINALIZER)) {
@@ -64,6 +76,8 @@ public final class PackServer {
                 }
             }
         }
+        Path notice = root.resolve("META-INF/NOTICE");
+        Files.writeString(notice, Files.readString(notice).replaceAll(".*:logback-classic:.*\n", ""));
         Files.writeString(
                 directory.resolve("META-INF/services/org.slf4j.spi.SLF4JServiceProvider"),
                 "io.balsa.logging.SystemLogProvider\n");
