@@ -235,7 +235,6 @@
               <executable>${java.home}/bin/java</executable>
               <arguments>
                 <argument>-XX:TieredStopAtLevel=1</argument>
-                <argument>-XX:+UseSerialGC</argument>
                 <argument>${project.basedir}/../deploy/licenses/Notices.java</argument>
                 <argument>${project.basedir}/../deploy/licenses</argument>
                 <classpath/>
