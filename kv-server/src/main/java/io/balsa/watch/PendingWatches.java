@@ -22,7 +22,7 @@ final class PendingWatches {
         void begin(Watch watch, QueryResult.History store);
     }
 
-    private static final long TIMEOUT_MILLIS = 5_000;
+    static final long TIMEOUT_MILLIS = 5_000;
 
     private final Node node;
     private final Executor thread;

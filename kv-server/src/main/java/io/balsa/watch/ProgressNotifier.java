@@ -37,7 +37,7 @@ final class ProgressNotifier {
     }
 
     void notifyIfDue(Watch watch, long nowMillis) {
-        if (nowMillis >= watch.deadlineMillis) {
+        if (watch.isTimedOut(nowMillis)) {
             watch.watcher.timedOut();
             return;
         }

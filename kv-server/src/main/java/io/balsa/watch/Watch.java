@@ -71,6 +71,7 @@ public final class Watch {
     boolean leaderlessReported;
     long lastEventMillis;
     int progressIntervalMillis;
+    long startedMillis;
     long deadlineMillis = Long.MAX_VALUE;
 
     Watch(WatchLoop loop, Selection selection, long revision, boolean initial, Watcher watcher) {
@@ -81,9 +82,18 @@ public final class Watch {
         this.watcher = watcher;
     }
 
-    /** Starts delivery. {@link Watcher#timedOut} is called after {@code millisMax}, or never if that is negative. */
+    /**
+     * Starts delivery. {@link Watcher#timedOut} is called after {@code millisMax}, or never if that is negative. A watch
+     * that has not caught up yet gets at least the timeout of a read.
+     */
     public void start(long millisMax) {
         loop.start(this, millisMax);
+    }
+
+    /** Returns whether the time is up. A short limit ends only the wait for new changes, not the reads before it. */
+    boolean isTimedOut(long nowMillis) {
+        return nowMillis >= deadlineMillis
+                && (phase == Phase.LIVE || nowMillis - startedMillis >= PendingWatches.TIMEOUT_MILLIS);
     }
 
     /** Resumes delivery after the watcher has become ready again. */

@@ -103,7 +103,8 @@ public final class WatchLoop {
     void start(Watch watch, long millisMax) {
         if (watch.phase == Watch.Phase.NEW) {
             watch.phase = Watch.Phase.STARTING;
-            watch.deadlineMillis = millisMax < 0 ? Long.MAX_VALUE : clockMillis.getAsLong() + millisMax;
+            watch.startedMillis = clockMillis.getAsLong();
+            watch.deadlineMillis = millisMax < 0 ? Long.MAX_VALUE : watch.startedMillis + millisMax;
             pendingWatches.add(watch);
         }
     }

@@ -417,4 +417,69 @@ class WatchLoopTest {
             }
         }
     }
+
+    @Test
+    void shortWaitEndsOnlyAfterTheInitialReadAndThePastChanges() {
+        put("a/1", "x");
+        List<String> seen = poll(10);
+        while (!tasks.isEmpty()) { // Each step takes longer than the wait.
+            nowMillis += WatchLoop.TICK_MILLIS;
+            loop.tick();
+            tasks.remove().run();
+        }
+        assertThat(seen).containsExactly("changed");
+        tickFor(WatchLoop.TICK_MILLIS);
+        assertThat(seen).containsExactly("changed", "timed out");
+    }
+
+    @Test
+    void shortWaitEndsAtTheReadTimeoutIfTheInitialReadGetsNoResponse() {
+        List<String> seen = poll(10);
+        tasks.clear();
+        tickFor(PendingWatches.TIMEOUT_MILLIS - WatchLoop.TICK_MILLIS);
+        assertThat(seen).isEmpty();
+        tickFor(WatchLoop.TICK_MILLIS);
+        assertThat(seen).containsExactly("timed out");
+    }
+
+    /** Starts a watch from the first revision, and returns the list that records its events. */
+    private List<String> poll(long waitMillis) {
+        List<String> seen = new ArrayList<>();
+        Watcher watcher = new Watcher() {
+            @Override
+            public boolean isReady() {
+                return true;
+            }
+
+            @Override
+            public void progress(long revision) {}
+
+            @Override
+            public void changed(WatchEvent change, boolean more) {
+                seen.add("changed");
+            }
+
+            @Override
+            public void compacted(long oldest) {
+                seen.add("compacted");
+            }
+
+            @Override
+            public void leaderless() {
+                seen.add("leaderless");
+            }
+
+            @Override
+            public void denied() {
+                seen.add("denied");
+            }
+
+            @Override
+            public void timedOut() {
+                seen.add("timed out");
+            }
+        };
+        Objects.requireNonNull(loop.watch(prefix("a/"), 1, false, watcher)).start(waitMillis);
+        return seen;
+    }
 }
