@@ -36,4 +36,12 @@ public @interface BalsaCluster {
 
     /** {@return whether the servers also serve etcd's v3 API, at {@link TestCluster#etcdUrls}} */
     boolean etcd() default false;
+
+    /**
+     * Returns the minimum election timeout; the maximum is twice as long. A shorter timeout replaces a paused or
+     * partitioned leader sooner, but a busy machine then causes unexpected elections. A single server ignores it.
+     *
+     * @return the timeout in milliseconds, from 100 to 60,000
+     */
+    int electionTimeoutMillis() default TestCluster.ELECTION_MILLIS_DEFAULT;
 }

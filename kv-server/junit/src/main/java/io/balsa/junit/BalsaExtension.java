@@ -1,5 +1,6 @@
 package io.balsa.junit;
 
+import java.time.Duration;
 import java.util.Optional;
 import org.junit.jupiter.api.extension.AfterEachCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
@@ -41,7 +42,10 @@ final class BalsaExtension implements ParameterResolver, AfterEachCallback {
     }
 
     private static TestCluster start(BalsaCluster settings) {
-        return settings.etcd() ? TestCluster.startWithEtcd(settings.nodes()) : TestCluster.start(settings.nodes());
+        Duration timeout = Duration.ofMillis(settings.electionTimeoutMillis());
+        return settings.etcd()
+                ? TestCluster.startWithEtcd(settings.nodes(), timeout)
+                : TestCluster.start(settings.nodes(), timeout);
     }
 
     /**

@@ -13,6 +13,7 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -23,6 +24,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -31,11 +33,19 @@ import org.jspecify.annotations.Nullable;
  * 127.0.0.1 and store their data in a temporary directory. This class is thread-safe.
  */
 public final class TestCluster implements AutoCloseable {
-    private static final Duration LEADER_MAX = Duration.ofSeconds(30);
+    static final int ELECTION_MILLIS_DEFAULT = 1_000;
+
+    private static final Duration ELECTION_TIMEOUT_MIN = Duration.ofMillis(100);
+    private static final Duration WAIT_MIN = Duration.ofSeconds(30);
     private static final Duration ANSWER_MAX = Duration.ofMillis(300);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(20);
     private static final String LOG_LEVEL = "BALSA_LOG_LEVEL";
     /** The memory budget of each server, large enough for the default limits of a standalone server. */
     private static final int MEMORY_MIB = 512;
+
+    private final Duration electionTimeout;
+    /** The time limit of {@link #leader}, and the deadline of {@link #client}. */
+    private final Duration waitMax;
 
     private final Path directory;
     private final Map<String, Integer> httpPorts = new TreeMap<>();
@@ -50,7 +60,10 @@ public final class TestCluster implements AutoCloseable {
 
     private @Nullable BalsaClient client;
 
-    private TestCluster(int nodes, boolean etcd) throws IOException {
+    private TestCluster(int nodes, boolean etcd, Duration electionTimeout) throws IOException {
+        // A single server has no election to lose, so a long timeout would only delay its restarts.
+        this.electionTimeout = nodes == 1 ? ELECTION_TIMEOUT_MIN : electionTimeout;
+        waitMax = Collections.max(List.of(WAIT_MIN, electionTimeout.multipliedBy(10)));
         directory = Files.createTempDirectory("balsa-junit");
         for (int i = 1; i <= nodes; i++) {
             httpPorts.put("n" + i, Ports.free());
@@ -78,7 +91,20 @@ public final class TestCluster implements AutoCloseable {
      * @throws UncheckedIOException if the directory or the sockets cannot be created
      */
     public static TestCluster start(int nodes) {
-        return start(nodes, false);
+        return start(nodes, Duration.ofMillis(ELECTION_MILLIS_DEFAULT));
+    }
+
+    /**
+     * Like {@link #start(int)}, with another election timeout.
+     *
+     * @param nodes the number of servers, from 1 to 9
+     * @param electionTimeout see {@link BalsaCluster#electionTimeoutMillis}
+     * @return the cluster, which the caller must close
+     * @throws IllegalArgumentException if an argument is out of range
+     * @throws UncheckedIOException if the directory or the sockets cannot be created
+     */
+    public static TestCluster start(int nodes, Duration electionTimeout) {
+        return start(nodes, false, electionTimeout);
     }
 
     /**
@@ -90,10 +116,23 @@ public final class TestCluster implements AutoCloseable {
      * @throws UncheckedIOException if the directory or the sockets cannot be created
      */
     public static TestCluster startWithEtcd(int nodes) {
-        return start(nodes, true);
+        return startWithEtcd(nodes, Duration.ofMillis(ELECTION_MILLIS_DEFAULT));
     }
 
-    private static TestCluster start(int nodes, boolean etcd) {
+    /**
+     * Like {@link #startWithEtcd(int)}, with another election timeout.
+     *
+     * @param nodes the number of servers, from 1 to 9
+     * @param electionTimeout see {@link BalsaCluster#electionTimeoutMillis}
+     * @return the cluster, which the caller must close
+     * @throws IllegalArgumentException if an argument is out of range
+     * @throws UncheckedIOException if the directory or the sockets cannot be created
+     */
+    public static TestCluster startWithEtcd(int nodes, Duration electionTimeout) {
+        return start(nodes, true, electionTimeout);
+    }
+
+    private static TestCluster start(int nodes, boolean etcd, Duration electionTimeout) {
         if (nodes < 1 || nodes > 9) {
             throw new IllegalArgumentException("a test cluster must have 1 to 9 servers; got " + nodes);
         }
@@ -101,9 +140,14 @@ public final class TestCluster implements AutoCloseable {
             throw new UnsupportedOperationException(
                     "Balsa's server does not run on Windows; use WSL 2 (Windows Subsystem for Linux)");
         }
+        if (electionTimeout.compareTo(ELECTION_TIMEOUT_MIN) < 0
+                || electionTimeout.compareTo(Duration.ofMinutes(1)) > 0) {
+            throw new IllegalArgumentException(
+                    "the election timeout must be 100 to 60,000 ms; got " + electionTimeout.toMillis() + " ms");
+        }
         NodeTesting.limitLog(logLevel());
         try {
-            TestCluster cluster = new TestCluster(nodes, etcd);
+            TestCluster cluster = new TestCluster(nodes, etcd, electionTimeout);
             cluster.heal();
             return cluster;
         } catch (IOException failed) {
@@ -158,10 +202,14 @@ public final class TestCluster implements AutoCloseable {
         return nodes().stream().map(this::etcdUrl).toList();
     }
 
-    /** {@return a shared client for all servers, which is closed with the cluster} */
+    /**
+     * Returns a shared client for all servers. Its deadline is 30 seconds, or ten election timeouts if that is longer.
+     *
+     * @return the client, which is closed with the cluster
+     */
     public synchronized BalsaClient client() {
         if (client == null) {
-            client = BalsaClient.builder().endpoints(urls()).build();
+            client = BalsaClient.builder().endpoints(urls()).deadline(waitMax).build();
         }
         return client;
     }
@@ -170,10 +218,10 @@ public final class TestCluster implements AutoCloseable {
      * Waits until a server reports that it is the leader.
      *
      * @return the leader's ID
-     * @throws IllegalStateException if there is no leader within 30 seconds
+     * @throws IllegalStateException if there is no leader within 30 seconds, or ten election timeouts if that is longer
      */
     public String leader() {
-        long end = System.nanoTime() + LEADER_MAX.toNanos();
+        long end = System.nanoTime() + waitMax.toNanos();
         while (true) {
             for (String node : nodes()) {
                 String leader = leaderBy(node);
@@ -182,8 +230,9 @@ public final class TestCluster implements AutoCloseable {
                 }
             }
             if (System.nanoTime() > end) {
-                throw new IllegalStateException("no leader was elected within " + LEADER_MAX.toSeconds() + " s");
+                throw new IllegalStateException("no leader was elected within " + waitMax.toSeconds() + " s");
             }
+            LockSupport.parkNanos(POLL_INTERVAL.toNanos());
         }
     }
 
@@ -237,7 +286,7 @@ public final class TestCluster implements AutoCloseable {
                 .peers(peers(node))
                 .memoryMib(MEMORY_MIB)
                 .setting("etcd-port", Objects.toString(etcdPorts.get(node), ""))
-                .setting("preset", "lan")
+                .electionTimeout(electionTimeout, electionTimeout.multipliedBy(2))
                 .setting("scrub", "never")
                 .setting("log-map-gb", "1")
                 .setting("state-map-gb", "1")
@@ -316,7 +365,7 @@ public final class TestCluster implements AutoCloseable {
     /**
      * Removes all partitions, resumes or restarts all stopped servers, and waits for a leader.
      *
-     * @throws IllegalStateException if there is no leader within 30 seconds
+     * @throws IllegalStateException if there is no leader within 30 seconds, or ten election timeouts if that is longer
      */
     public synchronized void heal() {
         links.values().forEach(TcpProxy::heal);

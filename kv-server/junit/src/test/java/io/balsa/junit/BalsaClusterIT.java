@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** The cluster as its users see it. */
-@BalsaCluster(nodes = 3, etcd = true)
+@BalsaCluster(nodes = 3, etcd = true, electionTimeoutMillis = 2_000)
 @Timeout(120)
 final class BalsaClusterIT {
     private static String value(BalsaClient client, String key) {
@@ -26,7 +26,7 @@ final class BalsaClusterIT {
     @Test
     void clusterSurvivesKillPauseAndPartitionOfTheLeader(TestCluster cluster) {
         BalsaClient client = cluster.client();
-        Held held = client.lock("job").acquire(Duration.ofSeconds(10));
+        Held held = client.lock("job").ttl(Duration.ofMinutes(2)).acquire(Duration.ofSeconds(10));
         String killed = cluster.leader();
         cluster.kill(killed);
         client.put("a", "1", CallOption.exactlyOnce(), CallOption.fence(held));
@@ -34,9 +34,13 @@ final class BalsaClusterIT {
         cluster.restart(killed);
 
         String paused = cluster.leader();
+        long pausedAtNanos = System.nanoTime();
         cluster.pause(paused);
         client.put("a", "2", CallOption.exactlyOnce(), CallOption.fence(held));
         assertThat(cluster.leader()).isNotEqualTo(paused);
+        assertThat(Duration.ofNanos(System.nanoTime() - pausedAtNanos))
+                .as("the followers wait for their election timeout")
+                .isGreaterThan(Duration.ofSeconds(1));
         cluster.resume(paused);
 
         String alone = cluster.leader();
@@ -73,5 +77,12 @@ final class BalsaClusterIT {
             assertThat(value(other.client(), "own")).isEqualTo("x");
             assertThatThrownBy(other::etcdUrls).hasMessageContaining("etcd = true");
         }
+    }
+
+    @Test
+    void electionTimeoutOutOfRangeIsRejected() {
+        assertThatThrownBy(() -> TestCluster.start(1, Duration.ofMillis(99)))
+                .isInstanceOf(IllegalArgumentException.class)
+                .hasMessageContaining("100 to 60,000 ms");
     }
 }
