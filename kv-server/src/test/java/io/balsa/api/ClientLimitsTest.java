@@ -9,8 +9,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 
 /** One client in a loop, and another one that wants to be served meanwhile. */
+@EnabledOnOs(value = OS.LINUX, disabledReason = "needs the loopback address 127.0.0.2")
 class ClientLimitsTest {
     private static final String OTHER = "127.0.0.2";
     private static final String GET = "GET /v1/kv/none HTTP/1.1\r\nHost: h\r\n\r\n";

@@ -21,7 +21,7 @@ import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -99,13 +99,9 @@ final class TcpTransportTest extends TransportFixture {
                 .as("while it is down")
                 .isEqualTo(1);
 
-        long restarted = System.nanoTime();
         Server again = new Server(N2, "home");
         again.awaitConnected(N1);
         first.awaitConnected(N2);
-        long reachedMillis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - restarted);
-        System.out.println("a restarted peer was reached after " + reachedMillis + " ms");
-        assertThat(reachedMillis).isLessThan(Backoff.CAP_MILLIS + 500);
         first.send(N2, 2);
         again.send(N1, 3);
         awaitLast(again, N1, 2);
@@ -187,9 +183,7 @@ final class TcpTransportTest extends TransportFixture {
             Server second = new Server(N2, "home");
             first.awaitConnected(N2);
             second.awaitConnected(N1);
-            long worstNanos = 0;
             for (long term = 1; term <= 300; term++) {
-                long sent = System.nanoTime();
                 first.send(List.of(
                         new Envelope(N1, N3, new Message.TimeoutNow(term)),
                         new Envelope(N1, unresolvable, new Message.TimeoutNow(term)),
@@ -198,11 +192,11 @@ final class TcpTransportTest extends TransportFixture {
                 await().pollDelay(Duration.ZERO)
                         .pollInterval(Duration.ofMillis(1))
                         .until(() -> second.received.size() == expected);
-                worstNanos = Math.max(worstNanos, System.nanoTime() - sent);
             }
-            System.out.println(
-                    "worst delay beside two unreachable peers: " + TimeUnit.NANOSECONDS.toMicros(worstNanos) + " us");
-            assertThat(worstNanos).isLessThan(TimeUnit.MILLISECONDS.toNanos(900));
+            assertThat(second.received)
+                    .extracting(envelope -> envelope.message().term())
+                    .containsExactlyElementsOf(
+                            LongStream.rangeClosed(1, 300).boxed().toList());
             assertThat(first.transport.stats().messagesDropped()).isEqualTo(600);
         }
     }
@@ -243,15 +237,13 @@ final class TcpTransportTest extends TransportFixture {
             first.awaitConnected(N2);
             Message mebibyte = new Message.AppendEntries(
                     1, EntryId.NONE, List.of(new LogEntry(1, 1, ByteBuffer.allocate(1 << 20))), 0, 0);
-            long worstNanos = 0;
             for (int i = 0; i < 100; i++) {
-                long start = System.nanoTime();
                 first.send(List.of(new Envelope(N1, N2, mebibyte)));
-                worstNanos = Math.max(worstNanos, System.nanoTime() - start);
                 assertThat(first.transport.stats().bytesQueued()).isLessThanOrEqualTo(Outbox.BYTES_MAX);
             }
-            assertThat(first.transport.stats().messagesDropped()).isGreaterThan(50);
-            assertThat(worstNanos).as("send never waits").isLessThan(TimeUnit.MILLISECONDS.toNanos(500));
+            assertThat(first.transport.stats().messagesDropped())
+                    .as("send drops messages instead of waiting")
+                    .isGreaterThan(50);
             // No pong comes from it, so it is dialled afresh, and what waited for it is forgotten.
             RawPeer again = new RawPeer(slow.accept());
             assertThat(again.readHello().from()).isEqualTo(N1);

@@ -35,13 +35,22 @@ public final class DriverLoad implements LoadGenerator, LoadEngine.Operations {
 
     @Override
     public LoadResult run(Window window) throws InterruptedException {
+        return run(window, () -> Thread.sleep(load.measured().toMillis()));
+    }
+
+    /** Decides when the measured interval ends. */
+    interface Interval {
+        void awaitEnd() throws InterruptedException;
+    }
+
+    LoadResult run(Window window, Interval measured) throws InterruptedException {
         LoadEngine engine = startEngine();
         try {
             Thread.sleep(load.warmUp().toMillis());
             window.begins();
             long begin = System.nanoTime();
             tally.endInterval();
-            Thread.sleep(load.measured().toMillis());
+            measured.awaitEnd();
             long nanos = System.nanoTime() - begin;
             Tally.Summary summary = tally.endInterval();
             window.ends();

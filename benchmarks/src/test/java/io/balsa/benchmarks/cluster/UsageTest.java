@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 
 final class UsageTest {
     @Test
@@ -28,6 +30,7 @@ final class UsageTest {
     }
 
     @Test
+    @EnabledOnOs(value = OS.LINUX, disabledReason = "needs /proc")
     void measuresCpuAndMemoryOfThisProcess() throws IOException {
         Usage usage = Usage.ofThisProcess();
         assertThat(usage.cpuSeconds()).isPositive();

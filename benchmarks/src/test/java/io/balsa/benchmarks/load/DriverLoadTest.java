@@ -5,24 +5,39 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.balsa.cli.load.Completion;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.HdrHistogram.Histogram;
 import org.junit.jupiter.api.Test;
 
 final class DriverLoadTest {
+    private static final Duration NO_TIMEOUT = Duration.ofMinutes(1);
+
+    /** Has a permit for each operation that a driver has started. */
+    private final Semaphore started = new Semaphore(0);
+
+    /** Ends the measured interval after a number of operations, however long they take. */
+    private void awaitOperations() throws InterruptedException {
+        started.drainPermits();
+        assertThat(started.tryAcquire(30, 1, TimeUnit.MINUTES)).isTrue();
+    }
+
     private static Load load(int clients, Duration operationTimeout) {
         return new Load(
                 Workload.named("put"), clients, 100, Duration.ofMillis(50), Duration.ofMillis(300), operationTimeout);
     }
 
-    /** Answers after a fixed time, and knows how many operations it ever had at once. */
-    private static final class SlowDriver implements Driver {
+    /** Responds after a fixed time once every client has started, and records the peak concurrency. */
+    private final class SlowDriver implements Driver {
+        private final CompletableFuture<Boolean> allStarted = new CompletableFuture<>();
+        private final int clients;
         private final long millis;
         final AtomicInteger now = new AtomicInteger();
         final AtomicInteger most = new AtomicInteger();
 
-        SlowDriver(long millis) {
+        SlowDriver(int clients, long millis) {
+            this.clients = clients;
             this.millis = millis;
         }
 
@@ -34,8 +49,12 @@ final class DriverLoadTest {
         @Override
         @SuppressWarnings("FutureReturnValueIgnored")
         public void start(int client, Kind kind, long key, Completion completion) {
+            started.release();
             most.accumulateAndGet(now.incrementAndGet(), Math::max);
-            CompletableFuture.runAsync(
+            if (most.get() >= clients) {
+                allStarted.complete(true);
+            }
+            allStarted.thenRunAsync(
                     () -> {
                         now.decrementAndGet();
                         completion.done();
@@ -49,8 +68,9 @@ final class DriverLoadTest {
 
     @Test
     void eachClientHasOneOperationInFlight() throws InterruptedException {
-        SlowDriver driver = new SlowDriver(5);
-        LoadResult result = new DriverLoad(driver, load(7, Duration.ofSeconds(5)), 0, Acks.IGNORED).run(Window.IGNORED);
+        SlowDriver driver = new SlowDriver(7, 5);
+        LoadResult result =
+                new DriverLoad(driver, load(7, NO_TIMEOUT), 0, Acks.IGNORED).run(Window.IGNORED, this::awaitOperations);
         assertThat(driver.most.get()).isEqualTo(7);
         assertThat(result.done()).isPositive();
         assertThat(result.failed()).isZero();
@@ -66,13 +86,16 @@ final class DriverLoadTest {
             }
 
             @Override
-            public void start(int client, Kind kind, long key, Completion completion) {}
+            public void start(int client, Kind kind, long key, Completion completion) {
+                started.release();
+            }
 
             @Override
             public void close() {}
         };
         // Those in flight at the end are never answered, so the loop stops after its grace; a clock ends them here too.
-        LoadResult result = new DriverLoad(silent, load(3, Duration.ofMillis(40)), 0, Acks.IGNORED).run(Window.IGNORED);
+        LoadResult result = new DriverLoad(silent, load(3, Duration.ofMillis(40)), 0, Acks.IGNORED)
+                .run(Window.IGNORED, this::awaitOperations);
         assertThat(result.done()).isZero();
         assertThat(result.failed()).isGreaterThan(3);
         assertThat(result.latencies().rawP50()).isGreaterThanOrEqualTo(39);
@@ -88,14 +111,15 @@ final class DriverLoadTest {
 
             @Override
             public void start(int client, Kind kind, long key, Completion completion) {
+                started.release();
                 completion.failed("refused");
             }
 
             @Override
             public void close() {}
         };
-        LoadResult result =
-                new DriverLoad(refusing, load(2, Duration.ofSeconds(5)), 0, Acks.IGNORED).run(Window.IGNORED);
+        LoadResult result = new DriverLoad(refusing, load(2, NO_TIMEOUT), 0, Acks.IGNORED)
+                .run(Window.IGNORED, this::awaitOperations);
         assertThat(result.failures()).containsOnlyKeys("refused");
         assertThat(result.latencies().p50()).isNaN();
     }
@@ -114,9 +138,9 @@ final class DriverLoadTest {
     @Test
     void anOpenLoopTimesFromWhenAnOperationWasDue() throws InterruptedException {
         // One client and 20 ms an operation: 50 a second are done, 500 a second are due, so the wait grows.
-        SlowDriver driver = new SlowDriver(20);
-        LoadResult result =
-                new DriverLoad(driver, load(1, Duration.ofSeconds(5)), 500, Acks.IGNORED).run(Window.IGNORED);
+        SlowDriver driver = new SlowDriver(1, 20);
+        LoadResult result = new DriverLoad(driver, load(1, NO_TIMEOUT), 500, Acks.IGNORED)
+                .run(Window.IGNORED, this::awaitOperations);
         assertThat(driver.most.get()).isEqualTo(1);
         assertThat(result.latencies().p50()).isGreaterThan(100);
     }

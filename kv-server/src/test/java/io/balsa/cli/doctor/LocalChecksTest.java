@@ -15,6 +15,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What is wrong with a machine, caused for real where a test can. */
@@ -89,6 +91,7 @@ class LocalChecksTest {
     }
 
     @Test
+    @EnabledOnOs(value = OS.LINUX, disabledReason = "needs /proc")
     void reportsAnUnwritableDataDirectory() throws IOException {
         disk(Path.of("/proc/self/balsa"), 0);
         assertThat(names()).contains("data-not-writable");
