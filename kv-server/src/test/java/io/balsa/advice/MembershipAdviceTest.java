@@ -8,7 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.advice.Operator.Printed;
 import io.balsa.advice.Operator.Seen;
-import io.balsa.server.auth.LocalNode;
+import io.balsa.testkit.LocalNode;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

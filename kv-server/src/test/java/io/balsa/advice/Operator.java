@@ -9,7 +9,7 @@ import io.balsa.health.JsonObject;
 import io.balsa.launch.DoctorCommand;
 import io.balsa.launch.RecoverCommand;
 import io.balsa.launch.RestoreCommand;
-import io.balsa.server.auth.LocalNode;
+import io.balsa.testkit.LocalNode;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;

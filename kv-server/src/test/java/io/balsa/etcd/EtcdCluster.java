@@ -5,7 +5,7 @@ import static org.awaitility.Awaitility.await;
 import io.balsa.etcd.proto.StatusResponse;
 import io.balsa.etcd.rpc.Methods;
 import io.balsa.process.Ports;
-import io.balsa.server.auth.LocalNode;
+import io.balsa.testkit.LocalNode;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;

@@ -14,7 +14,7 @@ import io.balsa.etcd.rpc.Method;
 import io.balsa.etcd.rpc.Methods;
 import io.balsa.etcd.rpc.RpcError;
 import io.balsa.process.Ports;
-import io.balsa.server.auth.LocalNode;
+import io.balsa.testkit.LocalNode;
 import io.balsa.tls.TestAuthority;
 import java.io.IOException;
 import java.net.InetAddress;

@@ -30,7 +30,7 @@ import io.balsa.etcd.rpc.RpcError;
 import io.balsa.etcd.rpc.StatusCode;
 import io.balsa.launch.RestoreCommand;
 import io.balsa.process.Ports;
-import io.balsa.server.auth.LocalNode;
+import io.balsa.testkit.LocalNode;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -20,7 +20,7 @@ import io.balsa.client.Watched;
 import io.balsa.etcd.proto.LeaseGrantRequest;
 import io.balsa.etcd.proto.PutRequest;
 import io.balsa.etcd.rpc.Methods;
-import io.balsa.server.auth.LocalNode;
+import io.balsa.testkit.LocalNode;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;

@@ -14,7 +14,7 @@ import io.balsa.etcd.rpc.Errors;
 import io.balsa.etcd.rpc.Methods;
 import io.balsa.launch.RestoreCommand;
 import io.balsa.process.Ports;
-import io.balsa.server.auth.LocalNode;
+import io.balsa.testkit.LocalNode;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -6,11 +6,10 @@ import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.balsa.InProcess;
 import io.balsa.client.BalsaClient;
 import io.balsa.client.CachedPrefix;
-import io.balsa.process.Ports;
 import io.balsa.storage.datadir.IncompleteMarker;
+import io.balsa.testkit.LocalNode;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -27,7 +26,9 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.Callable;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -46,37 +47,38 @@ final class RecoveryTest {
     @TempDir
     private Path directory;
 
-    private final List<InProcess> started = new ArrayList<>();
-    private final Host n1 = new Host("n1");
-    private final Host n2 = new Host("n2");
-    private final Host n3 = new Host("n3");
+    private Host n1;
+    private Host n2;
+    private Host n3;
 
-    RecoveryTest() throws IOException {}
+    @BeforeEach
+    void createHosts() throws IOException {
+        n1 = new Host("n1");
+        n2 = new Host("n2");
+        n3 = new Host("n3");
+    }
 
     private final class Host {
+        final LocalNode node;
         final String id;
-        final String http = "127.0.0.1:" + Ports.free();
-        final String raft = "127.0.0.1:" + Ports.free();
+        final String http;
+        final String raft;
 
         Host(String id) throws IOException {
+            this.node = new LocalNode(directory, id);
             this.id = id;
+            this.http = node.http;
+            this.raft = node.raft;
         }
 
-        InProcess start(String data, String... more) throws Exception {
-            List<String> arguments = new ArrayList<>(List.of(
-                    "--id=" + id,
-                    dataDir(data),
-                    "--http=" + http,
-                    "--raft=" + raft,
-                    "--log-map-gb=1",
-                    "--state-map-gb=1"));
-            arguments.addAll(List.of(more));
-            InProcess server = InProcess.start(arguments.toArray(String[]::new));
-            started.add(server);
-            if (!arguments.contains("--join")) {
-                eventually(() -> send("GET", "/readyz", "").statusCode() == 200);
+        LocalNode start(String data, String... more) throws Exception {
+            List<String> options = new ArrayList<>(List.of(more));
+            options.add(dataDir(data));
+            node.start(options.toArray(String[]::new));
+            if (!options.contains("--join")) {
+                node.awaitReady();
             }
-            return server;
+            return node;
         }
 
         HttpRequest.Builder request(String path) {
@@ -112,7 +114,7 @@ final class RecoveryTest {
 
     @AfterEach
     void stop() {
-        started.forEach(InProcess::kill);
+        Stream.of(n1, n2, n3).forEach(host -> host.node.kill());
     }
 
     private static void eventually(Callable<Boolean> condition) {
@@ -136,7 +138,7 @@ final class RecoveryTest {
     }
 
     private Path backupOfLostCluster() throws Exception {
-        InProcess lost = n1.start("lost");
+        LocalNode lost = n1.start("lost");
         try (lost) {
             assertThat(n1.send("PUT", "/v1/users/admin", "{\"roles\":[\"operator\"]}")
                             .statusCode())
@@ -192,7 +194,7 @@ final class RecoveryTest {
     void restoringABackupTwiceReusesNoRevisionOrId() throws Exception {
         Path backup = backupOfLostCluster();
         assertThat(restore(0, backup, "first")).contains("revoked after the backup", "are valid again");
-        InProcess first = n1.start("first");
+        LocalNode first = n1.start("first");
         Work old = work(n1, "A");
         assertThat(n1.send("PUT", "/v1/kv/cfg-lost", "A").statusCode()).isEqualTo(201);
         try (BalsaClient client = BalsaClient.builder()
@@ -216,7 +218,7 @@ final class RecoveryTest {
     void backupWithALongKeyHasFormat3AndItsRestoreRequiresCommandVersion7() throws Exception {
         String path = "/v1/kv/" + "k".repeat(4_096);
         Path backup = directory.resolve("backup");
-        InProcess lost = n1.start("lost");
+        LocalNode lost = n1.start("lost");
         try (lost) {
             assertThat(n1.send("PUT", path, "kept").statusCode()).isEqualTo(201);
             HTTP.send(n1.request("/v1/snapshot").build(), HttpResponse.BodyHandlers.ofFile(backup));
@@ -237,7 +239,7 @@ final class RecoveryTest {
         Path plain = backupOfLostCluster();
         assertThat(Files.readString(plain, StandardCharsets.ISO_8859_1)).contains("\"format\":1");
         restore(0, plain, "plain");
-        InProcess server = n1.start("plain");
+        LocalNode server = n1.start("plain");
         // Neither request has an effect, so a downgrade must remain possible.
         assertThat(n1.send("PUT", "/v1/history", "{\"enabled\":false}").statusCode())
                 .isEqualTo(200);
@@ -279,8 +281,8 @@ final class RecoveryTest {
 
     @Test
     void clusterRecoveredFromALaggingServerRejectsOldLockHoldersAndReplicatesToNewMembers() throws Exception {
-        InProcess leader = n1.start("n1");
-        InProcess survivor = n2.start("n2", "--join");
+        LocalNode leader = n1.start("n1");
+        LocalNode survivor = n2.start("n2", "--join");
         eventually(() -> n1.add(n2).statusCode() == 201);
         assertCatchesUp(n2, n1); // The first lock needs every member to have announced its command version.
         Work known = work(n1, "A");
@@ -300,7 +302,7 @@ final class RecoveryTest {
         assertSuperseded(n2, known, next);
         assertSuperseded(n2, lost, next);
 
-        InProcess joiner = n3.start("n3", "--join");
+        LocalNode joiner = n3.start("n3", "--join");
         eventually(() -> n2.add(n3).statusCode() == 201);
         assertCatchesUp(n3, n2);
         joiner.kill();
@@ -316,10 +318,10 @@ final class RecoveryTest {
     void joiningServerAdoptsTheClusterIdOnlyIfItHasNoDataAndNoConfiguredId() throws Exception {
         n1.start("n1", "--cluster-id=one");
         n2.start("n2", "--cluster-id=two");
-        InProcess pinned = n3.start("pinned", "--join", "--cluster-id=balsa");
+        LocalNode pinned = n3.start("pinned", "--join", "--cluster-id=balsa");
         eventually(() -> n1.add(n3).body().contains("belongs to cluster 'balsa'"));
         pinned.kill();
-        InProcess joiner = n3.start("pinned", "--join");
+        LocalNode joiner = n3.start("pinned", "--join");
         eventually(() -> n1.add(n3).statusCode() == 201);
         assertCatchesUp(n3, n1);
         eventually(() -> n2.add(n3).body().contains("belongs to cluster 'one'"));
@@ -331,8 +333,8 @@ final class RecoveryTest {
     @Test
     @Tag("slow")
     void emptyServerJoinsARecoveredClusterWhileAnOldMemberIsStillRunning() throws Exception {
-        InProcess leader = n1.start("n1");
-        InProcess lost = n2.start("n2", "--join");
+        LocalNode leader = n1.start("n1");
+        LocalNode lost = n2.start("n2", "--join");
         n3.start("n3", "--join");
         eventually(() -> n1.add(n2).statusCode() == 201);
         eventually(() -> n1.add(n3).statusCode() == 201);

@@ -6,7 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.balsa.cli.Balsa;
 import io.balsa.process.Ports;
-import io.balsa.server.auth.LocalNode;
+import io.balsa.testkit.LocalNode;
 import io.balsa.tls.TestAuthority;
 import java.io.IOException;
 import java.net.HttpURLConnection;

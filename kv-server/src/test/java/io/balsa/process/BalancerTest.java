@@ -3,7 +3,6 @@ package io.balsa.process;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.balsa.InProcess;
 import io.balsa.cli.Balsa;
 import io.balsa.client.BalsaClient;
 import io.balsa.client.BalsaException;
@@ -16,6 +15,7 @@ import io.balsa.client.Lease;
 import io.balsa.client.Right;
 import io.balsa.client.Role;
 import io.balsa.client.UnauthenticatedException;
+import io.balsa.testkit.LocalNode;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -49,9 +49,7 @@ final class BalancerTest {
     @TempDir
     Path directory;
 
-    private final Map<String, InProcess> servers = new HashMap<>();
-    private final Map<String, Integer> httpPorts = new HashMap<>();
-    private final Map<String, String> raftAddresses = new HashMap<>();
+    private final Map<String, LocalNode> servers = new HashMap<>();
     private final AtomicInteger connections = new AtomicInteger();
     private volatile List<String> backends = List.of("n1", "n2", "n3");
     private TcpProxy proxy;
@@ -63,13 +61,12 @@ final class BalancerTest {
     @BeforeEach
     void listen() throws IOException {
         for (String id : List.of("n1", "n2", "n3", "n4")) {
-            httpPorts.put(id, Ports.free());
-            raftAddresses.put(id, "127.0.0.1:" + Ports.free());
+            servers.put(id, new LocalNode(directory, id));
         }
         blackHole = new ServerSocket(0, 128, InetAddress.getLoopbackAddress());
         proxy = new TcpProxy(Ports.free(), () -> {
             List<String> now = backends;
-            return Objects.requireNonNull(httpPorts.get(now.get(connections.getAndIncrement() % now.size())));
+            return node(now.get(connections.getAndIncrement() % now.size())).httpPort;
         });
     }
 
@@ -77,21 +74,19 @@ final class BalancerTest {
     void stop() throws IOException {
         proxy.close();
         blackHole.close();
-        servers.values().forEach(InProcess::kill);
+        servers.values().forEach(LocalNode::kill);
     }
 
     private void start(String id, String membership) throws Exception {
-        servers.put(
-                id,
-                InProcess.start(
-                        ("--id " + id + " --raft " + raftAddresses.get(id) + " --http 127.0.0.1:" + httpPorts.get(id)
-                                        + " --cluster-id balanced --election-ms 2000-3000 --log-map-gb 1 --state-map-gb 1 --min-free-mb 0"
-                                        + " --data-dir " + directory.resolve(id) + advertise + " " + membership)
-                                .split(" ")));
+        node(id).start(("--cluster-id balanced" + advertise + " " + membership).split(" "));
+    }
+
+    private LocalNode node(String id) {
+        return Objects.requireNonNull(servers.get(id));
     }
 
     private String peer(String id) {
-        return id + "=" + raftAddresses.get(id);
+        return id + "=" + node(id).raft;
     }
 
     private void startThree(int advertisedPort) throws Exception {
@@ -205,7 +200,7 @@ final class BalancerTest {
             }
         }
         try (BalsaClient client = client().build()) {
-            InProcess leader =
+            LocalNode leader =
                     Objects.requireNonNull(servers.get(client.status(url()).leader()));
             var increments = IntStream.range(0, 300)
                     .mapToObj(i -> client.counter("n").addAsync(1))
@@ -245,7 +240,7 @@ final class BalancerTest {
     void readOnlyClientKeepsWorkingAfterAllMembersAreReplaced() throws Exception {
         backends = List.of("n1");
         start("n1", "--peers " + peer("n1"));
-        String replacement = "http://127.0.0.1:" + httpPorts.get("n2");
+        String replacement = node("n2").url;
         Set<String> contacted = ConcurrentHashMap.newKeySet();
         ClientObserver observer = new ClientObserver() {
             @Override

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import io.balsa.InProcess;
 import io.balsa.cli.Balsa;
 import io.balsa.client.Access;
 import io.balsa.client.BalsaClient;
@@ -19,6 +18,7 @@ import io.balsa.client.Role;
 import io.balsa.client.UnauthenticatedException;
 import io.balsa.client.WatchListener;
 import io.balsa.client.Watched;
+import io.balsa.testkit.LocalNode;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -43,20 +43,18 @@ final class ClientAccessTest {
     @TempDir
     Path directory;
 
-    private int port;
-    private InProcess server;
+    private LocalNode server;
 
     @BeforeEach
     void start() throws Exception {
         assertThat(Balsa.commandLine().execute("cert", "--dir", directory.toString(), "n1=127.0.0.1"))
                 .isZero();
-        port = Ports.free();
-        String raft = "127.0.0.1:" + Ports.free();
-        server = InProcess.start(("--id n1 --raft " + raft + " --peers n1=" + raft + " --http 127.0.0.1:" + port
-                        + " --log-map-gb 1 --state-map-gb 1 --min-free-mb 0 --data-dir " + file("data")
-                        + " --tls-cert " + file("n1.pem") + " --tls-key " + file("n1-key.pem")
-                        + " --tls-ca " + file("ca.pem"))
-                .split(" "));
+        server = new LocalNode(directory, "n1");
+        server.start(
+                LocalNode.peers(server),
+                "--tls-cert=" + file("n1.pem"),
+                "--tls-key=" + file("n1-key.pem"),
+                "--tls-ca=" + file("ca.pem"));
     }
 
     @AfterEach
@@ -70,7 +68,7 @@ final class ClientAccessTest {
 
     private ClientBuilder client() {
         return BalsaClient.builder()
-                .endpoints("https://127.0.0.1:" + port)
+                .endpoints("https://" + server.http)
                 .trust(file("ca.pem"))
                 .connectTimeout(Duration.ofSeconds(20))
                 .deadline(LATE_MAX);
@@ -140,7 +138,7 @@ final class ClientAccessTest {
     @Test
     void plainHttpClientGetsAHintToUseHttps() {
         try (BalsaClient plain =
-                BalsaClient.builder().endpoints("http://127.0.0.1:" + port).build()) {
+                BalsaClient.builder().endpoints("http://" + server.http).build()) {
             await().atMost(LATE_MAX)
                     .untilAsserted(() -> assertThatThrownBy(() -> plain.put("a", "x"))
                             .hasMessageContaining("use https:// instead of http://")

@@ -3,9 +3,9 @@ package io.balsa.process;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.balsa.InProcess;
 import io.balsa.cli.Balsa;
 import io.balsa.client.BalsaClient;
+import io.balsa.testkit.LocalNode;
 import io.balsa.tls.TestAuthority;
 import java.io.IOException;
 import java.net.URI;
@@ -35,9 +35,7 @@ final class EncryptionTest {
     /** Leaves the processor to the server that is restarting. */
     private static final long REFUSED_PAUSE_NANOS = 50_000_000;
 
-    private final int[] httpPorts = new int[SERVERS];
-    private final int[] raftPorts = new int[SERVERS];
-    private final InProcess[] servers = new InProcess[SERVERS];
+    private final LocalNode[] servers = new LocalNode[SERVERS];
 
     private KvHttp kv = new KvHttp();
     private final Map<String, String> acknowledged = new ConcurrentHashMap<>();
@@ -52,8 +50,7 @@ final class EncryptionTest {
     @BeforeEach
     void startInPlainText() throws Exception {
         for (int i = 0; i < SERVERS; i++) {
-            httpPorts[i] = Ports.free();
-            raftPorts[i] = Ports.free();
+            servers[i] = new LocalNode(directory, "n" + (i + 1));
         }
         String certificates = directory.resolve("certs").toString();
         assertThat(Balsa.commandLine()
@@ -76,7 +73,7 @@ final class EncryptionTest {
     @AfterEach
     void stop() throws InterruptedException {
         stopWriters();
-        for (InProcess server : servers) {
+        for (LocalNode server : servers) {
             if (server != null) {
                 server.close();
             }
@@ -91,21 +88,9 @@ final class EncryptionTest {
     }
 
     private void start(int i, String... tls) throws IOException, InterruptedException {
-        String id = "n" + (i + 1);
-        List<String> arguments =
-                new ArrayList<>(List.of("--id", id, "--data-dir", directory.resolve("data-" + id) + ""));
-        arguments.addAll(List.of("--http", "127.0.0.1:" + httpPorts[i], "--raft", "127.0.0.1:" + raftPorts[i]));
-        arguments.addAll(List.of("--peers", peers(), "--log-map-gb", "1", "--state-map-gb", "1", "--min-free-mb", "0"));
-        arguments.addAll(Arrays.asList(tls));
-        servers[i] = InProcess.start(arguments.toArray(String[]::new));
-    }
-
-    private String peers() {
-        List<String> peers = new ArrayList<>();
-        for (int i = 0; i < SERVERS; i++) {
-            peers.add("n" + (i + 1) + "=127.0.0.1:" + raftPorts[i]);
-        }
-        return String.join(",", peers);
+        List<String> options = new ArrayList<>(List.of(tls));
+        options.add(LocalNode.peers(servers));
+        servers[i].start(options.toArray(String[]::new));
     }
 
     /** As {@code balsa cert} names it. */
@@ -124,7 +109,7 @@ final class EncryptionTest {
     }
 
     private URI url(int i) {
-        return URI.create(scheme + "://127.0.0.1:" + httpPorts[i]);
+        return URI.create(scheme + "://" + servers[i].http);
     }
 
     private void awaitReady(int i) {
@@ -172,10 +157,9 @@ final class EncryptionTest {
             assertThat(raftConnections(i, "encrypted")).as("n%d", i + 1).isPositive();
             assertThat(raftConnections(i, "plain")).as("n%d", i + 1).isZero();
         }
-        assertThat(kv.read(URI.create("http://127.0.0.1:" + httpPorts[0]), "/readyz")
-                        .status())
+        assertThat(kv.read(URI.create("http://" + servers[0].http), "/readyz").status())
                 .isEqualTo(400);
-        assertThat(kv.read(url(0), "/v1/cluster").body()).contains("https://127.0.0.1:" + httpPorts[1]);
+        assertThat(kv.read(url(0), "/v1/cluster").body()).contains("https://" + servers[1].http);
         try (BalsaClient client = BalsaClient.builder()
                 .endpoints(url(0).toString(), url(1).toString(), url(2).toString())
                 .trust(file("ca"))

@@ -2,7 +2,7 @@ package io.balsa.process;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.balsa.InProcess;
+import io.balsa.testkit.LocalNode;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
@@ -17,15 +17,8 @@ import org.junit.jupiter.api.io.TempDir;
 final class FullHeapTest {
     @Test
     void clientStopsLeadingWhileItsHeapIsFullAndRejoinsTheElectionAfterwards(@TempDir Path directory) throws Exception {
-        String http = "127.0.0.1:" + Ports.free();
-        InProcess server = InProcess.start(
-                "--id=n1",
-                "--raft=127.0.0.1:" + Ports.free(),
-                "--http=" + http,
-                "--data-dir=" + directory.resolve("data"),
-                "--log-map-gb=1",
-                "--state-map-gb=1",
-                "--min-free-mb=0");
+        LocalNode server = new LocalNode(directory, "n1");
+        server.start();
         Path output = directory.resolve("output");
         Process application = new ProcessBuilder(
                         Path.of(System.getProperty("java.home"), "bin", "java").toString(),
@@ -35,7 +28,7 @@ final class FullHeapTest {
                         "-cp",
                         System.getProperty("java.class.path"),
                         FullHeapProgram.class.getName(),
-                        "http://" + http)
+                        server.url)
                 .redirectErrorStream(true)
                 .redirectOutput(output.toFile())
                 .start();

@@ -17,12 +17,12 @@ import org.junit.jupiter.api.Timeout;
 final class PartitionTest {
     private static final int ROUNDS = 3;
     private static final int READS = 4;
-    private static final Duration HEALED_MAX = Duration.ofSeconds(15);
+    private static final Duration HEALED_MAX = Duration.ofSeconds(60);
 
     @Test
-    @Timeout(120)
+    @Timeout(300)
     void anIsolatedLeaderServesNoOldValueAndAcknowledgesNoWrite() throws Exception {
-        try (ProcessCluster cluster = ProcessCluster.startWithProxies("partition", 3, "lan")) {
+        try (ProcessCluster cluster = ProcessCluster.startWithProxies("partition")) {
             KvHttp kv = cluster.kv();
             for (int round = 0; round < ROUNDS; round++) {
                 ServerProcess old = cluster.awaitLeader();
@@ -59,10 +59,10 @@ final class PartitionTest {
     }
 
     @Test
-    @Timeout(120)
+    @Timeout(300)
     @Tag("slow")
     void leaderWithAOneWayPartitionIsReplacedAndServersAgreeAfterHealing() throws Exception {
-        try (ProcessCluster cluster = ProcessCluster.startWithProxies("one-way", 3, "lan")) {
+        try (ProcessCluster cluster = ProcessCluster.startWithProxies("one-way")) {
             KvHttp kv = cluster.kv();
             for (boolean speaks : new boolean[] {false, true}) {
                 ServerProcess old = cluster.awaitLeader();

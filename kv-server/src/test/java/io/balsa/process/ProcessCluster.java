@@ -3,6 +3,7 @@ package io.balsa.process;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.balsa.testkit.LocalNode;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -168,13 +169,12 @@ final class ProcessCluster implements AutoCloseable {
                 3,
                 "standard",
                 false,
-                Stream.concat(Stream.of("--election-ms", "2000-3000"), Stream.of(more))
-                        .toList());
+                Stream.concat(Stream.of(LocalNode.STEADY), Stream.of(more)).toList());
     }
 
-    /** Started and ready, with a {@link TcpProxy} on the way from each server to each other one. */
-    static ProcessCluster startWithProxies(String name, int size, String preset) throws IOException {
-        return start(name, size, preset, true, List.of());
+    /** Like {@link #startSteady}, with a {@link TcpProxy} on the way from each server to each other one. */
+    static ProcessCluster startWithProxies(String name) throws IOException {
+        return start(name, 3, "standard", true, List.of(LocalNode.STEADY));
     }
 
     private static ProcessCluster start(String name, int size, String preset, boolean withProxies, List<String> more)

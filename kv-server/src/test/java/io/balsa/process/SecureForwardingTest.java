@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import io.balsa.InProcess;
 import io.balsa.cli.Balsa;
 import io.balsa.client.BalsaClient;
 import io.balsa.client.CallOption;
@@ -14,15 +13,13 @@ import io.balsa.client.Held;
 import io.balsa.client.Right;
 import io.balsa.client.Role;
 import io.balsa.client.UnauthenticatedException;
+import io.balsa.testkit.LocalNode;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
-import java.util.Map;
-import java.util.TreeMap;
-import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -56,21 +53,17 @@ final class SecureForwardingTest {
                                 "n2=127.0.0.1",
                                 "n3=127.0.0.1"))
                 .isZero();
-        Map<String, String> raft = new TreeMap<>();
-        for (String id : List.of("n1", "n2", "n3")) {
-            raft.put(id, "127.0.0.1:" + Ports.free());
-        }
-        String peers = raft.entrySet().stream().map(Object::toString).collect(Collectors.joining(","));
-        for (Map.Entry<String, String> server : raft.entrySet()) {
-            String id = server.getKey();
-            String http = "127.0.0.1:" + Ports.free();
-            List<String> arguments = new ArrayList<>(List.of("--id", id, "--data-dir", file(id), "--http", http));
-            arguments.addAll(List.of("--raft", server.getValue(), "--peers", peers, "--min-free-mb", "0"));
-            arguments.addAll(List.of("--log-map-gb", "1", "--state-map-gb", "1", "--tls-ca", pem("ca")));
-            arguments.addAll(List.of("--tls-cert", pem(id), "--tls-key", pem(id + "-key")));
-            arguments.addAll(List.of("--election-ms", "2000-3000"));
-            opened.push(InProcess.start(arguments.toArray(String[]::new)));
-            urls.add("https://" + http);
+        LocalNode[] nodes = {
+            new LocalNode(directory, "n1"), new LocalNode(directory, "n2"), new LocalNode(directory, "n3")
+        };
+        for (LocalNode node : nodes) {
+            opened.push(node);
+            node.start(
+                    LocalNode.peers(nodes),
+                    "--tls-ca=" + pem("ca"),
+                    "--tls-cert=" + pem(node.id),
+                    "--tls-key=" + pem(node.id + "-key"));
+            urls.add("https://" + node.http);
         }
     }
 

@@ -123,7 +123,7 @@ final class WatchTest {
     void everyChangeIsDeliveredOnceDespiteServerFailures() throws Exception {
         List<Client> clients = new ArrayList<>();
         AtomicBoolean done = new AtomicBoolean();
-        try (ProcessCluster cluster = ProcessCluster.startWithProxies("watch", 3, "standard")) {
+        try (ProcessCluster cluster = ProcessCluster.startWithProxies("watch")) {
             for (int i = 0; i < 6; i++) {
                 clients.add(new Client(cluster.servers(), i));
             }

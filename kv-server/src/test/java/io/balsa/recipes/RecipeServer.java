@@ -3,11 +3,10 @@ package io.balsa.recipes;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.balsa.InProcess;
 import io.balsa.Main;
 import io.balsa.client.BalsaClient;
 import io.balsa.client.ClientBuilder;
-import io.balsa.process.Ports;
+import io.balsa.testkit.LocalNode;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -29,16 +28,19 @@ import java.util.stream.Stream;
 final class RecipeServer implements AutoCloseable {
     static final Duration LONG = Duration.ofSeconds(60);
 
-    final int port = Ports.free();
-    final String url = "http://127.0.0.1:" + port;
+    final int port;
+    final String url;
     final String operatorToken;
-    private final String raft = "127.0.0.1:" + Ports.free();
     private Path data;
-    private String cluster = "--peers=n1=" + raft;
-    private InProcess running;
+    private String cluster;
+    private final LocalNode node;
 
     RecipeServer(Path directory) throws Exception {
-        data = directory.resolve("data");
+        node = new LocalNode(directory, "n1");
+        port = node.httpPort;
+        url = node.url;
+        data = node.data;
+        cluster = LocalNode.peers(node);
         start();
         try (BalsaClient anonymous = client().build()) {
             operatorToken = anonymous.access().enable().orElseThrow().secret();
@@ -57,15 +59,8 @@ final class RecipeServer implements AutoCloseable {
     }
 
     void start() throws Exception {
-        running = InProcess.start(
-                "--id=n1",
-                "--raft=" + raft,
-                "--http=127.0.0.1:" + port,
-                "--data-dir=" + data,
-                cluster,
-                "--log-map-gb=1",
-                "--state-map-gb=1",
-                "--min-free-mb=0");
+        // A single server has no election to lose, and leases must outlast its restart.
+        node.start("--data-dir=" + data, cluster, "--preset=standard");
     }
 
     void backUpAndRestore() throws Exception {
@@ -83,7 +78,7 @@ final class RecipeServer implements AutoCloseable {
                         "restore",
                         backup.toString(),
                         "--data-dir=" + data,
-                        "--raft=" + raft,
+                        "--raft=" + node.raft,
                         "--new-cluster-id=restored");
         assertThat(exit).isZero();
         start();
@@ -123,6 +118,6 @@ final class RecipeServer implements AutoCloseable {
 
     @Override
     public void close() {
-        running.close();
+        node.close();
     }
 }

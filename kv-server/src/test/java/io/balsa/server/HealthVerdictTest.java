@@ -5,10 +5,10 @@ import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.balsa.InProcess;
 import io.balsa.cli.Balsa;
 import io.balsa.launch.DoctorCommand;
 import io.balsa.process.Ports;
+import io.balsa.testkit.LocalNode;
 import io.balsa.tls.TestAuthority;
 import java.io.IOException;
 import java.io.InputStream;
@@ -38,7 +38,7 @@ class HealthVerdictTest {
     private static final List<String> COMMANDS = List.of("status", "member list", "doctor");
     private static final ObjectMapper JSON = new ObjectMapper();
 
-    private final List<InProcess> servers = new ArrayList<>();
+    private final List<LocalNode> servers = new ArrayList<>();
 
     @TempDir
     Path directory;
@@ -47,16 +47,15 @@ class HealthVerdictTest {
 
     @AfterEach
     void stop() {
-        servers.forEach(InProcess::kill);
+        servers.forEach(LocalNode::kill);
     }
 
     /** Returns the server's URL without TLS. */
     private String start(String id, int raftPort, String... more) throws Exception {
-        String http = "127.0.0.1:" + Ports.free();
-        String common = "--id " + id + " --http " + http + " --raft 127.0.0.1:" + raftPort
-                + " --log-map-gb 1 --state-map-gb 1 --min-free-mb 0 --data-dir";
-        servers.add(InProcess.start(arguments(common, List.of(file("data-" + servers.size())), more)));
-        return "http://" + http;
+        LocalNode node = new LocalNode(directory.resolve("server-" + servers.size()), id);
+        servers.add(node);
+        node.start(arguments("--raft=127.0.0.1:" + raftPort, List.of(more)));
+        return node.url;
     }
 
     private static String[] arguments(String words, List<String> next, String... last) {

@@ -4,10 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.balsa.kv.machine.StateHash;
-import io.balsa.launch.ServerCommand;
-import io.balsa.process.Ports;
 import io.balsa.raft.NodeId;
 import io.balsa.storage.Store;
+import io.balsa.testkit.LocalNode;
 import io.balsa.transport.Strangers;
 import java.io.IOException;
 import java.io.InputStream;
@@ -25,7 +24,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
-import picocli.CommandLine;
 
 /** A whole server, at whose two ports ten thousand requests are refused. Afterwards nothing is left of them. */
 @Tag("slow")
@@ -37,36 +35,17 @@ final class RejectedRequestsTest {
     Path directory;
 
     private int httpPort;
-    /** The same at each start: a new address would change the membership. */
     private int raftPort;
-
-    private Server start() throws IOException, InterruptedException {
-
-        ServerCommand command = new ServerCommand();
-        new CommandLine(command)
-                .parseArgs(
-                        "--id=" + SELF,
-                        "--data-dir=" + directory,
-                        "--http=127.0.0.1:0",
-                        "--raft=127.0.0.1:" + raftPort,
-                        "--cluster-id=home",
-                        "--preset=lan",
-                        "--log-map-gb=1",
-                        "--state-map-gb=1");
-        return Server.start(command.config(), Host.embedded(Runtime.getRuntime().maxMemory()), 0);
-    }
-
-    private void awaitReady(Server server) {
-        httpPort = server.httpPort();
-        await().atMost(Duration.ofSeconds(30)).until(() -> get("/readyz").startsWith("HTTP/1.1 200 "));
-    }
 
     @Test
     @EnabledOnOs(OS.LINUX) // It looks into /proc.
     void rejectedRequestsChangeNoStateAndLeakNoResources() throws Exception {
-        raftPort = Ports.free();
-        try (Server server = start()) {
-            awaitReady(server);
+        LocalNode node = new LocalNode(directory, SELF.toString());
+        httpPort = node.httpPort;
+        raftPort = node.raftPort;
+        try (node) {
+            node.start("--cluster-id=home");
+            node.awaitReady();
             assertThat(ask(
                             httpPort,
                             "PUT /v1/kv/a HTTP/1.1\r\nHost: h\r\nConnection: close\r\nContent-Length: 4\r\n\r\ngood"))
@@ -75,14 +54,15 @@ final class RejectedRequestsTest {
             assertThat(ask(httpPort, "POST /v1/leases/9/keepalive HTTP/1.1\r\nHost: h\r\nConnection: close\r\n\r\n"))
                     .startsWith("HTTP/1.1 404 ");
         }
-        long hash = stateHash();
+        long hash = stateHash(node.data);
         long seed = Long.getLong("balsa.seed", System.nanoTime());
         System.out.println("RejectedRequestsTest: -Dbalsa.seed=" + seed);
         Random random = new Random(seed);
         RefusedRequests requests = new RefusedRequests(random);
         Strangers strangers = new Strangers(SELF, "home", random);
-        try (Server server = start()) {
-            awaitReady(server);
+        try (node) {
+            node.start("--cluster-id=home");
+            node.awaitReady();
             String members = members();
             assertThat(members).contains("\"membershipRevision\":");
             String key = get("/v1/kv/a");
@@ -104,12 +84,12 @@ final class RejectedRequestsTest {
             assertThat(members()).isEqualTo(members);
             assertThat(body(get("/v1/kv/a"))).isEqualTo(body(key));
         }
-        assertThat(stateHash()).isEqualTo(hash);
+        assertThat(stateHash(node.data)).isEqualTo(hash);
     }
 
     /** Of everything that the server has stored. */
-    private long stateHash() {
-        try (Store store = Store.openExisting(directory)) {
+    private static long stateHash(Path data) {
+        try (Store store = Store.openExisting(data)) {
             return StateHash.of(store.state());
         }
     }

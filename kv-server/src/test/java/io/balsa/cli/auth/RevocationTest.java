@@ -8,11 +8,10 @@ import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.AppenderBase;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.balsa.InProcess;
 import io.balsa.admission.node.Tokens;
 import io.balsa.cli.Balsa;
-import io.balsa.process.Ports;
 import io.balsa.process.ServerProcess;
+import io.balsa.testkit.LocalNode;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -34,7 +33,6 @@ import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Future;
 import org.awaitility.core.ConditionFactory;
-import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -62,14 +60,11 @@ final class RevocationTest {
             logged.add(event.getFormattedMessage());
         }
     };
-    private final String address = "127.0.0.1:" + Ports.free();
-    private final String raft = "127.0.0.1:" + Ports.free();
-    private @Nullable InProcess server;
-
-    RevocationTest() throws IOException {}
+    private LocalNode server;
 
     @BeforeEach
     void prepare() throws IOException {
+        server = new LocalNode(directory, "n1");
         appender.start();
         logger.addAppender(appender);
         writeToken(OPERATOR);
@@ -78,9 +73,7 @@ final class RevocationTest {
     @AfterEach
     void stop() {
         logger.detachAppender(appender);
-        if (server != null) {
-            server.close();
-        }
+        server.stop();
     }
 
     private void writeToken(String token) throws IOException {
@@ -89,16 +82,13 @@ final class RevocationTest {
     }
 
     private void restart(boolean auth) throws Exception {
-        if (server != null) {
-            server.close();
-        }
+        server.stop();
         logged.clear();
-        List<String> arguments = new ArrayList<>(
-                List.of("--id", "n1", "--http", address, "--raft", raft, "--data-dir", directory + "/data"));
         if (auth) {
-            arguments.addAll(List.of("--auth", "--operator-token", directory + "/token"));
+            server.start("--auth", "--operator-token", directory + "/token");
+        } else {
+            server.start();
         }
-        server = InProcess.start(arguments.toArray(String[]::new));
         eventually().ignoreExceptions().until(() -> status("nobody", "GET /v1/kv/a", "") < 500);
     }
 
@@ -110,8 +100,7 @@ final class RevocationTest {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         PrintStream out = new PrintStream(bytes, true, StandardCharsets.UTF_8);
         List<String> arguments = new ArrayList<>(List.of(words.split(" ", -1)));
-        arguments.addAll(
-                List.of("--endpoints", "http://" + address, "--token-file", directory + "/token", "--timeout", "1m"));
+        arguments.addAll(List.of("--endpoints", server.url, "--token-file", directory + "/token", "--timeout", "1m"));
         int exit = Balsa.commandLine(InputStream.nullInputStream(), out, out, arguments.get(0))
                 .execute(arguments.toArray(String[]::new));
         String printed = bytes.toString(StandardCharsets.UTF_8).strip();
@@ -127,7 +116,7 @@ final class RevocationTest {
 
     private HttpRequest.Builder request(String token, String line, String body) {
         String[] parts = line.split(" ", 2);
-        return HttpRequest.newBuilder(URI.create("http://" + address + parts[1]))
+        return HttpRequest.newBuilder(URI.create(server.url + parts[1]))
                 .header("Authorization", "Bearer " + token)
                 .method(parts[0], BodyPublishers.ofString(body.replace('\'', '"')));
     }
@@ -146,7 +135,7 @@ final class RevocationTest {
         ObjectMapper mapper = new ObjectMapper();
         eventually().ignoreExceptions().untilAsserted(() -> {
             StringBuilder all = new StringBuilder();
-            for (String line : Files.readAllLines(directory.resolve("data/audit.log"))) {
+            for (String line : Files.readAllLines(server.data.resolve("audit.log"))) {
                 JsonNode entry = mapper.readTree(line);
                 List.of("status", "who", "what", "on")
                         .forEach(field -> all.append(entry.path(field).asText()).append(' '));
@@ -266,7 +255,7 @@ final class RevocationTest {
         restart(true);
         Path output = directory.resolve("output");
         List<String> command = new ArrayList<>(ServerProcess.java());
-        command.addAll(List.of("lock", "job", "--ttl=20s", "--timeout=1m", "--endpoints=http://" + address));
+        command.addAll(List.of("lock", "job", "--ttl=20s", "--timeout=1m", "--endpoints=" + server.url));
         command.addAll(List.of("--", "sh", "-c", "echo started; exec sleep 300"));
         ProcessBuilder builder =
                 new ProcessBuilder(command).redirectErrorStream(true).redirectOutput(output.toFile());

@@ -2,11 +2,10 @@ package io.balsa.cli.history;
 
 import static org.awaitility.Awaitility.await;
 
-import io.balsa.InProcess;
 import io.balsa.cli.Balsa;
 import io.balsa.client.BalsaClient;
 import io.balsa.launch.DoctorCommand;
-import io.balsa.process.Ports;
+import io.balsa.testkit.LocalNode;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -24,28 +23,17 @@ import java.util.List;
 final class HistoryServer implements AutoCloseable {
     final BalsaClient client;
 
-    private final InProcess server;
+    private final LocalNode server;
     private final String url;
 
     /** The result of a command. */
     record Run(int exit, String out, String err) {}
 
     HistoryServer(Path directory) throws IOException, InterruptedException {
-        String address = "127.0.0.1:" + Ports.free();
-        url = "http://" + address;
-        server = InProcess.start(
-                "--id",
-                "n1",
-                "--http",
-                address,
-                "--raft",
-                "127.0.0.1:" + Ports.free(),
-                "--data-dir",
-                directory + "/data");
-        client = BalsaClient.builder()
-                .endpoints(url)
-                .deadline(Duration.ofMinutes(2))
-                .build();
+        server = new LocalNode(directory, "n1");
+        server.start();
+        url = server.url;
+        client = server.client().build();
         await().atMost(Duration.ofMinutes(2))
                 .ignoreExceptions()
                 .until(() -> client.history().enable().enabled());

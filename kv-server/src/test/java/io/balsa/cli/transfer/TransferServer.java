@@ -2,18 +2,16 @@ package io.balsa.cli.transfer;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.balsa.InProcess;
 import io.balsa.cli.Balsa;
 import io.balsa.client.BalsaClient;
 import io.balsa.client.ListQuery;
-import io.balsa.process.Ports;
+import io.balsa.testkit.LocalNode;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
@@ -22,9 +20,9 @@ import java.util.TreeMap;
 
 /** A real server in this process, and the command line for it. */
 final class TransferServer implements AutoCloseable {
-    final String url = "http://127.0.0.1:" + Ports.free();
+    final String url;
     final BalsaClient client;
-    private final InProcess server;
+    private final LocalNode server;
 
     record Result(int exit, String out, String err) {
         Result succeeded() {
@@ -38,21 +36,11 @@ final class TransferServer implements AutoCloseable {
         }
     }
 
-    TransferServer(Path data, String... options) throws IOException, InterruptedException {
-        List<String> arguments = new ArrayList<>(List.of(
-                "--id=n1",
-                "--raft=127.0.0.1:" + Ports.free(),
-                "--http=" + url.substring("http://".length()),
-                "--data-dir=" + data,
-                "--log-map-gb=1",
-                "--state-map-gb=1",
-                "--min-free-mb=0"));
-        arguments.addAll(List.of(options));
-        server = InProcess.start(arguments.toArray(String[]::new));
-        client = BalsaClient.builder()
-                .endpoints(url)
-                .deadline(Duration.ofMinutes(1))
-                .build();
+    TransferServer(Path directory, String... options) throws IOException, InterruptedException {
+        server = new LocalNode(directory, "n1");
+        server.start(options);
+        url = server.url;
+        client = server.client().build();
     }
 
     Result balsa(String... arguments) {

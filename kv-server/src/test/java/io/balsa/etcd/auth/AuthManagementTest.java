@@ -29,7 +29,7 @@ import io.balsa.etcd.rpc.RpcError;
 import io.balsa.kv.AccessEdit;
 import io.balsa.launch.RestoreCommand;
 import io.balsa.process.Ports;
-import io.balsa.server.auth.LocalNode;
+import io.balsa.testkit.LocalNode;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

@@ -18,7 +18,7 @@ import io.balsa.etcd.rpc.Errors;
 import io.balsa.etcd.rpc.Methods;
 import io.balsa.etcd.rpc.RpcError;
 import io.balsa.etcd.rpc.StatusCode;
-import io.balsa.server.auth.LocalNode;
+import io.balsa.testkit.LocalNode;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
 import java.nio.file.Path;

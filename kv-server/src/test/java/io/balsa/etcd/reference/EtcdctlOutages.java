@@ -14,7 +14,7 @@ import io.balsa.etcd.proto.LeaseRevokeRequest;
 import io.balsa.etcd.proto.LockRequest;
 import io.balsa.etcd.rpc.Methods;
 import io.balsa.etcd.rpc.StatusCode;
-import io.balsa.server.auth.LocalNode;
+import io.balsa.testkit.LocalNode;
 import io.grpc.StatusRuntimeException;
 import java.io.IOException;
 import java.nio.file.Files;

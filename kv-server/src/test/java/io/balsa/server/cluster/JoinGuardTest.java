@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
-import io.balsa.server.auth.LocalNode;
+import io.balsa.testkit.LocalNode;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;

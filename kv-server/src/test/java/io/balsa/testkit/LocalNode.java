@@ -1,4 +1,4 @@
-package io.balsa.server.auth;
+package io.balsa.testkit;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -8,6 +8,8 @@ import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.AppenderBase;
 import io.balsa.cli.Balsa;
 import io.balsa.cli.settings.Settings;
+import io.balsa.client.BalsaClient;
+import io.balsa.client.ClientBuilder;
 import io.balsa.launch.DoctorCommand;
 import io.balsa.launch.ServerCommand;
 import io.balsa.process.Ports;
@@ -25,23 +27,33 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 import picocli.CommandLine;
 
-/** An in-process server with a config file, which can be started, checked and examined with further options. */
+/**
+ * The fixture for a real server in the test's JVM. It has free ports and a config file, whose settings the options of each
+ * method override. Unless a test sets timeouts, it starts with {@link #STEADY}.
+ */
 public final class LocalNode implements AutoCloseable {
     public static final Duration WAIT_MAX = Duration.ofMinutes(2);
+
+    /** Election timeouts that outlast the stalls of a busy machine. */
+    public static final String STEADY = "--election-ms=2000-3000";
 
     public record Run(int exit, String output) {}
 
     public final String id;
     public final Path data;
     public final Path file;
-    public final String http = "127.0.0.1:" + Ports.free();
-    public final String raft = "127.0.0.1:" + Ports.free();
+    public final int httpPort = Ports.free();
+    public final int raftPort = Ports.free();
+    public final String http = "127.0.0.1:" + httpPort;
+    public final String url = "http://" + http;
+    public final String raft = "127.0.0.1:" + raftPort;
     private @Nullable Server server;
     private long memoryBytes = Runtime.getRuntime().maxMemory();
 
@@ -93,7 +105,7 @@ public final class LocalNode implements AutoCloseable {
         Logger root = (Logger) LoggerFactory.getLogger(Logger.ROOT_LOGGER_NAME);
         root.addAppender(appender);
         try {
-            server = Server.start(config(options), Host.embedded(memoryBytes), 0);
+            server = Server.start(config(steady(options)), Host.embedded(memoryBytes), 0);
             await().pollDelay(Duration.ZERO)
                     .atMost(WAIT_MAX)
                     .untilAsserted(() -> assertThat(log.toString()).contains(text));
@@ -101,6 +113,25 @@ public final class LocalNode implements AutoCloseable {
             root.detachAppender(appender);
         }
         return log.toString();
+    }
+
+    private static String[] steady(String... options) {
+        boolean hasTimeouts =
+                Stream.of(options).anyMatch(option -> option.matches("--(election-ms|heartbeat-ms|preset).*"));
+        return hasTimeouts ? options : with(options, STEADY);
+    }
+
+    /** Waits until {@code /readyz} would succeed. */
+    public void awaitReady() {
+        await().pollDelay(Duration.ZERO)
+                .pollInterval(Duration.ofMillis(20))
+                .atMost(WAIT_MAX)
+                .until(Objects.requireNonNull(server, "not started")::isReady);
+    }
+
+    /** Returns a builder for a client of this server, with timeouts that outlast a busy machine. */
+    public ClientBuilder client() {
+        return BalsaClient.builder().endpoints(url).connectTimeout(WAIT_MAX).deadline(WAIT_MAX);
     }
 
     public Run check(String... options) {
@@ -161,6 +192,16 @@ public final class LocalNode implements AutoCloseable {
     public void stop() {
         if (server != null) {
             server.close();
+            server = null;
+        }
+    }
+
+    /** Stops the server like {@code kill -9}. It can be started again. */
+    public void kill() {
+        if (server != null) {
+            server.crash();
+            server.abandon();
+            server = null;
         }
     }
 }
