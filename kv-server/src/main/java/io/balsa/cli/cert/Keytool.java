@@ -27,7 +27,13 @@ final class Keytool implements AutoCloseable {
     private static final String PASSWORD = "BALSA_KEYTOOL_PASSWORD";
     private static final int PASSWORD_BYTES = 24;
     /** JVM flags for a fast startup, since each invocation runs for only about half a second. */
-    private static final List<String> JVM = List.of("-J-XX:TieredStopAtLevel=1", "-J-Duser.language=en");
+    private static final List<String> JVM = List.of(
+            "-J-XX:TieredStopAtLevel=1",
+            "-J-Duser.language=en",
+            // The temporary store has a random password of 192 bits, so key stretching adds no security.
+            "-J-Dkeystore.pkcs12.keyPbeIterationCount=1",
+            "-J-Dkeystore.pkcs12.certPbeIterationCount=1",
+            "-J-Dkeystore.pkcs12.macIterationCount=1");
 
     private final Path program =
             Path.of(System.getProperty("java.home", ""), "bin", File.separatorChar == '/' ? "keytool" : "keytool.exe");
