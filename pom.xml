@@ -93,10 +93,13 @@
     <failsafe.excludedEnvironmentVariables>${surefire.excludedEnvironmentVariables}</failsafe.excludedEnvironmentVariables>
     <!-- Set by the profile "coverage". -->
     <balsa.coverageAgent/>
-    <!-- Test classes run in this many JVMs at a time: much of their time is spent waiting. -->
-    <forkCount>4</forkCount>
+    <!-- Test classes run in this many JVMs at a time. Each JVM loads and compiles the same classes again, so only
+         modules whose tests mostly wait use several. -->
+    <forkCount>1</forkCount>
     <!-- The JUnit tags of the tier; see the profiles "full" and "slow". -->
-    <balsa.tags>none()</balsa.tags>
+    <balsa.tags>none() | (randomized &amp; !slow)</balsa.tags>
+    <!-- Whether randomized tests use their larger input counts. -->
+    <balsa.thorough>false</balsa.thorough>
     <balsa.skipSlowTests>true</balsa.skipSlowTests>
     <balsa.skipLongSimulation>${balsa.skipSlowTests}</balsa.skipLongSimulation>
     <balsa.skipFastTests>${skipTests}</balsa.skipFastTests>
@@ -333,10 +336,12 @@
           <configuration>
             <groups>${balsa.tags}</groups>
             <runOrder>alphabetical</runOrder>
-            <!-- Prints only failures and totals. The output of each class is in target/surefire-reports. -->
-            <printSummary>false</printSummary>
+            <!-- Prints the result of each class. Its output is in target/surefire-reports. -->
             <redirectTestOutputToFile>true</redirectTestOutputToFile>
             <argLine>@{balsa.coverageAgent} ${balsa.opens} ${balsa.jvmArgs} -Xmx1g -XX:ReservedCodeCacheSize=240m</argLine>
+            <systemPropertyVariables>
+              <balsa.thorough>${balsa.thorough}</balsa.thorough>
+            </systemPropertyVariables>
             <trimStackTrace>false</trimStackTrace>
             <!-- Without a locale, a JVM cannot open the non-ASCII file names of some tests. -->
             <environmentVariables>
@@ -349,7 +354,6 @@
           <artifactId>maven-failsafe-plugin</artifactId>
           <version>3.6.1</version>
           <configuration>
-            <printSummary>false</printSummary>
             <redirectTestOutputToFile>true</redirectTestOutputToFile>
           </configuration>
         </plugin>
@@ -636,6 +640,7 @@
       <id>full</id>
       <properties>
         <balsa.tags>!simulation</balsa.tags>
+        <balsa.thorough>true</balsa.thorough>
         <forkCount>3</forkCount>
         <balsa.skipSlowTests>${skipTests}</balsa.skipSlowTests>
       </properties>
@@ -644,7 +649,8 @@
     <profile>
       <id>slow</id>
       <properties>
-        <balsa.tags>slow</balsa.tags>
+        <balsa.tags>slow | randomized</balsa.tags>
+        <balsa.thorough>true</balsa.thorough>
         <forkCount>3</forkCount>
         <balsa.skipSlowTests>${skipTests}</balsa.skipSlowTests>
         <balsa.skipFastTests>true</balsa.skipFastTests>

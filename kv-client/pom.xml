@@ -12,6 +12,7 @@
   <name>Balsa client</name>
   <description>The Java client of Balsa, in one jar that needs no other</description>
   <properties>
+    <forkCount>2</forkCount>
     <maven.javadoc.skip>false</maven.javadoc.skip>
     <maven.deploy.skip>false</maven.deploy.skip>
     <excludePackageNames>io.balsa.client.internal:io.balsa.client.internal.*</excludePackageNames>

@@ -40,6 +40,8 @@
             <configuration>
               <executable>${java.home}/bin/java</executable>
               <arguments>
+                <argument>-XX:TieredStopAtLevel=1</argument>
+                <argument>-XX:+UseSerialGC</argument>
                 <argument>-cp</argument>
                 <argument>${root}/kv-server/target/kv-server.jar</argument>
                 <argument>${project.basedir}/Documents.java</argument>
@@ -59,6 +61,8 @@
             <configuration>
               <executable>${java.home}/bin/java</executable>
               <arguments>
+                <argument>-XX:TieredStopAtLevel=1</argument>
+                <argument>-XX:+UseSerialGC</argument>
                 <argument>${project.basedir}/Manual.java</argument>
                 <argument>${root}</argument>
                 <argument>${documents}/manual</argument>

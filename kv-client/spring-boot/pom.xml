@@ -15,8 +15,6 @@
   <properties>
     <maven.javadoc.skip>false</maven.javadoc.skip>
     <maven.deploy.skip>false</maven.deploy.skip>
-    <!-- Each fork pays for starting Spring Boot and a server. -->
-    <forkCount>2</forkCount>
     <spring-boot-3.version>3.5.16</spring-boot-3.version>
     <shedlock.version>6.9.2</shedlock.version>
     <!-- The version that Spring Boot 4 manages. -->
@@ -180,7 +178,6 @@
         <artifactId>maven-failsafe-plugin</artifactId>
         <configuration>
           <argLine>${balsa.jvmArgs} -Xmx1g</argLine>
-          <skipITs>${balsa.skipFastTests}</skipITs>
           <redirectTestOutputToFile>true</redirectTestOutputToFile>
         </configuration>
         <!-- The same jar and the same tests run with each major version, the older one in the slow tier. -->
@@ -198,7 +195,7 @@
                 <exclude>org.springframework.boot:spring-boot-health</exclude>
               </classpathDependencyExcludes>
               <!-- Slower tests that exercise nothing specific to a version run only once. -->
-              <excludedGroups>version-independent</excludedGroups>
+              <excludedGroups>slow</excludedGroups>
               <systemPropertyVariables>
                 <expected.spring-boot.version>${spring-boot-3.version}</expected.spring-boot.version>
               </systemPropertyVariables>
@@ -211,6 +208,7 @@
               <goal>verify</goal>
             </goals>
             <configuration>
+              <groups>${balsa.tags}</groups>
               <reportNameSuffix>spring-boot-4</reportNameSuffix>
               <classpathDependencyExcludes>
                 <exclude>org.springframework*:*</exclude>

@@ -5,7 +5,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HexFormat;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
 /** What must hold of a parser for any input. Its class has a constructor without parameters, and keeps nothing between two inputs. */
@@ -18,6 +17,11 @@ public interface FuzzTest {
      * the calling thread allocates and computes is held to {@link Trial the input's size} besides.
      */
     void check(byte[] input) throws Exception;
+
+    /** Returns the number of mutated inputs in the default tier. A test with expensive inputs lowers it. */
+    default int mutations() {
+        return 500;
+    }
 
     @Test
     default void savedFailingInputsNoLongerFail() throws Exception {
@@ -33,8 +37,9 @@ public interface FuzzTest {
 
     /** The same inputs each time, so that a build fails by its own change. Others: {@code kv-server/fuzz}, or another seed. */
     @Test
-    default void oneSecondOfFuzzingFindsNoFailure() throws Exception {
-        long seed = Long.getLong("balsa.seed", 1);
+    @Randomized
+    default void mutatedExamplesCauseNoFailure() throws Exception {
+        long seed = RandomInputs.seed();
         System.out.println(getClass().getSimpleName() + ": -Dbalsa.seed=" + seed);
         Trial trial = new Trial(this);
         List<byte[]> examples = examples();
@@ -42,8 +47,7 @@ public interface FuzzTest {
             search(trial, example);
         }
         Mutations mutations = new Mutations(examples, seed);
-        long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(1);
-        while (System.nanoTime() < end) {
+        for (int left = RandomInputs.count(mutations(), 5 * mutations()); left > 0; left--) {
             search(trial, mutations.next());
         }
     }

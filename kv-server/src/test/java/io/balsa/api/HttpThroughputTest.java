@@ -15,9 +15,11 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Prints how fast the door is in front of a node that costs nothing; asserts only that every answer came. */
+@Tag("slow")
 class HttpThroughputTest {
     private static final int CONNECTIONS = 16;
     private static final int ROUNDS = 40;

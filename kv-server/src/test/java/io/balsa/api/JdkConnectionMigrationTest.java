@@ -1,6 +1,9 @@
 package io.balsa.api;
 
+import org.junit.jupiter.api.Tag;
+
 /** The same with the JDK's sockets. */
+@Tag("slow")
 final class JdkConnectionMigrationTest extends ConnectionMigrationTest {
     @Override
     boolean nativeSockets() {

@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.dataformat.yaml.YAMLFactory;
+import com.networknt.schema.JsonSchema;
 import com.networknt.schema.JsonSchemaFactory;
 import com.networknt.schema.SpecVersion;
 import java.io.IOException;
@@ -15,6 +16,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListSet;
 
 /** The served OpenAPI document as a judge: does an answer look as the document says, and was all of it seen? */
@@ -25,13 +27,15 @@ public final class OpenApiDocument {
     private static final Set<String> PLAIN_HEADERS =
             Set.of("content-type", "content-length", "transfer-encoding", "connection", "date");
 
-    private final JsonNode root;
-    private final JsonSchemaFactory schemas = JsonSchemaFactory.getInstance(SpecVersion.VersionFlag.V202012);
+    // Shared, because parsing and compiling cost more than most tests.
+    private static final JsonNode ROOT = read();
+    private static final Map<JsonNode, JsonSchema> COMPILED = new ConcurrentHashMap<>();
+    private static final JsonSchemaFactory SCHEMAS = JsonSchemaFactory.getInstance(SpecVersion.VersionFlag.V202012);
     private final Set<String> seen = new ConcurrentSkipListSet<>();
 
-    OpenApiDocument() {
+    private static JsonNode read() {
         try (InputStream stream = OpenApiDocument.class.getResourceAsStream("/openapi.yaml")) {
-            root = new ObjectMapper(new YAMLFactory()).readTree(stream);
+            return new ObjectMapper(new YAMLFactory()).readTree(stream);
         } catch (IOException unreadable) {
             throw new AssertionError(unreadable);
         }
@@ -40,14 +44,14 @@ public final class OpenApiDocument {
     /** Fails unless the document describes this answer: status, headers, content type and JSON. */
     void check(String method, String template, int status, Map<String, List<String>> headers, byte[] body) {
         String effective = method.equals("HEAD") ? "get" : method.toLowerCase(Locale.ROOT);
-        JsonNode operation = root.path("paths").path(template).path(effective);
+        JsonNode operation = ROOT.path("paths").path(template).path(effective);
         JsonNode documented = operation.path("responses").path(Integer.toString(status));
         if (documented.isMissingNode()) {
             documented = operation.path("responses").path("default");
         } else {
             seen.add(effective + " " + template + " " + status);
         }
-        JsonNode response = operation.isMissingNode() ? root.at("/components/responses/Problem") : resolve(documented);
+        JsonNode response = operation.isMissingNode() ? ROOT.at("/components/responses/Problem") : resolve(documented);
         assertThat(response.isMissingNode())
                 .as("%s %s %d is documented", method, template, status)
                 .isFalse();
@@ -58,7 +62,7 @@ public final class OpenApiDocument {
     /** Fails unless the document has such an event in the streams of {@code media} that are answered there. */
     void checkEvent(String template, String media, JsonNode event) {
         JsonNode answer = resolve(
-                root.path("paths").path(template).path("get").path("responses").path("200"));
+                ROOT.path("paths").path(template).path("get").path("responses").path("200"));
         JsonNode schema = answer.path("content").path(media).path("schema");
         assertThat(schema.isMissingNode()).as("%s is documented", media).isFalse();
         validate(schema, event, "the event");
@@ -104,22 +108,26 @@ public final class OpenApiDocument {
     }
 
     private void validate(JsonNode schema, JsonNode instance, String what) {
-        ObjectNode whole = schema.deepCopy();
-        whole.set("components", root.path("components"));
-        assertThat(schemas.getSchema(whole).validate(instance))
+        assertThat(COMPILED.computeIfAbsent(schema, OpenApiDocument::compile).validate(instance))
                 .as("%s %s", what, instance)
                 .isEmpty();
     }
 
+    private static JsonSchema compile(JsonNode schema) {
+        ObjectNode whole = schema.deepCopy();
+        whole.set("components", ROOT.path("components"));
+        return SCHEMAS.getSchema(whole);
+    }
+
     private JsonNode resolve(JsonNode node) {
         JsonNode reference = node.path("$ref");
-        return reference.isMissingNode() ? node : root.at(reference.asText().substring(1));
+        return reference.isMissingNode() ? node : ROOT.at(reference.asText().substring(1));
     }
 
     /** Everything documented for which no answer was checked. */
     Set<String> unseen() {
         Set<String> unseen = new TreeSet<>();
-        root.path("paths")
+        ROOT.path("paths")
                 .properties()
                 .forEach(path -> path.getValue().properties().forEach(operation -> {
                     if (METHODS.contains(operation.getKey())) {
@@ -137,7 +145,7 @@ public final class OpenApiDocument {
     /** The methods of a path, in upper case. */
     public Set<String> methods(String template) {
         Set<String> methods = new TreeSet<>();
-        root.path("paths").path(template).fieldNames().forEachRemaining(name -> {
+        ROOT.path("paths").path(template).fieldNames().forEachRemaining(name -> {
             if (METHODS.contains(name)) {
                 methods.add(name.toUpperCase(Locale.ROOT));
             }
@@ -147,7 +155,7 @@ public final class OpenApiDocument {
 
     public Set<String> templates() {
         Set<String> templates = new TreeSet<>();
-        root.path("paths").fieldNames().forEachRemaining(templates::add);
+        ROOT.path("paths").fieldNames().forEachRemaining(templates::add);
         return templates;
     }
 }

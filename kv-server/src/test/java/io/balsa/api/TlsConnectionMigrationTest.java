@@ -10,9 +10,11 @@ import java.util.List;
 import javax.net.SocketFactory;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The same with TLS, whose state has to move along. */
+@Tag("slow")
 final class TlsConnectionMigrationTest extends ConnectionMigrationTest {
     private static final TestAuthority AUTHORITY = new TestAuthority("Test CA");
 

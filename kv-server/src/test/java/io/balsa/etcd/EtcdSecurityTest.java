@@ -189,6 +189,7 @@ final class EtcdSecurityTest {
     }
 
     @Test
+    @Tag("slow")
     void aLargeRangeIsStreamedOverTls() throws IOException {
         EtcdClient operator = anonymous.with("token", OPERATOR_TOKEN);
         String value = "v".repeat(1_000_000);

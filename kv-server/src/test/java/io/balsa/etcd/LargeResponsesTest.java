@@ -32,10 +32,12 @@ import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Ranges that are streamed, and revisions that watches collect one after the other, must equal their small counterparts. */
+@Tag("slow")
 final class LargeResponsesTest {
     private static final int KEYS = 3_000;
     private static final int KEYS_PER_REVISION = 100;

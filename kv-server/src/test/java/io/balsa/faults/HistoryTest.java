@@ -7,6 +7,7 @@ import io.balsa.process.KvHttp.Item;
 import io.balsa.process.KvHttp.Outcome;
 import java.nio.file.Path;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -115,6 +116,7 @@ final class HistoryTest {
     /** A plant whose snippet has moved would be noticed only where there are loop devices. */
     @ParameterizedTest
     @EnumSource(Plant.class)
+    @Tag("slow")
     void plantedBugsCompile(Plant plant, @TempDir Path directory) throws Exception {
         String classPath = System.getProperty("surefire.test.class.path", System.getProperty("java.class.path", ""));
         plant.compile(classPath, directory);

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.balsa.client.internal.support.Utf8;
+import io.balsa.fuzz.RandomInputs;
+import io.balsa.fuzz.Randomized;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
@@ -18,8 +20,9 @@ class JsonBufferTest {
     private final JsonBuffer json = new JsonBuffer();
 
     @Test
+    @Randomized
     void bytesAreWrittenAsTextExactlyWhenTheyAreValidUtf8() throws Exception {
-        long seed = System.nanoTime();
+        long seed = RandomInputs.seed();
         System.out.println("JsonBufferTest seed " + seed);
         Random random = new Random(seed);
         int texts = 0;

@@ -1,5 +1,6 @@
 package io.balsa.kv;
 
+import io.balsa.fuzz.RandomInputs;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -27,7 +28,7 @@ public final class RandomCommands {
 
     /** Prints the seed before anything can fail; {@code -Dbalsa.seed=N} repeats a run. */
     public static long seed(String test) {
-        long seed = Long.getLong("balsa.seed", System.nanoTime());
+        long seed = RandomInputs.seed();
         System.out.println(test + ": -Dbalsa.seed=" + seed);
         return seed;
     }

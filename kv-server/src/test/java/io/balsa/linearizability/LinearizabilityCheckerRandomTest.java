@@ -2,6 +2,8 @@ package io.balsa.linearizability;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.fuzz.RandomInputs;
+import io.balsa.fuzz.Randomized;
 import io.balsa.kv.Command;
 import io.balsa.kv.Key;
 import io.balsa.kv.KeyRange;
@@ -38,8 +40,9 @@ class LinearizabilityCheckerRandomTest {
     }
 
     @Test
+    @Randomized
     void historiesOfAnAtomicStoreAreAccepted() {
-        long seed = Long.getLong("balsa.seed", System.nanoTime());
+        long seed = RandomInputs.seed();
         System.out.println("LinearizabilityCheckerRandomTest.accepted: -Dbalsa.seed=" + seed);
         for (int round = 0; round < 60; round++) {
             Random random = new Random(seed + round);
@@ -53,8 +56,9 @@ class LinearizabilityCheckerRandomTest {
     }
 
     @Test
+    @Randomized
     void historyWithASingleInjectedFaultIsRejected() {
-        long seed = Long.getLong("balsa.seed", System.nanoTime());
+        long seed = RandomInputs.seed();
         System.out.println("LinearizabilityCheckerRandomTest.rejected: -Dbalsa.seed=" + seed);
         for (Fault fault : Fault.values()) {
             int planted = 0;
@@ -80,8 +84,9 @@ class LinearizabilityCheckerRandomTest {
      * were too hard: many writes with unknown outcomes, and the search tried each order of those that nobody saw.
      */
     @Test
+    @Randomized
     void thousandOperationsAreCheckedWithinTheSearchBudget() {
-        long seed = Long.getLong("balsa.seed", System.nanoTime());
+        long seed = RandomInputs.seed();
         System.out.println("LinearizabilityCheckerRandomTest.moments: -Dbalsa.seed=" + seed);
         for (long each : new long[] {316_760, 1_401_663, seed}) {
             for (int unknownPercent : new int[] {5, 20}) {
@@ -100,8 +105,9 @@ class LinearizabilityCheckerRandomTest {
 
     /** What the search leaves out, it may leave out: small histories, some of them damaged, and every order tried. */
     @Test
+    @Randomized
     void checkerVerdictMatchesABruteForceSearchOfAllOperationOrders() {
-        long seed = Long.getLong("balsa.seed", System.nanoTime());
+        long seed = RandomInputs.seed();
         System.out.println("LinearizabilityCheckerRandomTest.everyOrder: -Dbalsa.seed=" + seed);
         int explained = 0;
         int rounds = 20_000;

@@ -32,6 +32,7 @@ import org.junit.jupiter.api.Timeout;
 
 /** Servers that were started with {@code --auth}, as operators and applications use them; and where their secrets end up. */
 @Timeout(300)
+@Tag("slow")
 final class AuthenticatedClusterTest {
     private static final Pattern TOKEN = Pattern.compile("balsa_[A-Za-z0-9_-]{43}");
     private static final String CANARY = "canary-7f3c91";
@@ -79,7 +80,6 @@ final class AuthenticatedClusterTest {
     }
 
     @Test
-    @Tag("slow")
     void permissionsSurviveARestartOfAllServers() throws Exception {
         try (BalsaClient app = client(operator.access().newToken("app").secret());
                 BalsaClient stranger = client(null)) {

@@ -4,10 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.balsa.backup.BackupReader;
+import io.balsa.cli.Balsa;
 import io.balsa.client.BalsaClient;
 import io.balsa.client.CallOption;
 import io.balsa.client.Lease;
 import io.balsa.client.ListQuery;
+import io.balsa.launch.RestoreCommand;
+import io.balsa.testkit.LocalNode;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -38,22 +41,27 @@ final class BackupTest {
                 .build();
     }
 
-    private static List<String> urls(ProcessCluster cluster) {
-        return cluster.servers().stream()
-                .map(server -> server.http().toString())
-                .toList();
-    }
-
     private ServerProcess.Run balsa(String command, String... arguments) throws Exception {
         return ServerProcess.balsa(command, List.of(arguments));
+    }
+
+    /** Runs {@code balsa restore} in this JVM. */
+    private static LocalNode.Run restore(String... arguments) {
+        return LocalNode.run(Balsa.forSingleCommand(new RestoreCommand()), arguments);
     }
 
     @Test
     void restoredClusterContainsAllWritesAcknowledgedBeforeTheBackup() throws Exception {
         Path file = directory.resolve("all.backup");
         int acknowledged;
-        try (ProcessCluster cluster = ProcessCluster.startSteady("backup");
-                BalsaClient client = client(urls(cluster))) {
+        List<LocalNode> nodes =
+                List.of(new LocalNode(directory, "n1"), new LocalNode(directory, "n2"), new LocalNode(directory, "n3"));
+        List<String> urls = nodes.stream().map(node -> node.url).toList();
+        try (BalsaClient client = client(urls)) {
+            for (LocalNode node : nodes) {
+                node.start(LocalNode.peers(nodes.toArray(LocalNode[]::new)));
+            }
+            nodes.forEach(LocalNode::awaitReady);
             IntStream.range(0, KEYS)
                     .mapToObj(i -> client.putAsync("key/" + i, "value " + i, CallOption.exactlyOnce()))
                     .toList()
@@ -71,22 +79,24 @@ final class BackupTest {
             writer.start();
             await().atMost(Duration.ofMinutes(1)).until(() -> written.get() >= 100);
             acknowledged = written.get();
-            ServerProcess.Run run = balsa("backup", file.toString(), "--endpoints", String.join(",", urls(cluster)));
+            ServerProcess.Run run = balsa("backup", file.toString(), "--endpoints", String.join(",", urls));
             over.set(true);
             writer.join();
             assertThat(run.output()).contains("wrote and verified");
             assertThat(run.exit()).isZero();
             client.put("later", "x");
+        } finally {
+            nodes.forEach(LocalNode::kill);
         }
         assertThat(BackupReader.check(file)).isPositive();
-        assertThat(balsa("restore", file.toString(), "--check").output()).contains("is valid");
+        assertThat(restore(file.toString(), "--check").output()).contains("is valid");
         assertDamageIsFound(file);
         Path data = directory.resolve("data");
         int raft = Ports.free();
         ServerProcess.Run restored =
                 balsa("restore", file.toString(), "--data-dir", data.toString(), "--raft", "127.0.0.1:" + raft);
         assertThat(restored.exit()).as(restored.output()).isZero();
-        assertThat(balsa("restore", file.toString(), "--data-dir", data.toString(), "--raft", "127.0.0.1:" + raft)
+        assertThat(restore(file.toString(), "--data-dir", data.toString(), "--raft", "127.0.0.1:" + raft)
                         .output())
                 .contains("is not empty");
         String clusterId = restored.output().replaceAll("(?s).*--cluster-id '?([^\\s']+).*", "$1");
@@ -134,14 +144,13 @@ final class BackupTest {
         Path damaged = directory.resolve("damaged.backup");
         for (int length : new int[] {0, 1, 50, 100, whole.length / 2, whole.length - 4, whole.length - 1}) {
             Files.write(damaged, Arrays.copyOf(whole, length));
-            ServerProcess.Run run = balsa("restore", damaged.toString(), "--check");
+            LocalNode.Run run = restore(damaged.toString(), "--check");
             assertThat(run.exit()).as("the first %d bytes", length).isEqualTo(4);
         }
         whole[whole.length / 2] ^= 1;
         Files.write(damaged, whole);
         Path data = directory.resolve("none");
-        ServerProcess.Run run =
-                balsa("restore", damaged.toString(), "--data-dir", data.toString(), "--raft", "127.0.0.1:9081");
+        LocalNode.Run run = restore(damaged.toString(), "--data-dir", data.toString(), "--raft", "127.0.0.1:9081");
         assertThat(run.exit()).isEqualTo(4);
         assertThat(run.output()).contains("corrupt");
         assertThat(data).doesNotExist();

@@ -10,10 +10,12 @@ import io.balsa.client.CallOption;
 import io.balsa.client.Lease;
 import io.balsa.client.LeaseInfo;
 import java.time.Duration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** The Java client's leases against real servers, whose leader is killed. */
+@Tag("slow")
 final class ClientLeaseTest {
     /** Long enough for a busy machine to elect a leader within two thirds of it. */
     private static final Duration TTL = Duration.ofSeconds(12);

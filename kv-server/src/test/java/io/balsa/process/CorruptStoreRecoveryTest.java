@@ -23,6 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** A disk gives back what was never written: the server sets its store aside and is filled again by its peers. */
+@Tag("slow")
 final class CorruptStoreRecoveryTest {
     private static final Duration HEALED_MAX = Duration.ofSeconds(90);
     private static final int PAGE = 4096;
@@ -109,7 +110,6 @@ final class CorruptStoreRecoveryTest {
 
     @Test
     @Timeout(300)
-    @Tag("slow")
     void followerWithACorruptStoreAtStartupResyncsWhileTheClusterServes() throws Exception {
         try (ProcessCluster cluster = ProcessCluster.startSteady("damaged-start");
                 Writers writers = Writers.start(cluster, 3)) {
@@ -154,7 +154,6 @@ final class CorruptStoreRecoveryTest {
 
     @Test
     @Timeout(300)
-    @Tag("slow")
     void corruptionFoundByAReadIsRepairedWithoutARestart() throws Exception {
         try (ProcessCluster cluster = ProcessCluster.startSteady("damaged-read");
                 Writers writers = Writers.start(cluster, 2)) {

@@ -13,6 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Reads by lease, on real clocks: they must know by themselves when their time is over. */
+@Tag("slow")
 final class LeaseTest {
     private static final int ROUNDS = 4;
     private static final int READS = 8;
@@ -20,7 +21,6 @@ final class LeaseTest {
 
     @Test
     @Timeout(180)
-    @Tag("slow")
     void pausedLeaderServesNoStaleReadFromAnExpiredReadLease() throws Exception {
         int oldValues = 0;
         try (ProcessCluster cluster = ProcessCluster.start("lease", 3, "lan", "--read-leases")) {
@@ -75,7 +75,6 @@ final class LeaseTest {
 
     @Test
     @Timeout(120)
-    @Tag("slow")
     void leaseReadFallsBackToALinearizableReadWhenReadLeasesAreDisabled() throws Exception {
         try (ProcessCluster cluster = ProcessCluster.startSteady("no-lease")) {
             KvHttp kv = cluster.kv();

@@ -3,6 +3,8 @@ package io.balsa.process;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.balsa.fuzz.RandomInputs;
+import io.balsa.fuzz.Randomized;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -15,12 +17,13 @@ import org.junit.jupiter.api.Timeout;
 
 /** The connections between the servers are cut by proxies; their clients reach all of them all the time. */
 final class PartitionTest {
-    private static final int ROUNDS = 3;
+    private static final int ROUNDS = RandomInputs.count(1, 3);
     private static final int READS = 4;
     private static final Duration HEALED_MAX = Duration.ofSeconds(60);
 
     @Test
     @Timeout(300)
+    @Randomized
     void anIsolatedLeaderServesNoOldValueAndAcknowledgesNoWrite() throws Exception {
         try (ProcessCluster cluster = ProcessCluster.startWithProxies("partition")) {
             KvHttp kv = cluster.kv();

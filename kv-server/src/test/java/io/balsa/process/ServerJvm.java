@@ -7,17 +7,14 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /** The command line of a JVM that runs {@code balsa} from the classes under test. */
-final class ServerJvm {
+public final class ServerJvm {
     static final String JAVA =
             Path.of(System.getProperty("java.home"), "bin", "java").toString();
 
     private ServerJvm() {}
 
     static List<String> command() {
-        List<String> classPath = Stream.of(System.getProperty("java.class.path").split(File.pathSeparator, -1))
-                .filter(element -> !element.endsWith("test-classes"))
-                .toList();
-        return command(ClassArchive.options(classPath));
+        return command(ClassArchive.options(classPath(false)));
     }
 
     /** @param options including the class path */
@@ -35,5 +32,20 @@ final class ServerJvm {
         command.addAll(options);
         command.add("io.balsa.Main");
         return command;
+    }
+
+    /** Returns the JVM options for the class archive and the class path, for a main class among the tests. */
+    public static List<String> optionsWithTestClasses() {
+        List<String> options = new ArrayList<>(ClassArchive.options(classPath(false)));
+        // An archive stays valid if its class path, which is the last option, is extended at the end.
+        int last = options.size() - 1;
+        options.set(last, options.get(last) + File.pathSeparator + String.join(File.pathSeparator, classPath(true)));
+        return options;
+    }
+
+    private static List<String> classPath(boolean ofTests) {
+        return Stream.of(System.getProperty("java.class.path").split(File.pathSeparator, -1))
+                .filter(element -> element.endsWith("test-classes") == ofTests)
+                .toList();
     }
 }

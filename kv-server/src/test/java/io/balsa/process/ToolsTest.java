@@ -29,6 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** {@code balsa doctor}, {@code bench} and {@code verify} against servers that run, some of them with a fault. */
 @Timeout(value = 5, unit = TimeUnit.MINUTES)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+@Tag("slow")
 final class ToolsTest {
     private static final int SIGINT = 130;
 
@@ -89,7 +90,6 @@ final class ToolsTest {
     /** Each flush of this process takes 100 ms, and it may open few files. */
     @Test
     @Order(2)
-    @Tag("slow")
     void doctorReportsASlowDiskAndALowOpenFileLimit() throws Exception {
         List<String> command = new ArrayList<>(List.of(
                 "sh",
@@ -121,7 +121,6 @@ final class ToolsTest {
 
     @Test
     @Order(3)
-    @Tag("slow")
     void benchReportsThroughputAndRemovesOnlyItsOwnKeys() throws Exception {
         client.put("mine", "precious");
         ServerProcess.Run refused = balsa("verify");
@@ -142,7 +141,6 @@ final class ToolsTest {
 
     @Test
     @Order(4)
-    @Tag("slow")
     void interruptedBenchRemovesItsKeys() throws Exception {
         List<String> command = new ArrayList<>(List.of("env", "--default-signal=INT"));
         command.addAll(ServerProcess.java());
@@ -160,7 +158,6 @@ final class ToolsTest {
 
     @Test
     @Order(5)
-    @Tag("slow")
     void verifyCommandFindsNoViolationDuringServerRestartsAndLeadershipTransfers() throws Exception {
         Path hook = directory.resolve("hook");
         Path asked = directory.resolve("asked");
@@ -223,7 +220,6 @@ final class ToolsTest {
 
     @Test
     @Order(7)
-    @Tag("slow")
     void verifyDetectsServersThatServeReadsWithoutAQuorum() throws Exception {
         Path own = Files.createDirectories(directory.resolve("planted"));
         Path report = own.resolve("report");

@@ -3,6 +3,7 @@ package io.balsa.server;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.balsa.fuzz.RandomInputs;
 import io.balsa.kv.machine.StateHash;
 import io.balsa.raft.NodeId;
 import io.balsa.storage.Store;
@@ -55,7 +56,7 @@ final class RejectedRequestsTest {
                     .startsWith("HTTP/1.1 404 ");
         }
         long hash = stateHash(node.data);
-        long seed = Long.getLong("balsa.seed", System.nanoTime());
+        long seed = RandomInputs.seed();
         System.out.println("RejectedRequestsTest: -Dbalsa.seed=" + seed);
         Random random = new Random(seed);
         RefusedRequests requests = new RefusedRequests(random);

@@ -1,5 +1,6 @@
 package io.balsa.storage;
 
+import io.balsa.process.ServerJvm;
 import java.io.BufferedReader;
 import java.io.File;
 import java.io.IOException;
@@ -28,10 +29,9 @@ public final class ChildJvm {
                 "-XX:ErrorFile=/dev/null",
                 "-Xmx256m",
                 "--add-opens=java.base/java.nio=ALL-UNNAMED",
-                "--add-opens=java.base/sun.nio.ch=ALL-UNNAMED",
-                "-cp",
-                System.getProperty("java.class.path"),
-                main.getName()));
+                "--add-opens=java.base/sun.nio.ch=ALL-UNNAMED"));
+        command.addAll(ServerJvm.optionsWithTestClasses());
+        command.add(main.getName());
         command.addAll(args);
         return new ProcessBuilder(command)
                 .redirectErrorStream(false)

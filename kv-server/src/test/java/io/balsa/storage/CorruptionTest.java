@@ -3,6 +3,8 @@ package io.balsa.storage;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.balsa.fuzz.RandomInputs;
+import io.balsa.fuzz.Randomized;
 import io.balsa.node.StorageException;
 import io.balsa.raft.HardState;
 import io.balsa.raft.LogEntry;
@@ -103,13 +105,14 @@ final class CorruptionTest {
     }
 
     @Test
+    @Randomized
     void randomBitFlipNeverYieldsWrongData() throws Exception {
-        long seed = System.nanoTime();
+        long seed = RandomInputs.seed();
         System.out.println("randomBitFlipNeverYieldsWrongData: seed " + seed);
         Random random = new Random(seed);
         List<String> copies = new ArrayList<>();
         Map<String, Integer> places = new HashMap<>();
-        for (int i = 0; i < 120; i++) {
+        for (int i = 0; i < RandomInputs.count(40, 120); i++) {
             // Half of them in the page headers, node offsets and meta pages, where the structure is.
             int at = random.nextInt(content.length);
             at = i % 2 == 0 ? at / PAGE * PAGE + random.nextInt(i % 4 == 0 ? 160 : 32) : at;

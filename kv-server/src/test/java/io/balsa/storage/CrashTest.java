@@ -2,6 +2,8 @@ package io.balsa.storage;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.fuzz.RandomInputs;
+import io.balsa.fuzz.Randomized;
 import io.balsa.raft.HardState;
 import io.balsa.raft.LogEntry;
 import io.balsa.raft.NodeId;
@@ -29,8 +31,10 @@ import org.junit.jupiter.api.io.TempDir;
  * Kills a process that writes, again and again, and looks at what it left. A kill keeps the system's page cache: it
  * shows that both environments are whole at any moment, not that the disk flushed them.
  */
+@Randomized
 final class CrashTest {
-    private static final int KILLS = 5;
+    private static final int KILLS_MAX = 5;
+    private static final int KILLS = RandomInputs.count(2, KILLS_MAX);
     private static final long MAP_BYTES = 1L << 30;
     private static final long TABLE_BYTES = 30_000;
     private static final Pattern SAID = Pattern.compile("(written|checkpointed) (\\d+) \\.");
@@ -77,12 +81,12 @@ final class CrashTest {
     }
 
     private void killRepeatedly(Load load) throws Exception {
-        long seed = System.nanoTime();
+        long seed = RandomInputs.seed();
         System.out.println("CrashTest: seed " + seed);
         Random random = new Random(seed);
         long written = 0;
         long checkpointed = 0;
-        for (int kill = 0; kill < KILLS; kill++) {
+        for (int kill = 0; kill < KILLS || (checkpointed == 0 && kill < KILLS_MAX); kill++) {
             Process child = ChildJvm.start(Writer.class, List.of(directory.toString(), load.name()));
             try (BufferedReader lines = ChildJvm.lines(child)) {
                 int linesUntilKill = 5 + random.nextInt(40);

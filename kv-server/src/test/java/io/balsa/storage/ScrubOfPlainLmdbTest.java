@@ -2,6 +2,8 @@ package io.balsa.storage;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.fuzz.RandomInputs;
+import io.balsa.fuzz.Randomized;
 import io.balsa.storage.lmdb.Environments;
 import io.balsa.storage.lmdb.TreeWalk;
 import java.io.IOException;
@@ -17,6 +19,7 @@ import org.lmdbjava.Env;
 import org.lmdbjava.Txn;
 
 /** Whatever LMDB makes of a file by itself is whole to the scrub, with pages of any size. */
+@Randomized
 final class ScrubOfPlainLmdbTest {
     private static final long MAP_BYTES = 1L << 30;
     private static final int PARTS = 10;
@@ -26,7 +29,7 @@ final class ScrubOfPlainLmdbTest {
     Path directory;
 
     private static long seed() {
-        long seed = Long.getLong("balsa.seed", System.nanoTime());
+        long seed = RandomInputs.seed();
         System.out.println("ScrubOfPlainLmdbTest: -Dbalsa.seed=" + seed);
         return seed;
     }

@@ -3,6 +3,8 @@ package io.balsa.storage;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.balsa.fuzz.RandomInputs;
+import io.balsa.fuzz.Randomized;
 import io.balsa.node.CorruptStoreException;
 import io.balsa.node.StorageException;
 import io.balsa.raft.EntryId;
@@ -37,6 +39,7 @@ import org.lmdbjava.Env;
 import org.lmdbjava.Txn;
 
 /** The scrub names every damage that matters, has nothing to say against a whole store, and never ends the process. */
+@Randomized
 final class ScrubTest {
     private static final long MAP_BYTES = 1L << 30;
     private static final LmdbLog.Options OPTIONS = new LmdbLog.Options(8 << 10, 0, 64 << 20, 64 << 10);
@@ -54,7 +57,7 @@ final class ScrubTest {
     private Path log = Path.of("");
 
     private static long seed() {
-        long seed = Long.getLong("balsa.seed", System.nanoTime());
+        long seed = RandomInputs.seed();
         System.out.println("ScrubTest: -Dbalsa.seed=" + seed);
         return seed;
     }
@@ -301,7 +304,8 @@ final class ScrubTest {
         byte[] content = Files.readAllBytes(state.resolve("data.mdb"));
         List<String> whole = new ArrayList<>();
         int refused = 0;
-        for (int i = 0; i < 1_500; i++) {
+        int trials = RandomInputs.count(300, 1_500);
+        for (int i = 0; i < trials; i++) {
             byte[] damaged = content.clone();
             int at = random.nextInt(content.length);
             if (i % 3 == 0) {
@@ -316,7 +320,7 @@ final class ScrubTest {
             Files.write(state.resolve("data.mdb"), damaged);
             try {
                 Scrub.state(state);
-                if (whole.size() < 250) {
+                if (whole.size() < trials / 6) {
                     Path copy = Files.createDirectory(directory.resolve("whole" + i));
                     Files.write(copy.resolve("data.mdb"), damaged);
                     whole.add(copy.toString());
@@ -325,8 +329,8 @@ final class ScrubTest {
                 refused++;
             }
         }
-        System.out.println("of 1,500 damaged states " + refused + " are refused, " + whole.size() + " tried");
-        assertThat(refused).isGreaterThan(250);
+        System.out.println("of " + trials + " damaged states " + refused + " are refused, " + whole.size() + " tried");
+        assertThat(refused).isGreaterThan(trials / 6);
         Files.write(state.resolve("data.mdb"), content);
         whole.add(state.toString());
         Process child = ChildJvm.start(Reader.class, whole);

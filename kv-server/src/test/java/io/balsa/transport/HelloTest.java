@@ -3,6 +3,8 @@ package io.balsa.transport;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.balsa.fuzz.RandomInputs;
+import io.balsa.fuzz.Randomized;
 import io.balsa.raft.NodeId;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
@@ -80,8 +82,9 @@ final class HelloTest {
     }
 
     @Test
+    @Randomized
     void decodingACorruptedHelloThrowsOnlyProtocolExceptions() {
-        long seed = Long.getLong("balsa.seed", System.nanoTime());
+        long seed = RandomInputs.seed();
         System.out.println("decodingACorruptedHelloThrowsOnlyProtocolExceptions -Dbalsa.seed=" + seed);
         SplittableRandom random = new SplittableRandom(seed);
         int refused = 0;

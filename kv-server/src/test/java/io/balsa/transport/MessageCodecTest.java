@@ -3,6 +3,8 @@ package io.balsa.transport;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.balsa.fuzz.RandomInputs;
+import io.balsa.fuzz.Randomized;
 import io.balsa.raft.EntryId;
 import io.balsa.raft.LogEntry;
 import io.balsa.raft.Message;
@@ -17,6 +19,7 @@ import java.util.List;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 
+@Randomized
 final class MessageCodecTest {
     private static byte[] frame(Message message) {
         ByteBuf out = Unpooled.buffer();
@@ -52,7 +55,7 @@ final class MessageCodecTest {
     }
 
     private static SplittableRandom seeded(String test) {
-        long seed = Long.getLong("balsa.seed", System.nanoTime());
+        long seed = RandomInputs.seed();
         System.out.println(test + " -Dbalsa.seed=" + seed);
         return new SplittableRandom(seed);
     }

@@ -3,6 +3,8 @@ package io.balsa.watch;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.admission.node.Tokens;
+import io.balsa.fuzz.RandomInputs;
+import io.balsa.fuzz.Randomized;
 import io.balsa.kv.AccessCommand;
 import io.balsa.kv.Change;
 import io.balsa.kv.Command;
@@ -303,9 +305,10 @@ class HistoryReplayTest {
 
     /** Clients stall at any point of revisions that span pages. With enough history, none loses its position. */
     @ParameterizedTest
+    @Randomized
     @ValueSource(longs = {0, 300 << 10})
     void randomWatchersGetEachChangeOnceAndLoseEventsOnlyIfMvccHistoryIsSizeLimited(long historyBytes) {
-        long seed = Long.getLong("balsa.seed", System.nanoTime());
+        long seed = RandomInputs.seed();
         System.out.println("HistoryReplayTest: -Dbalsa.seed=" + seed);
         Random random = new Random(seed);
         int losses = 0;

@@ -2,6 +2,8 @@ package io.balsa.watch;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.fuzz.RandomInputs;
+import io.balsa.fuzz.Randomized;
 import io.balsa.kv.Command;
 import io.balsa.kv.Key;
 import io.balsa.kv.KeyRange;
@@ -289,12 +291,13 @@ class WatchLoopTest {
 
     /** Whatever comes in whatever order: each client is told what the log says, and in the end all of it. */
     @Test
+    @Randomized
     void randomWatchesDeliverExactlyTheLoggedChanges() {
-        long seed = Long.getLong("balsa.seed", System.nanoTime());
+        long seed = RandomInputs.seed();
         System.out.println("WatchLoopTest: -Dbalsa.seed=" + seed);
         Random random = new Random(seed);
         int losses = 0;
-        for (int round = 0; round < 150; round++) {
+        for (int round = 0; round < RandomInputs.count(40, 150); round++) {
             losses += new Storm(new Random(random.nextLong())).run();
         }
         assertThat(losses).as("watches that lost their place").isBetween(50, 20_000);

@@ -110,7 +110,7 @@ class BalsaStarterIT {
     }
 
     @Test
-    @Tag("version-independent")
+    @Tag("slow")
     void healthNeedsAMajorityEvenIfReadsAreStale() {
         try (TestCluster pair = TestCluster.start(2);
                 ConfigurableApplicationContext context =
@@ -124,7 +124,7 @@ class BalsaStarterIT {
     }
 
     @Test
-    @Tag("version-independent")
+    @Tag("slow")
     void theTokenComesFromItsFile(TestCluster cluster, @TempDir Path directory) throws Exception {
         String token = cluster.client().access().enable().orElseThrow().secret();
         try (BalsaClient operator =
@@ -156,7 +156,7 @@ class BalsaStarterIT {
     }
 
     @Test
-    @Tag("version-independent")
+    @Tag("slow")
     void tlsFilePropertiesConfigureTheClient(TestCluster cluster) {
         assertThatThrownBy(() -> run(Application.class, cluster, "balsa.tls.trust=/missing/ca.pem"))
                 .rootCause()

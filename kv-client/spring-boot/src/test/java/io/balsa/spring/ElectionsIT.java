@@ -271,7 +271,7 @@ class ElectionsIT {
     }
 
     @Test
-    @Tag("version-independent")
+    @Tag("slow")
     void startupAndShutdownDoNotWaitForTheCluster() throws Exception {
         Jobs.Quick job = new Jobs.Quick();
         cluster.kill("n1");

@@ -124,7 +124,7 @@ class EmbeddedIT {
     }
 
     @Test
-    @Tag("version-independent")
+    @Tag("slow")
     void threeInstancesStartOneByOneAndHandOver() throws Exception {
         String peers = "balsa.embedded.peers=n1=127.0.0.1:%d, n2=127.0.0.1:%d, n3=127.0.0.1:%d"
                 .formatted(Ports.free(), Ports.free(), Ports.free());

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Leadership in an application whose heap is really full. The assertions are in {@link FullHeapApplication}. */
 @BalsaCluster(nodes = 1)
-@Tag("version-independent")
+@Tag("slow")
 @Timeout(300)
 class FullHeapIT {
     @Test

@@ -508,7 +508,7 @@ class JobsIT {
     }
 
     @Test
-    @Tag("version-independent")
+    @Tag("slow")
     void aUserWithoutPermissionRunsUnrecordedAfterOneWarning() throws Exception {
         String secret = cluster.client().access().enable().orElseThrow().secret();
         try (BalsaClient operator =

@@ -127,7 +127,7 @@ class LocksIT {
     }
 
     @Test
-    @Tag("version-independent")
+    @Tag("slow")
     void shedLockExcludesOthersAndFencesFormerHolders() throws Exception {
         int leases = client.listLeases(null).items().size();
         SimpleLock first = lock(HOUR, Duration.ZERO).orElseThrow();
@@ -154,7 +154,7 @@ class LocksIT {
     }
 
     @Test
-    @Tag("version-independent")
+    @Tag("slow")
     void shedLockHoldsForAtLeastAndAtMostTheGivenTimes() {
         SimpleLock expired = lock(Duration.ofMillis(10), Duration.ZERO).orElseThrow();
         eventually(() -> client.get(prefix + "job").isEmpty());
@@ -197,7 +197,7 @@ class LocksIT {
     }
 
     @Test
-    @Tag("version-independent")
+    @Tag("slow")
     void onlyInterruptibleAcquisitionsReactToInterrupts() throws Exception {
         BalsaLock lock = registry.obtain("a");
         Thread.currentThread().interrupt();
@@ -219,7 +219,7 @@ class LocksIT {
     }
 
     @Test
-    @Tag("version-independent")
+    @Tag("slow")
     void theRegistryNeedsOnlyTheLockPermission() {
         String secret = client.access().enable().orElseThrow().secret();
         try (BalsaClient operator = clientWith(secret)) {
@@ -246,7 +246,7 @@ class LocksIT {
     }
 
     @Test
-    @Tag("version-independent")
+    @Tag("slow")
     void aLostRegistryLockIsReported() {
         BalsaLock lock = registry.obtain("a");
         lock.lock();

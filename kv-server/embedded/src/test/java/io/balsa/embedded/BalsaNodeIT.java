@@ -32,6 +32,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -206,6 +207,7 @@ final class BalsaNodeIT {
     }
 
     @Test
+    @Tag("slow")
     void theClientPassesMutualTlsAndAuthentication() throws Exception {
         Path certs = directory.resolve("certs");
         Programs.run(Programs.balsa("cert", "--dir", certs.toString(), "n1=127.0.0.1"), directory);
@@ -231,6 +233,7 @@ final class BalsaNodeIT {
     }
 
     @Test
+    @Tag("slow")
     void embeddedAndStandaloneNodesFormOneCluster() throws Exception {
         String raft3 = freeAddress();
         String others = "=" + freeAddress() + ",n2=" + freeAddress() + ",n3=" + raft3;

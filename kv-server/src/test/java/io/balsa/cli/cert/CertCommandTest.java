@@ -22,6 +22,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
@@ -116,6 +117,7 @@ final class CertCommandTest {
     }
 
     @Test
+    @Tag("slow")
     void renewalWarnsIfItHadToCreateANewCa() {
         assertThat(cert("--renew", "n1=10.0.0.1")).isZero();
         assertThat(terminal.err()).contains("had no CA, so a new one was created");
@@ -124,6 +126,7 @@ final class CertCommandTest {
     }
 
     @Test
+    @Tag("slow")
     void existingCertificatesAreKeptUnlessRenewalIsRequested() throws Exception {
         assertThat(cert("n1=10.0.0.1", "--ca-days", "20")).as(terminal.err()).isZero();
         X509Certificate authority = certificate("ca");

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.fail;
 
+import io.balsa.fuzz.Randomized;
 import io.balsa.kv.Command;
 import io.balsa.kv.IdempotencyKey;
 import io.balsa.kv.Key;
@@ -38,6 +39,7 @@ class CommandCodecTest {
     }
 
     @Test
+    @Randomized
     void everyCommandRoundTrips() throws MalformedCommandException {
         RandomCommands commands = new RandomCommands(new Random(RandomCommands.seed("CommandCodecTest.roundTrip")));
         for (int i = 0; i < 5_000; i++) {
@@ -127,6 +129,7 @@ class CommandCodecTest {
     }
 
     @Test
+    @Randomized
     void truncatedCommandsAndTrailingBytesAreRejected() {
         RandomCommands commands = new RandomCommands(new Random(RandomCommands.seed("CommandCodecTest.truncation")));
         for (int i = 0; i < 100; i++) {
@@ -145,6 +148,7 @@ class CommandCodecTest {
     }
 
     @Test
+    @Randomized
     void flippedBitIsRejectedOrDecodesToAnotherCommand() {
         RandomCommands commands = new RandomCommands(new Random(RandomCommands.seed("CommandCodecTest.flip")));
         for (int i = 0; i < 100; i++) {
@@ -159,6 +163,7 @@ class CommandCodecTest {
     }
 
     @Test
+    @Randomized
     void randomBytesAreRejectedOrAreACanonicalEncoding() {
         Random random = new Random(RandomCommands.seed("CommandCodecTest.garbage"));
         for (int i = 0; i < 100_000; i++) {

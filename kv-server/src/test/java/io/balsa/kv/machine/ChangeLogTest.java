@@ -2,6 +2,8 @@ package io.balsa.kv.machine;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.fuzz.RandomInputs;
+import io.balsa.fuzz.Randomized;
 import io.balsa.kv.Change;
 import io.balsa.kv.Key;
 import io.balsa.kv.RandomCommands;
@@ -49,10 +51,11 @@ class ChangeLogTest {
 
     /** Whatever it has not forgotten is read as it was written, from any revision on. */
     @Test
+    @Randomized
     void retainedChangesMatchAListModel() {
         long seed = RandomCommands.seed("ChangeLogTest");
         Random random = new Random(seed);
-        for (int round = 0; round < 60; round++) {
+        for (int round = 0; round < RandomInputs.count(20, 60); round++) {
             told.clear();
             ChangeLog log = new ChangeLog(BYTES_MAX);
             ChangeReader reader = new ChangeReader(log);

@@ -2,6 +2,8 @@ package io.balsa.kv.machine;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.fuzz.RandomInputs;
+import io.balsa.fuzz.Randomized;
 import io.balsa.kv.RandomCommands;
 import java.util.Comparator;
 import java.util.PriorityQueue;
@@ -13,12 +15,13 @@ class DeadlineHeapTest {
     private record Pair(long deadline, long lease) {}
 
     @Test
+    @Randomized
     void heapMatchesAPriorityQueueUnderRandomOperations() {
         Random random = new Random(RandomCommands.seed("DeadlineHeapTest"));
         DeadlineHeap deadlines = new DeadlineHeap();
         PriorityQueue<Pair> expected =
                 new PriorityQueue<>(Comparator.comparingLong(Pair::deadline).thenComparingLong(Pair::lease));
-        for (int i = 0; i < 100_000; i++) {
+        for (int i = 0; i < RandomInputs.count(10_000, 100_000); i++) {
             int action = random.nextInt(100);
             if (action < 50 || expected.isEmpty()) {
                 Pair pair = new Pair(random.nextInt(1_000), random.nextInt(100));

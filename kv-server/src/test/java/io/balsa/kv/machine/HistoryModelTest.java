@@ -2,6 +2,7 @@ package io.balsa.kv.machine;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.fuzz.Randomized;
 import io.balsa.kv.Change;
 import io.balsa.kv.Command;
 import io.balsa.kv.HistoryCommand;
@@ -41,6 +42,7 @@ class HistoryModelTest {
     private final Set<Object> seen = new HashSet<>();
 
     @Test
+    @Randomized
     void pastReadsMatchAModelThatCopiesEveryRevision() {
         long seed = RandomCommands.seed("HistoryModelTest");
         for (int round = 0; round < ROUNDS; round++) {
@@ -52,6 +54,7 @@ class HistoryModelTest {
     }
 
     @Test
+    @Randomized
     void etcdTransactionsAndLeasesAgreeWithTheModel() {
         long seed = RandomCommands.seed("HistoryModelTest.etcd");
         for (int round = 0; round < ROUNDS / 2; round++) {
@@ -68,6 +71,7 @@ class HistoryModelTest {
     }
 
     @Test
+    @Randomized
     void largeValuesAreReplayedAlthoughTheirChangesOmitThem() {
         long seed = RandomCommands.seed("HistoryModelTest.large");
         for (int round = 0; round < ROUNDS / 2; round++) {

@@ -2,6 +2,7 @@ package io.balsa.kv.machine;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.fuzz.Randomized;
 import io.balsa.kv.Access;
 import io.balsa.kv.ChangeListener;
 import io.balsa.kv.Command;
@@ -29,6 +30,7 @@ class KvModelTest {
     private static final int ATTEMPTS_MAX = 5;
 
     @Test
+    @Randomized
     void outcomesRevisionsAndQueryResultsMatchTheModel() {
         long seed = RandomCommands.seed("KvModelTest.outcomes");
         Set<Class<?>> seen = new HashSet<>();
@@ -69,6 +71,7 @@ class KvModelTest {
     }
 
     @Test
+    @Randomized
     void authorizationDecisionsMatchTheModel() {
         long seed = RandomCommands.seed("KvModelTest.access");
         Set<Object> seen = new HashSet<>();
@@ -112,6 +115,7 @@ class KvModelTest {
     }
 
     @Test
+    @Randomized
     void leaseLimitsMatchTheModelBeforeAndAfterTheUpgradeToCommandVersion5() {
         long seed = RandomCommands.seed("KvModelTest.limits");
         LeaseLimits limits = new LeaseLimits(4, 2);
@@ -140,6 +144,7 @@ class KvModelTest {
     }
 
     @Test
+    @Randomized
     void upgradingToCommandVersion5OnDemandGivesTheSameOutcomesAsStartingWithIt() {
         long seed = RandomCommands.seed("KvModelTest.needs");
         LeaseLimits limits = new LeaseLimits(4, 2);
@@ -181,6 +186,7 @@ class KvModelTest {
     }
 
     @Test
+    @Randomized
     void consecutivePagesAddUpToTheFullListing() {
         long seed = RandomCommands.seed("KvModelTest.pages");
         Random random = new Random(seed);
@@ -223,6 +229,7 @@ class KvModelTest {
     }
 
     @Test
+    @Randomized
     void serversWithTheSameLogReachTheSameStateDespiteCrashes() {
         long seed = RandomCommands.seed("KvModelTest.crash");
         for (int round = 0; round < 20; round++) {
@@ -258,6 +265,7 @@ class KvModelTest {
     }
 
     @Test
+    @Randomized
     void aQueryChangesNothing() {
         RandomCommands commands = new RandomCommands(new Random(RandomCommands.seed("KvModelTest.query")));
         KvStateMachine machine = machine(new MemoryState());

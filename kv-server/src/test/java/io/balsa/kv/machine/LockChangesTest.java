@@ -2,6 +2,8 @@ package io.balsa.kv.machine;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.fuzz.RandomInputs;
+import io.balsa.fuzz.Randomized;
 import io.balsa.kv.ChangeListener;
 import io.balsa.kv.Holder;
 import io.balsa.kv.Key;
@@ -40,8 +42,9 @@ class LockChangesTest {
     });
 
     @Test
+    @Randomized
     void lockHolderLastReportedToTheChangeListenerAlwaysMatchesTheActualHolder() {
-        long seed = System.nanoTime();
+        long seed = RandomInputs.seed();
         SplittableRandom random = new SplittableRandom(seed);
         Key[] locks = {Key.of("a"), Key.of("b")};
         for (int i = 0; i < ENTRIES; i++) {

@@ -2,6 +2,7 @@ package io.balsa.kv.machine;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.fuzz.Randomized;
 import io.balsa.kv.Command;
 import io.balsa.kv.Key;
 import io.balsa.kv.MemoryState;
@@ -21,6 +22,7 @@ class StateHashTest {
     private static final int ATTEMPTS_MAX = 40;
 
     @Test
+    @Randomized
     void incrementalHashEqualsAFullRecomputation() {
         long seed = RandomCommands.seed("StateHashTest");
         for (int round = 0; round < 20; round++) {

@@ -3,6 +3,8 @@ package io.balsa.storage.log;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.balsa.fuzz.RandomInputs;
+import io.balsa.fuzz.Randomized;
 import io.balsa.node.CorruptStoreException;
 import io.balsa.raft.EntryId;
 import io.balsa.raft.HardState;
@@ -74,8 +76,9 @@ final class PowerCutTest {
     }
 
     @Test
+    @Randomized
     void randomPowerCutsLoseNoAcknowledgedEntryAndResurrectNone() throws IOException {
-        long seed = System.nanoTime();
+        long seed = RandomInputs.seed();
         System.out.println("randomPowerCutsLoseNoAcknowledgedEntryAndResurrectNone: seed " + seed);
         run(seed);
     }

@@ -3,6 +3,8 @@ package io.balsa.storage.log;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.balsa.fuzz.RandomInputs;
+import io.balsa.fuzz.Randomized;
 import io.balsa.node.Storage;
 import io.balsa.raft.EntryId;
 import io.balsa.raft.HardState;
@@ -146,8 +148,9 @@ public interface StorageContract {
     }
 
     @Test
+    @Randomized
     default void logMatchesAListUnderRandomWritesAndRestarts() {
-        long seed = System.nanoTime();
+        long seed = RandomInputs.seed();
         System.out.println("logMatchesAListUnderRandomWritesAndRestarts: seed " + seed);
         Random random = new Random(seed);
         List<LogEntry> model = new ArrayList<>();

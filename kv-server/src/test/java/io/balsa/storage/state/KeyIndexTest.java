@@ -3,6 +3,8 @@ package io.balsa.storage.state;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.balsa.fuzz.RandomInputs;
+import io.balsa.fuzz.Randomized;
 import io.balsa.node.StorageException;
 import io.balsa.storage.ChildJvm;
 import java.io.BufferedReader;
@@ -21,8 +23,9 @@ final class KeyIndexTest {
     private final KeyIndex index = new KeyIndex(KeyIndex.FULL_HASH_MASK);
 
     @Test
+    @Randomized
     void indexMatchesAMapUnderRandomChanges() {
-        long seed = Long.getLong("balsa.seed", System.nanoTime());
+        long seed = RandomInputs.seed();
         System.out.println("KeyIndexTest: -Dbalsa.seed=" + seed);
         Random random = new Random(seed);
         Map<Integer, Stored> model = new HashMap<>();

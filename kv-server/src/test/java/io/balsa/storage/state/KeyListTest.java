@@ -3,6 +3,7 @@ package io.balsa.storage.state;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.balsa.fuzz.Randomized;
 import io.balsa.kv.RandomCommands;
 import io.balsa.node.CorruptStoreException;
 import io.balsa.storage.lmdb.Environments;
@@ -74,6 +75,7 @@ final class KeyListTest {
     }
 
     @Test
+    @Randomized
     void removingAllKeysLeavesNoRows() {
         Random random = new Random(RandomCommands.seed("KeyListTest"));
         List<byte[]> keys =

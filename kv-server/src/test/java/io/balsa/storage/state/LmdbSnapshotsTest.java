@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.balsa.fuzz.RandomInputs;
+import io.balsa.fuzz.Randomized;
 import io.balsa.kv.RandomCommands;
 import io.balsa.node.Snapshots;
 import io.balsa.raft.EntryId;
@@ -163,6 +165,7 @@ final class LmdbSnapshotsTest {
     }
 
     @Test
+    @Randomized
     void installedSnapshotHasTheLongKeysOfItsCheckpoint() throws Exception {
         Random random = new Random(RandomCommands.seed("LmdbSnapshotsTest.longKeys"));
         Set<byte[]> model = new TreeSet<>(Arrays::compareUnsigned);
@@ -293,12 +296,13 @@ final class LmdbSnapshotsTest {
     }
 
     @Test
+    @Randomized
     void killDuringAnInstallLeavesEitherTheOldOrTheNewState() throws Exception {
-        long seed = System.nanoTime();
+        long seed = RandomInputs.seed();
         System.out.println("killDuringAnInstallLeavesEitherTheOldOrTheNewState: seed " + seed);
         Random random = new Random(seed);
         long installed = 0;
-        for (int kill = 0; kill < 4; kill++) {
+        for (int kill = 0; kill < RandomInputs.count(2, 4); kill++) {
             Process child = ChildJvm.start(Installer.class, List.of(directory.toString()));
             try (BufferedReader lines = ChildJvm.lines(child)) {
                 int linesUntilKill = 2 + random.nextInt(20);

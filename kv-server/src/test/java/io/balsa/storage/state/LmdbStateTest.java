@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.balsa.fuzz.RandomInputs;
+import io.balsa.fuzz.Randomized;
 import io.balsa.kv.State;
 import io.balsa.node.CorruptStoreException;
 import io.balsa.node.StorageException;
@@ -38,6 +40,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.lmdbjava.Dbi;
 import org.lmdbjava.Env;
 
+@Randomized
 final class LmdbStateTest {
     private static final long MAP_BYTES = 1L << 30;
     private static final long LARGE = 8 << 20;
@@ -416,7 +419,7 @@ final class LmdbStateTest {
     }
 
     private void readsAsAMapWould(long hashMask) {
-        long seed = Long.getLong("balsa.seed", System.nanoTime());
+        long seed = RandomInputs.seed();
         System.out.println("LmdbStateTest: -Dbalsa.seed=" + seed);
         Random random = new Random(seed);
         NavigableMap<byte[], byte[]> model = new TreeMap<>(Arrays::compareUnsigned);

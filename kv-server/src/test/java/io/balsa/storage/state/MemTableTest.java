@@ -2,6 +2,8 @@ package io.balsa.storage.state;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.fuzz.RandomInputs;
+import io.balsa.fuzz.Randomized;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -75,8 +77,9 @@ final class MemTableTest {
 
     /** The same arrays again and again, and others of the same content, in any order. */
     @Test
+    @Randomized
     void tableMatchesAMapUnderRandomReadsAndWrites() {
-        long seed = System.nanoTime();
+        long seed = RandomInputs.seed();
         System.out.println("tableMatchesAMapUnderRandomReadsAndWrites: seed " + seed);
         Random random = new Random(seed);
         TreeMap<byte[], byte[]> model = new TreeMap<>(Arrays::compareUnsigned);
@@ -104,8 +107,9 @@ final class MemTableTest {
     }
 
     @Test
+    @Randomized
     void aReusedTableMatchesAMapForValuesOfAllSizes() {
-        long seed = System.nanoTime();
+        long seed = RandomInputs.seed();
         Random random = new Random(seed);
         for (int keys : new int[] {3_000, 10, 500, 3_000}) {
             TreeMap<byte[], byte[]> model = new TreeMap<>(Arrays::compareUnsigned);
@@ -140,9 +144,10 @@ final class MemTableTest {
 
     /** Ascending and descending keys split the last and the first block. Bounds fall on, between and outside of keys. */
     @ParameterizedTest
+    @Randomized
     @ValueSource(strings = {"ascending", "descending", "random"})
     void rangesMatchAMapWhileKeysAreAdded(String order) {
-        long seed = System.nanoTime();
+        long seed = RandomInputs.seed();
         Random random = new Random(seed);
         int keys = 4 * SortedChanges.BLOCK_CHANGES;
         TreeSet<byte[]> model = new TreeSet<>(Arrays::compareUnsigned);

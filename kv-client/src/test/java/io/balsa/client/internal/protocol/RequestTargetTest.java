@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.client.Consistency;
 import io.balsa.client.Key;
+import io.balsa.fuzz.RandomInputs;
+import io.balsa.fuzz.Randomized;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Random;
@@ -38,8 +40,9 @@ final class RequestTargetTest {
     }
 
     @Test
+    @Randomized
     void arbitraryKeyBytesRoundTripThroughTheRequestTarget() {
-        long seed = System.nanoTime();
+        long seed = RandomInputs.seed();
         System.out.println("seed " + seed);
         Random random = new Random(seed);
         for (int i = 0; i < 1_000; i++) {
