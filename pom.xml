@@ -341,6 +341,8 @@
             <argLine>@{balsa.coverageAgent} ${balsa.opens} ${balsa.jvmArgs} -Xmx1g -XX:ReservedCodeCacheSize=240m</argLine>
             <systemPropertyVariables>
               <balsa.thorough>${balsa.thorough}</balsa.thorough>
+              <!-- Each TLS context encrypts its key for an in-memory store, by default with 10,000 hash iterations. -->
+              <keystore.pkcs12.keyPbeIterationCount>1</keystore.pkcs12.keyPbeIterationCount>
             </systemPropertyVariables>
             <trimStackTrace>false</trimStackTrace>
             <!-- Without a locale, a JVM cannot open the non-ASCII file names of some tests. -->
