@@ -2,6 +2,7 @@ openapi: 3.1.0
 info:
   title: Balsa
   version: "1"
+  license: {name: Apache License 2.0, identifier: Apache-2.0}
   description: |
     HTTP API of Balsa, a Raft-replicated key-value store. Values are sent as request bodies and metadata as headers. Responses
     are JSON, and errors are RFC 9457 problem details.
@@ -26,6 +27,12 @@ info:
     * Every error has an `outcome` field. `not_applied` means that the write has not taken effect and never will. `unknown`
       means that the write may have taken effect or may do so later. After an unknown outcome, retry only if `retryable` is
       true; otherwise read the key first.
+servers:
+  - url: http://127.0.0.1:8081
+    description: The first server of a local cluster.
+security:
+  - token: []
+  - {}
 tags:
   - name: keys
   - name: leases
@@ -106,7 +113,8 @@ paths:
       requestBody:
         description: The value, at most 1 MiB. Its content type is ignored.
         content:
-          '*/*': {}
+          application/octet-stream:
+            schema: {type: string, format: binary}
       responses:
         '200':
           $ref: '#/components/responses/Written'
@@ -197,7 +205,8 @@ paths:
       requestBody:
         description: The value, at most 1 MiB. Its content type is ignored.
         content:
-          '*/*': {}
+          application/octet-stream:
+            schema: {type: string, format: binary}
       responses:
         '201':
           $ref: '#/components/responses/Appended'
@@ -309,7 +318,8 @@ paths:
       requestBody:
         description: The value, at most 1 MiB. Its content type is ignored.
         content:
-          '*/*': {}
+          application/octet-stream:
+            schema: {type: string, format: binary}
       responses:
         '200':
           $ref: '#/components/responses/Written'
@@ -406,7 +416,8 @@ paths:
       requestBody:
         description: The value, at most 1 MiB. Its content type is ignored.
         content:
-          '*/*': {}
+          application/octet-stream:
+            schema: {type: string, format: binary}
       responses:
         '201':
           $ref: '#/components/responses/Appended'
@@ -971,7 +982,7 @@ paths:
       requestBody:
         required: true
         content:
-          '*/*':
+          application/json:
             schema:
               $ref: '#/components/schemas/NewMember'
       responses:
@@ -1086,7 +1097,7 @@ paths:
       requestBody:
         required: false
         content:
-          '*/*':
+          application/json:
             schema:
               $ref: '#/components/schemas/Transfer'
       responses:
@@ -1131,7 +1142,7 @@ paths:
       - name: term
         in: path
         required: true
-        schema: {type: integer, minimum: 0}
+        schema: {type: integer, format: int64, minimum: 0}
     get:
       operationId: election
       tags: [cluster]
@@ -1175,7 +1186,7 @@ paths:
       requestBody:
         required: true
         content:
-          '*/*':
+          application/json:
             schema:
               $ref: '#/components/schemas/AccessTurn'
       responses:
@@ -1272,7 +1283,7 @@ paths:
       requestBody:
         required: true
         content:
-          '*/*':
+          application/json:
             schema:
               $ref: '#/components/schemas/RoleDraft'
       responses:
@@ -1391,7 +1402,7 @@ paths:
       requestBody:
         required: true
         content:
-          '*/*':
+          application/json:
             schema:
               $ref: '#/components/schemas/UserDraft'
       responses:
@@ -1753,7 +1764,7 @@ paths:
       requestBody:
         required: true
         content:
-          '*/*':
+          application/json:
             schema:
               $ref: '#/components/schemas/HistorySettings'
       responses:
@@ -1826,7 +1837,7 @@ paths:
       requestBody:
         required: true
         content:
-          '*/*':
+          application/json:
             schema:
               $ref: '#/components/schemas/Compaction'
       responses:
@@ -1884,6 +1895,7 @@ paths:
   /v1/limits:
     get:
       operationId: limits
+      security: []
       tags: [operation]
       summary: Get the server's limits
       responses:
@@ -1908,6 +1920,7 @@ paths:
   /livez:
     get:
       operationId: livez
+      security: []
       tags: [operation]
       summary: Check whether the server is alive (liveness probe)
       responses:
@@ -1950,6 +1963,7 @@ paths:
   /version:
     get:
       operationId: version
+      security: []
       tags: [operation]
       summary: Get the server version
       responses:
@@ -1962,6 +1976,7 @@ paths:
   /:
     get:
       operationId: root
+      security: []
       tags: [operation]
       summary: Redirect a browser to the dashboard
       responses:
@@ -1974,6 +1989,7 @@ paths:
   /ui:
     get:
       operationId: dashboard
+      security: []
       tags: [operation]
       summary: Redirect to the dashboard
       responses:
@@ -1992,6 +2008,7 @@ paths:
         schema: {type: string}
     get:
       operationId: dashboardFile
+      security: []
       tags: [operation]
       summary: Get a dashboard file
       description: |
@@ -2012,6 +2029,7 @@ paths:
   /openapi.yaml:
     get:
       operationId: openapi
+      security: []
       tags: [operation]
       summary: Get this OpenAPI document
       responses:
@@ -2022,6 +2040,11 @@ paths:
         default:
           $ref: '#/components/responses/Problem'
 components:
+  securitySchemes:
+    token:
+      description: A user's token. It is required while authentication is enabled, unless the client presents a certificate.
+      type: http
+      scheme: bearer
   parameters:
     keyInPath:
       name: key
@@ -2091,7 +2114,7 @@ components:
       name: id
       in: path
       required: true
-      schema: {type: integer, minimum: 1}
+      schema: {type: integer, format: int64, minimum: 1}
     lockInPath:
       name: name
       in: path
@@ -2134,13 +2157,13 @@ components:
       name: place
       in: query
       description: The lease ID of the queue entry to wait for.
-      schema: {type: integer, minimum: 1}
+      schema: {type: integer, format: int64, minimum: 1}
     fence:
       name: fence
       in: query
       description: The fencing token of the current holder.
       required: true
-      schema: {type: integer, minimum: 1}
+      schema: {type: integer, format: int64, minimum: 1}
     ifFence:
       name: If-Fence
       in: header
@@ -2161,7 +2184,7 @@ components:
       description: |
         Attaches the key to this lease, so that the key is deleted when the lease expires or is revoked. Fails with 404
         `lease_not_found` if the lease does not exist.
-      schema: {type: integer, minimum: 1}
+      schema: {type: integer, format: int64, minimum: 1}
     timeout:
       name: timeout
       in: query
@@ -2186,12 +2209,12 @@ components:
       name: limit
       in: query
       description: The maximum number of entries per page. When listing keys, folders count as entries.
-      schema: {type: integer, minimum: 1, maximum: 1000, default: 100}
+      schema: {type: integer, format: int32, minimum: 1, maximum: 1000, default: 100}
     electionsLimit:
       name: limit
       in: query
       description: The maximum number of elections to return.
-      schema: {type: integer, minimum: 1, maximum: 1000, default: 20}
+      schema: {type: integer, format: int32, minimum: 1, maximum: 1000, default: 20}
     local:
       name: local
       in: query
@@ -2282,7 +2305,7 @@ components:
   headers:
     WWW-Authenticate:
       description: The authentication scheme. Sent with status 401.
-      schema: {const: Bearer}
+      schema: {type: string, const: Bearer}
     Kv-Revision: {description: The store revision that the response reflects., required: true, schema: {type: string, pattern: '^[0-9]+$'}}
     Kv-Revision-Optional: {description: The store's revision., schema: {type: string, pattern: '^[0-9]+$'}}
     Raft-Term: {description: The Raft term of the responding server., required: true, schema: {type: string, pattern: '^[0-9]+$'}}
@@ -2377,11 +2400,7 @@ components:
         X-Content-Type-Options: {$ref: '#/components/headers/X-Content-Type-Options'}
       content:
         application/json:
-          schema:
-            oneOf:
-              - $ref: '#/components/schemas/Page'
-              - $ref: '#/components/schemas/Count'
-              - $ref: '#/components/schemas/KeyValue'
+          schema: {$ref: '#/components/schemas/Listing'}
         application/octet-stream: {}
     Versions:
       description: A page of the key's versions.
@@ -2479,7 +2498,7 @@ components:
         Kv-Revision: {$ref: '#/components/headers/Kv-Revision'}
       content:
         application/json:
-          schema: {$ref: '#/components/schemas/Held'}
+          schema: {$ref: '#/components/schemas/LockEntry', required: [fence]}
     Queued:
       description: Another client holds the lock, and the request was added to the queue.
       headers:
@@ -2490,7 +2509,7 @@ components:
         Kv-Revision: {$ref: '#/components/headers/Kv-Revision'}
       content:
         application/json:
-          schema: {$ref: '#/components/schemas/Queued'}
+          schema: {$ref: '#/components/schemas/LockEntry', required: [lease]}
     Holder:
       description: The current holder of the lock.
       headers:
@@ -2724,12 +2743,12 @@ components:
         Vary: {$ref: '#/components/headers/Vary'}
         X-Accel-Buffering: {description: "Disables response buffering in nginx, so that events are delivered immediately.", schema: {type: string, const: 'no'}}
       content:
+        application/json:
+          schema: {$ref: '#/components/schemas/WatchAnswer'}
         text/event-stream:
           schema: {$ref: '#/components/schemas/WatchEvent'}
         application/x-ndjson:
           schema: {$ref: '#/components/schemas/WatchEvent'}
-        application/json:
-          schema: {$ref: '#/components/schemas/WatchAnswer'}
     NotLeader:
       description: This server is not the leader. Resend the request to the URL in `Location`.
       headers:
@@ -2792,7 +2811,7 @@ components:
         Raft-Node: {$ref: '#/components/headers/Raft-Node'}
       content:
         application/octet-stream:
-          schema: {description: "A JSON header line that identifies the cluster, followed by binary data."}
+          schema: {description: "A JSON header line that identifies the cluster, followed by binary data.", type: string, format: binary}
     Access:
       description: The authentication status and the current user's permissions.
       headers:
@@ -2914,6 +2933,8 @@ components:
       content:
         application/problem+json:
           schema: {$ref: '#/components/schemas/Problem'}
+  # Client generators cannot tell overlapping alternatives apart. Such a schema therefore lists all its properties, and has the
+  # alternatives under `then`, which validators check and generators ignore.
   schemas:
     LeasePage:
       type: object
@@ -2928,7 +2949,7 @@ components:
               lease: {type: integer, format: int64}
               ttlMillis: {type: integer, format: int64}
               remainingMillis: {type: integer, format: int64}
-              keys: {type: integer}
+              keys: {type: integer, format: int64}
               owner: {type: [string, 'null'], description: The user who created the lease.}
               lock: {type: [string, 'null'], description: The lock that this lease holds or is queued for.}
               waiting: {type: boolean, description: True if the lease is waiting in the queue of `lock`; false if it holds the lock or has none.}
@@ -2959,7 +2980,7 @@ components:
         user: {description: "The authenticated user, or null if the request has no valid credentials.", type: [string, 'null']}
         roles: {type: array, items: {$ref: '#/components/schemas/Name'}}
         grants: {description: "The caller's permissions on keys and locks. While authentication is disabled, every caller has all permissions.", type: array, items: {$ref: '#/components/schemas/Grant'}}
-        cluster: {description: The caller's cluster permission level., enum: [view, backup, operate, null]}
+        cluster: {description: The caller's cluster permission level., type: [string, 'null'], enum: [view, backup, operate, null]}
     AccessTurn:
       type: object
       additionalProperties: false
@@ -2972,13 +2993,15 @@ components:
       required: [enabled]
       properties:
         enabled: {type: boolean}
-        user: {description: The user that the token belongs to., const: operator}
+        user: {description: The user that the token belongs to., type: string, const: operator}
         token: {description: The operator's token. Present only if this request enabled authentication., type: string, pattern: '^balsa_[A-Za-z0-9_-]{43}$'}
     Grant:
       type: object
       additionalProperties: false
       required: [rights]
-      anyOf: [{required: [prefix]}, {required: [key]}]
+      if: {type: object}
+      then:
+        anyOf: [{required: [prefix]}, {required: [key]}]
       properties:
         key:
           description: >-
@@ -2993,7 +3016,7 @@ components:
       additionalProperties: false
       properties:
         grants: {type: array, maxItems: 64, items: {$ref: '#/components/schemas/Grant'}}
-        cluster: {enum: [view, backup, operate, null]}
+        cluster: {type: [string, 'null'], enum: [view, backup, operate, null]}
     Role:
       type: object
       additionalProperties: false
@@ -3001,7 +3024,7 @@ components:
       properties:
         name: {$ref: '#/components/schemas/Name'}
         grants: {type: array, items: {$ref: '#/components/schemas/Grant'}}
-        cluster: {enum: [view, backup, operate, null]}
+        cluster: {type: [string, 'null'], enum: [view, backup, operate, null]}
     Roles:
       type: object
       additionalProperties: false
@@ -3040,51 +3063,46 @@ components:
       additionalProperties: false
       required: [deleted]
       properties:
-        deleted: {enum: [0, 1]}
-    Revision: {type: integer, minimum: 0}
+        deleted: {type: integer, format: int32, minimum: 0, maximum: 1}
+    Revision: {type: integer, format: int64, minimum: 0}
     Ttl: {description: "The time to live, from `1s` to `365d`.", type: string, pattern: '^[0-9]{1,9}(ms|s|m|h|d)$'}
     Lease:
       type: object
       additionalProperties: false
       required: [lease, ttlMillis]
       properties:
-        lease: {description: The lease ID., type: integer, minimum: 1}
-        ttlMillis: {type: integer, minimum: 1000}
+        lease: {description: The lease ID., type: integer, format: int64, minimum: 1}
+        ttlMillis: {type: integer, format: int64, minimum: 1000}
     LeaseFound:
       type: object
       additionalProperties: false
       required: [lease, ttlMillis, remainingMillis, keys]
       properties:
-        lease: {type: integer, minimum: 1}
-        ttlMillis: {type: integer, minimum: 1000}
-        remainingMillis: {type: integer, minimum: 1}
-        keys: {description: The number of keys attached to the lease., type: integer, minimum: 0}
-    Held:
+        lease: {type: integer, format: int64, minimum: 1}
+        ttlMillis: {type: integer, format: int64, minimum: 1000}
+        remainingMillis: {type: integer, format: int64, minimum: 1}
+        keys: {description: The number of keys attached to the lease., type: integer, format: int64, minimum: 0}
+    LockEntry:
+      description: An acquired lock, which has `fence`, or an entry in a lock's queue, which has `lease`.
       type: object
       additionalProperties: false
-      required: [name, fence, ttlMillis]
+      required: [name, ttlMillis]
+      maxProperties: 3
       properties:
         name: {type: string, minLength: 1}
-        fence: {description: The fencing token to send in `If-Fence`. It is also the ID of the lease to renew., type: integer, minimum: 1}
-        ttlMillis: {type: integer, minimum: 1000}
-    Queued:
-      type: object
-      additionalProperties: false
-      required: [name, lease, ttlMillis]
-      properties:
-        name: {type: string, minLength: 1}
-        lease: {description: "The lease ID of the queue entry, which the client must renew. It becomes the fencing token when the lock is acquired.", type: integer, minimum: 1}
-        ttlMillis: {type: integer, minimum: 1000}
+        fence: {description: The fencing token to send in `If-Fence`. It is also the ID of the lease to renew., type: integer, format: int64, minimum: 1}
+        lease: {description: "The lease ID of the queue entry, which the client must renew. It becomes the fencing token when the lock is acquired.", type: integer, format: int64, minimum: 1}
+        ttlMillis: {type: integer, format: int64, minimum: 1000}
     Holder:
       type: object
       additionalProperties: false
       required: [name, fence, value, ttlMillis, remainingMillis]
       properties:
         name: {type: string, minLength: 1}
-        fence: {type: integer, minimum: 1}
+        fence: {type: integer, format: int64, minimum: 1}
         value: {description: The value that the holder supplied when it requested the lock., type: string}
-        ttlMillis: {type: integer, minimum: 1000}
-        remainingMillis: {description: The time until the lock expires unless it is renewed., type: integer, minimum: 1}
+        ttlMillis: {type: integer, format: int64, minimum: 1000}
+        remainingMillis: {description: The time until the lock expires unless it is renewed., type: integer, format: int64, minimum: 1}
         queue:
           description: |
             The waiters in queue order, if `queue` was requested. Up to 1,000 are returned, or 10 per lock when listing locks.
@@ -3094,10 +3112,10 @@ components:
             additionalProperties: false
             required: [lease, value, ttlMillis, remainingMillis]
             properties:
-              lease: {description: The lease ID of the queue entry. It becomes the fencing token when the lock is acquired., type: integer, minimum: 1}
+              lease: {description: The lease ID of the queue entry. It becomes the fencing token when the lock is acquired., type: integer, format: int64, minimum: 1}
               value: {description: The value that the waiter supplied when it requested the lock., type: string}
-              ttlMillis: {type: integer, minimum: 1000}
-              remainingMillis: {description: The time until the queue entry expires unless it is renewed., type: integer, minimum: 1}
+              ttlMillis: {type: integer, format: int64, minimum: 1000}
+              remainingMillis: {description: The time until the queue entry expires unless it is renewed., type: integer, format: int64, minimum: 1}
         queueIsLonger: {description: True if the list of waiters is truncated. Present only if `queue` was requested., type: boolean}
     Holders:
       type: object
@@ -3117,74 +3135,60 @@ components:
         key: {type: string, minLength: 1}
         keyEncoding: {$ref: '#/components/schemas/KeyEncoding'}
         value: {type: string}
-        encoding: {description: The encoding of `value`., enum: [utf8, base64]}
-        version: {description: Starts at 1 when the key is created and increases by one with each write., type: integer, minimum: 1}
+        encoding: {description: The encoding of `value`., type: string, enum: [utf8, base64]}
+        version: {description: Starts at 1 when the key is created and increases by one with each write., type: integer, format: int64, minimum: 1}
         createRevision: {$ref: '#/components/schemas/Revision'}
         modRevision: {$ref: '#/components/schemas/Revision'}
         lease: {description: The ID of the lease that the key is attached to. An etcd lease can have a negative ID., type: integer, format: int64}
-    KeyEncoding: {description: The encoding of `key`. Responses include it only if the key is not valid UTF-8., enum: [utf8, base64], default: utf8}
+    KeyEncoding: {description: The encoding of `key`. Responses include it only if the key is not valid UTF-8. The default is `utf8`., type: string, enum: [utf8, base64]}
     WatchEvent:
-      oneOf:
-        - title: A key was written or is part of the initial state
-          type: object
-          additionalProperties: false
-          required: [type, revision, key, value, encoding, version, createRevision, modRevision]
-          properties:
-            type: {const: put}
-            revision: {$ref: '#/components/schemas/Revision'}
-            key: {type: string, minLength: 1}
-            keyEncoding: {$ref: '#/components/schemas/KeyEncoding'}
-            value: {type: string}
-            encoding: {description: The encoding of `value`., enum: [utf8, base64]}
-            version: {type: integer, minimum: 1}
-            createRevision: {$ref: '#/components/schemas/Revision'}
-            modRevision: {$ref: '#/components/schemas/Revision'}
-            lease: {description: The ID of the lease that the key is attached to. An etcd lease can have a negative ID., type: integer, format: int64}
-            previous: {$ref: '#/components/schemas/PreviousInEvent'}
-            more: {$ref: '#/components/schemas/More'}
-        - title: A key was deleted
-          type: object
-          additionalProperties: false
-          required: [type, revision, key]
-          properties:
-            type: {const: delete}
-            revision: {$ref: '#/components/schemas/Revision'}
-            key: {type: string, minLength: 1}
-            keyEncoding: {$ref: '#/components/schemas/KeyEncoding'}
-            expired: {description: True if the key was deleted because its lease expired., type: boolean}
-            previous: {$ref: '#/components/schemas/PreviousInEvent'}
-            more: {$ref: '#/components/schemas/More'}
-        - title: A lock changed holder or is part of the initial state
-          type: object
-          additionalProperties: false
-          required: [type, revision, name, fence, value]
-          properties:
-            type: {const: lock}
-            revision: {$ref: '#/components/schemas/Revision'}
-            name: {type: string, minLength: 1}
-            fence: {description: "The holder's fencing token, or 0 if the lock is free.", type: integer, minimum: 0}
-            value: {description: The value that the holder supplied when it requested the lock., type: string}
-            more: {$ref: '#/components/schemas/More'}
-        - title: All changes up to this revision were delivered
-          type: object
-          additionalProperties: false
-          required: [type, revision]
-          properties:
-            type: {const: progress}
-            revision: {$ref: '#/components/schemas/Revision'}
-        - title: The watch missed changes that are no longer available
-          type: object
-          additionalProperties: false
-          required: [type, oldest]
-          properties:
-            type: {const: compacted}
-            oldest: {description: The oldest revision that a watch can start from., type: integer, minimum: 1}
-        - title: The server has no contact with a leader
-          type: object
-          additionalProperties: false
-          required: [type]
-          properties:
-            type: {const: no-leader}
+      type: object
+      required: [type]
+      properties:
+        type: {type: string, enum: [put, delete, lock, progress, compacted, no-leader]}
+        revision: {$ref: '#/components/schemas/Revision'}
+        key: {type: string, minLength: 1}
+        keyEncoding: {$ref: '#/components/schemas/KeyEncoding'}
+        value: {description: "The value of the key, or the value that the holder of the lock supplied.", type: string}
+        encoding: {description: The encoding of `value`., type: string, enum: [utf8, base64]}
+        version: {type: integer, format: int64, minimum: 1}
+        createRevision: {$ref: '#/components/schemas/Revision'}
+        modRevision: {$ref: '#/components/schemas/Revision'}
+        lease: {description: The ID of the lease that the key is attached to. An etcd lease can have a negative ID., type: integer, format: int64}
+        previous: {$ref: '#/components/schemas/PreviousInEvent'}
+        more: {description: Present and true if more events of the same revision or of the initial state follow. Do not resume a watch from this event., type: boolean}
+        expired: {description: True if the key was deleted because its lease expired., type: boolean}
+        name: {type: string, minLength: 1}
+        fence: {description: "The holder's fencing token, or 0 if the lock is free.", type: integer, format: int64, minimum: 0}
+        oldest: {description: The oldest revision that a watch can start from., type: integer, format: int64, minimum: 1}
+      if: {type: object}
+      then:
+        properties: {more: {const: true}}
+        oneOf:
+          - title: A key was written or is part of the initial state
+            required: [type, revision, key, value, encoding, version, createRevision, modRevision]
+            propertyNames: {enum: [type, revision, key, keyEncoding, value, encoding, version, createRevision, modRevision, lease, previous, more]}
+            properties: {type: {const: put}}
+          - title: A key was deleted
+            required: [type, revision, key]
+            propertyNames: {enum: [type, revision, key, keyEncoding, expired, previous, more]}
+            properties: {type: {const: delete}}
+          - title: A lock changed holder or is part of the initial state
+            required: [type, revision, name, fence, value]
+            propertyNames: {enum: [type, revision, name, fence, value, more]}
+            properties: {type: {const: lock}}
+          - title: All changes up to this revision were delivered
+            required: [type, revision]
+            propertyNames: {enum: [type, revision]}
+            properties: {type: {const: progress}}
+          - title: The watch missed changes that are no longer available
+            required: [type, oldest]
+            propertyNames: {enum: [type, oldest]}
+            properties: {type: {const: compacted}}
+          - title: The server has no contact with a leader
+            required: [type]
+            propertyNames: {enum: [type]}
+            properties: {type: {const: no-leader}}
     PreviousInEvent:
       description: |
         The key before this change, or null if it did not exist. Sent with `?previous`, except for the initial state, for
@@ -3205,13 +3209,13 @@ components:
             additionalProperties: false
             required: [type, revision, key]
             properties:
-              type: {enum: [put, delete]}
+              type: {type: string, enum: [put, delete]}
               revision: {$ref: '#/components/schemas/Revision'}
               key: {type: string, minLength: 1}
               keyEncoding: {$ref: '#/components/schemas/KeyEncoding'}
               value: {description: Omitted for a delete and with the parameter `keys`., type: string}
-              encoding: {description: The encoding of `value`., enum: [utf8, base64]}
-              version: {type: integer, minimum: 1}
+              encoding: {description: The encoding of `value`., type: string, enum: [utf8, base64]}
+              version: {type: integer, format: int64, minimum: 1}
               createRevision: {$ref: '#/components/schemas/Revision'}
               modRevision: {$ref: '#/components/schemas/Revision'}
               lease: {description: The ID of the lease that the key was attached to. An etcd lease can have a negative ID., type: integer, format: int64}
@@ -3220,7 +3224,7 @@ components:
               time: {description: When the change happened. Absent if unknown., type: string, format: date-time}
         more: {type: boolean}
         cursor: {description: The cursor for requesting the next page. Present only if `more` is true., type: string, pattern: '^[A-Za-z0-9_-]+$'}
-        oldest: {description: The oldest readable revision., type: integer, minimum: 0}
+        oldest: {description: The oldest readable revision., type: integer, format: int64, minimum: 0}
         revision: {$ref: '#/components/schemas/Revision'}
     TimedRevision:
       type: object
@@ -3236,11 +3240,11 @@ components:
       required: [enabled, revision]
       properties:
         enabled: {type: boolean}
-        maxBytes: {description: The size limit., type: integer, minimum: 1}
-        maxAgeMillis: {description: The age limit., type: integer, minimum: 1}
-        bytes: {description: The current size., type: integer, minimum: 0}
-        oldest: {description: The oldest readable revision., type: integer, minimum: 0}
-        oldestAgeMillis: {description: "The age of the oldest change, to about 10 seconds, or 0 if there is none.", type: integer, minimum: 0}
+        maxBytes: {description: The size limit., type: integer, format: int64, minimum: 1}
+        maxAgeMillis: {description: The age limit., type: integer, format: int64, minimum: 1}
+        bytes: {description: The current size., type: integer, format: int64, minimum: 0}
+        oldest: {description: The oldest readable revision., type: integer, format: int64, minimum: 0}
+        oldestAgeMillis: {description: "The age of the oldest change, to about 10 seconds, or 0 if there is none.", type: integer, format: int64, minimum: 0}
         revision: {$ref: '#/components/schemas/Revision'}
     HistorySettings:
       type: object
@@ -3248,7 +3252,7 @@ components:
       required: [enabled]
       properties:
         enabled: {type: boolean}
-        maxBytes: {description: "The size limit. If omitted, it is unchanged, or 256 MiB when history is first enabled.", type: integer, minimum: 1048576, maximum: 4294967296}
+        maxBytes: {description: "The size limit. If omitted, it is unchanged, or 256 MiB when history is first enabled.", type: integer, format: int64, minimum: 1048576, maximum: 4294967296}
         maxAge: {description: "The age limit, from `1s` to `365d`, such as `90m` or `7d`. If omitted, it is unchanged, or `24h` when history is first enabled.", type: string, pattern: '^[0-9]{1,9}(ms|s|m|h|d)$'}
     Compaction:
       type: object
@@ -3258,15 +3262,14 @@ components:
         revision:
           oneOf:
             - $ref: '#/components/schemas/Revision'
-            - const: now
-    More: {description: More events of the same revision or of the initial state follow. Do not resume a watch from this event., const: true}
+            - {type: string, const: now}
     WatchAnswer:
       type: object
       additionalProperties: false
       required: [events, next]
       properties:
         events: {type: array, items: {$ref: '#/components/schemas/WatchEvent'}}
-        next: {description: The revision to pass as `from` in the next request., type: integer, minimum: 1}
+        next: {description: The revision to pass as `from` in the next request., type: integer, format: int64, minimum: 1}
     KeyOnly:
       type: object
       additionalProperties: false
@@ -3274,7 +3277,7 @@ components:
       properties:
         key: {type: string, minLength: 1}
         keyEncoding: {$ref: '#/components/schemas/KeyEncoding'}
-        version: {type: integer, minimum: 1}
+        version: {type: integer, format: int64, minimum: 1}
         createRevision: {$ref: '#/components/schemas/Revision'}
         modRevision: {$ref: '#/components/schemas/Revision'}
         lease: {description: The ID of the lease that the key is attached to. An etcd lease can have a negative ID., type: integer, format: int64}
@@ -3290,7 +3293,7 @@ components:
       properties:
         key: {type: string, minLength: 1}
         keyEncoding: {$ref: '#/components/schemas/KeyEncoding'}
-        version: {type: integer, minimum: 1}
+        version: {type: integer, format: int64, minimum: 1}
         createRevision: {$ref: '#/components/schemas/Revision'}
         modRevision: {$ref: '#/components/schemas/Revision'}
         lease: {description: The ID of the lease that the key is attached to. An etcd lease can have a negative ID., type: integer, format: int64}
@@ -3300,9 +3303,58 @@ components:
       additionalProperties: false
       required: [deleted, revision]
       properties:
-        deleted: {type: integer, minimum: 0}
+        deleted: {type: integer, format: int64, minimum: 0}
         revision: {$ref: '#/components/schemas/Revision'}
         prev: {$ref: '#/components/schemas/Previous'}
+    ListedKey:
+      description: A key in a listing. With the parameter `keys`, it has no `value` and `encoding`.
+      type: object
+      additionalProperties: false
+      required: [key, version, createRevision, modRevision]
+      dependentRequired: {value: [encoding], encoding: [value]}
+      properties:
+        key: {type: string, minLength: 1}
+        keyEncoding: {$ref: '#/components/schemas/KeyEncoding'}
+        value: {type: string}
+        encoding: {description: The encoding of `value`., type: string, enum: [utf8, base64]}
+        version: {description: Starts at 1 when the key is created and increases by one with each write., type: integer, format: int64, minimum: 1}
+        createRevision: {$ref: '#/components/schemas/Revision'}
+        modRevision: {$ref: '#/components/schemas/Revision'}
+        lease: {description: The ID of the lease that the key is attached to. An etcd lease can have a negative ID., type: integer, format: int64}
+    Listing:
+      description: A page of keys, their number with the parameter `count`, or a single key with the parameter `key`.
+      type: object
+      properties:
+        items:
+          type: array
+          maxItems: 1000
+          items: {$ref: '#/components/schemas/ListedKey'}
+        folders:
+          type: array
+          items: {type: string, minLength: 1}
+        binaryFolders:
+          description: The folders that are not valid UTF-8, in base64. Present only if there are any.
+          type: array
+          items: {type: string, minLength: 1}
+        more: {type: boolean}
+        cursor: {description: The cursor for requesting the next page. Present only if `more` is true., type: string, pattern: '^[A-Za-z0-9_-]+$'}
+        revision: {$ref: '#/components/schemas/Revision'}
+        count: {type: integer, format: int32, minimum: 0, maximum: 100000}
+        capped: {description: True if counting stopped at the limit and more keys exist., type: boolean}
+        key: {type: string, minLength: 1}
+        keyEncoding: {$ref: '#/components/schemas/KeyEncoding'}
+        value: {type: string}
+        encoding: {description: The encoding of `value`., type: string, enum: [utf8, base64]}
+        version: {description: Starts at 1 when the key is created and increases by one with each write., type: integer, format: int64, minimum: 1}
+        createRevision: {$ref: '#/components/schemas/Revision'}
+        modRevision: {$ref: '#/components/schemas/Revision'}
+        lease: {description: The ID of the lease that the key is attached to. An etcd lease can have a negative ID., type: integer, format: int64}
+      if: {type: object}
+      then:
+        oneOf:
+          - $ref: '#/components/schemas/Page'
+          - $ref: '#/components/schemas/Count'
+          - $ref: '#/components/schemas/KeyValue'
     Page:
       type: object
       additionalProperties: false
@@ -3311,10 +3363,7 @@ components:
         items:
           type: array
           maxItems: 1000
-          items:
-            oneOf:
-              - $ref: '#/components/schemas/KeyValue'
-              - $ref: '#/components/schemas/KeyOnly'
+          items: {$ref: '#/components/schemas/ListedKey'}
         folders:
           type: array
           items: {type: string, minLength: 1}
@@ -3330,7 +3379,7 @@ components:
       additionalProperties: false
       required: [count, capped, revision]
       properties:
-        count: {type: integer, minimum: 0, maximum: 100000}
+        count: {type: integer, format: int32, minimum: 0, maximum: 100000}
         capped: {description: True if counting stopped at the limit and more keys exist., type: boolean}
         revision: {$ref: '#/components/schemas/Revision'}
     Batch:
@@ -3366,14 +3415,14 @@ components:
       additionalProperties: false
       required: [op, key, value]
       properties:
-        op: {const: put}
+        op: {type: string, const: put}
         key: {type: string, minLength: 1}
         value: {type: string}
-        encoding: {description: The encoding of `value`., enum: [utf8, base64], default: utf8}
+        encoding: {description: The encoding of `value`. The default is `utf8`., type: string, enum: [utf8, base64]}
         ifMatch: {$ref: '#/components/schemas/Match'}
-        ifNoneMatch: {description: Writes the key only if it does not exist., const: '*'}
+        ifNoneMatch: {description: Writes the key only if it does not exist., type: string, const: '*'}
         ttl: {$ref: '#/components/schemas/Ttl'}
-        lease: {description: The ID of the lease that the key is attached to., type: integer, minimum: 1}
+        lease: {description: The ID of the lease that the key is attached to., type: integer, format: int64, minimum: 1}
         fence: {$ref: '#/components/schemas/Fence'}
         idempotencyKey: {$ref: '#/components/schemas/IdempotencyKey'}
     BatchGet:
@@ -3381,7 +3430,7 @@ components:
       additionalProperties: false
       required: [op, key]
       properties:
-        op: {const: get}
+        op: {type: string, const: get}
         key: {type: string, minLength: 1}
         ifMatch: {$ref: '#/components/schemas/Match'}
         ifNoneMatch: {$ref: '#/components/schemas/Match'}
@@ -3390,7 +3439,7 @@ components:
       additionalProperties: false
       required: [op, key]
       properties:
-        op: {const: delete}
+        op: {type: string, const: delete}
         key: {type: string, minLength: 1}
         ifMatch: {$ref: '#/components/schemas/Match'}
         fence: {$ref: '#/components/schemas/Fence'}
@@ -3400,15 +3449,17 @@ components:
       additionalProperties: false
       required: [op, lease]
       properties:
-        op: {const: keepalive}
-        lease: {type: integer, minimum: 1}
+        op: {type: string, const: keepalive}
+        lease: {type: integer, format: int64, minimum: 1}
     Fence: {description: "A lock name and a fencing token in the form `NAME=FENCE`, as in `If-Fence`. The operation is applied only if the lock is held with that token.", type: string, pattern: '^.+=[1-9][0-9]{0,17}$'}
     Txn:
       type: object
       additionalProperties: false
-      anyOf:
-        - required: [then]
-        - required: [else]
+      if: {type: object}
+      then:
+        anyOf:
+          - required: [then]
+          - required: [else]
       properties:
         if:
           type: array
@@ -3428,25 +3479,27 @@ components:
         and it fails every comparison of values. A prefix without keys is judged like a missing key.
       type: object
       additionalProperties: false
-      anyOf:
-        - required: [key]
-        - required: [prefix]
-      oneOf:
-        - required: [modRevision]
-        - required: [createRevision]
-        - required: [version]
-        - required: [value]
-        - required: [exists]
+      if: {type: object}
+      then:
+        anyOf:
+          - required: [key]
+          - required: [prefix]
+        oneOf:
+          - required: [modRevision]
+          - required: [createRevision]
+          - required: [version]
+          - required: [value]
+          - required: [exists]
       properties:
         key: {type: string, minLength: 1}
         keyEncoding: {$ref: '#/components/schemas/KeyEncoding'}
         prefix: {type: string, minLength: 1}
-        compare: {description: How the stored attribute must relate to the given one., enum: ['=', '!=', '<', '>'], default: '='}
+        compare: {description: How the stored attribute must relate to the given one. The default is `=`., type: string, enum: ['=', '!=', '<', '>']}
         modRevision: {$ref: '#/components/schemas/Revision'}
         createRevision: {$ref: '#/components/schemas/Revision'}
-        version: {type: integer, minimum: 0}
+        version: {type: integer, format: int64, minimum: 0}
         value: {type: string}
-        encoding: {description: The encoding of `value`., enum: [utf8, base64], default: utf8}
+        encoding: {description: The encoding of `value`. The default is `utf8`., type: string, enum: [utf8, base64]}
         exists: {type: boolean}
     TxnOperation:
       type: object
@@ -3462,23 +3515,26 @@ components:
             key: {type: string, minLength: 1}
             keyEncoding: {$ref: '#/components/schemas/KeyEncoding'}
             value: {type: string}
-            encoding: {description: The encoding of `value`., enum: [utf8, base64], default: utf8}
-            lease: {description: The ID of the lease that the key is attached to., type: integer, minimum: 1}
+            encoding: {description: The encoding of `value`. The default is `utf8`., type: string, enum: [utf8, base64]}
+            lease: {description: The ID of the lease that the key is attached to., type: integer, format: int64, minimum: 1}
         delete:
-          oneOf:
-            - $ref: '#/components/schemas/TxnKey'
-            - type: object
-              additionalProperties: false
-              required: [prefix]
-              properties:
-                prefix: {type: string, minLength: 1}
+          description: Deletes a key, or all keys with a prefix.
+          type: object
+          additionalProperties: false
+          properties:
+            key: {type: string, minLength: 1}
+            keyEncoding: {$ref: '#/components/schemas/KeyEncoding'}
+            prefix: {type: string, minLength: 1}
+          if: {required: [prefix]}
+          then: {maxProperties: 1}
+          else: {required: [key]}
         list:
           type: object
           additionalProperties: false
           required: [prefix]
           properties:
             prefix: {type: string, minLength: 1}
-            limit: {description: The most keys to return., type: integer, minimum: 1}
+            limit: {description: The most keys to return., type: integer, format: int64, minimum: 1}
         get: {$ref: '#/components/schemas/TxnKey'}
         incr:
           type: object
@@ -3507,18 +3563,38 @@ components:
           maxItems: 128
           items:
             oneOf:
-              - {description: The result of a `get` for a key that does not exist., type: 'null'}
-              - $ref: '#/components/schemas/KeyValue'
-              - $ref: '#/components/schemas/KeyOnly'
-              - $ref: '#/components/schemas/Deleted'
-              - $ref: '#/components/schemas/Incremented'
-              - description: The result of a `list`.
-                type: object
-                additionalProperties: false
-                required: [items, count]
-                properties:
-                  items: {type: array, items: {$ref: '#/components/schemas/KeyValue'}}
-                  count: {description: "The number of keys with the prefix, regardless of the limit.", type: integer, minimum: 0}
+              - type: 'null'
+              - $ref: '#/components/schemas/TxnResult'
+    TxnResult:
+      description: The result of one operation, or null for a `get` of a key that does not exist.
+      type: object
+      properties:
+        key: {type: string, minLength: 1}
+        keyEncoding: {$ref: '#/components/schemas/KeyEncoding'}
+        value: {description: 'A string for `get`, and a 64-bit integer for `incr`.'}
+        encoding: {description: The encoding of `value`., type: string, enum: [utf8, base64]}
+        version: {description: Starts at 1 when the key is created and increases by one with each write., type: integer, format: int64, minimum: 1}
+        createRevision: {$ref: '#/components/schemas/Revision'}
+        modRevision: {$ref: '#/components/schemas/Revision'}
+        lease: {description: The ID of the lease that the key is attached to. An etcd lease can have a negative ID., type: integer, format: int64}
+        deleted: {type: integer, format: int64, minimum: 0}
+        revision: {$ref: '#/components/schemas/Revision'}
+        items: {type: array, items: {$ref: '#/components/schemas/KeyValue'}}
+        count: {type: integer, format: int64, minimum: 0}
+      if: {type: object}
+      then:
+        oneOf:
+          - $ref: '#/components/schemas/KeyValue'
+          - $ref: '#/components/schemas/KeyOnly'
+          - $ref: '#/components/schemas/Deleted'
+          - $ref: '#/components/schemas/Incremented'
+          - description: The result of a `list`.
+            type: object
+            additionalProperties: false
+            required: [items, count]
+            properties:
+              items: {type: array, items: {$ref: '#/components/schemas/KeyValue'}}
+              count: {description: "The number of keys with the prefix, regardless of the limit.", type: integer, format: int64, minimum: 0}
     Incremented:
       type: object
       additionalProperties: false
@@ -3527,14 +3603,14 @@ components:
         value: {description: The value after the increment., type: integer, format: int64}
         key: {type: string, minLength: 1}
         keyEncoding: {$ref: '#/components/schemas/KeyEncoding'}
-        version: {type: integer, minimum: 1}
+        version: {type: integer, format: int64, minimum: 1}
         createRevision: {$ref: '#/components/schemas/Revision'}
         modRevision: {$ref: '#/components/schemas/Revision'}
     Match:
       description: A `modRevision` to match, or `*` to match any existing key.
       oneOf:
-        - {type: integer, minimum: 1}
-        - {const: '*'}
+        - {type: integer, format: int64, minimum: 1}
+        - {type: string, const: '*'}
     IdempotencyKey: {description: "A unique identifier that makes this write safe to retry, 1 to 128 bytes of UTF-8.", type: string, minLength: 1}
     BatchResults:
       type: object
@@ -3548,78 +3624,72 @@ components:
             type: object
             required: [status]
             properties:
-              status: {description: The HTTP status that the operation would return as a standalone request., type: integer}
-              retryAfter: {description: The number of seconds to wait before retrying a failed operation., type: integer, minimum: 0}
+              status: {description: The HTTP status that the operation would return as a standalone request., type: integer, format: int32}
+              retryAfter: {description: The number of seconds to wait before retrying a failed operation., type: integer, format: int64, minimum: 0}
               location: {description: The URL of the leader's batch endpoint. Present if `status` is 307., type: string}
-            unevaluatedProperties: false
-            oneOf:
-              - title: Successful put
-                required: [key, version, createRevision, modRevision]
-                properties:
-                  status: {enum: [200, 201]}
-                  key: {type: string, minLength: 1}
-                  version: {type: integer, minimum: 1}
-                  createRevision: {$ref: '#/components/schemas/Revision'}
-                  modRevision: {$ref: '#/components/schemas/Revision'}
-                  lease: {description: The ID of the lease that the key is attached to. An etcd lease can have a negative ID., type: integer, format: int64}
-                not: {required: [value]}
-              - title: Successful get
-                required: [key, value, encoding, version, createRevision, modRevision]
-                properties:
-                  status: {const: 200}
-                  key: {type: string, minLength: 1}
-                  value: {type: string}
-                  encoding: {enum: [utf8, base64]}
-                  version: {type: integer, minimum: 1}
-                  createRevision: {$ref: '#/components/schemas/Revision'}
-                  modRevision: {$ref: '#/components/schemas/Revision'}
-                  lease: {type: integer, format: int64}
-              - title: Successful delete
-                required: [deleted, revision]
-                properties:
-                  status: {const: 200}
-                  deleted: {type: integer, minimum: 0}
-                  revision: {$ref: '#/components/schemas/Revision'}
-              - title: Successful lease renewal
-                required: [lease, ttlMillis]
-                properties:
-                  status: {const: 200}
-                  lease: {type: integer, format: int64}
-                  ttlMillis: {type: integer, minimum: 1000}
-              - title: Value not modified
-                properties:
-                  status: {const: 304}
-              - title: Failed operation
-                required: [type, title, detail, code, retryable, outcome]
-                properties:
-                  type: {type: string, pattern: '^urn:balsa:problem:[a-z_]+$'}
-                  title: {type: string}
-                  status: {anyOf: [{const: 307}, {minimum: 400}]}
-                  detail: {type: string}
-                  code: {$ref: '#/components/schemas/Problem/properties/code'}
-                  retryable: {type: boolean}
-                  outcome: {enum: [not_applied, unknown]}
-                  leader: {$ref: '#/components/schemas/NodeId'}
-                  limit: {type: integer, minimum: 0}
-                  actual: {type: integer, minimum: 0}
-                  holder: {type: integer, minimum: 0}
-                  modRevision: {$ref: '#/components/schemas/Revision'}
+              key: {type: string, minLength: 1}
+              version: {type: integer, format: int64, minimum: 1}
+              createRevision: {$ref: '#/components/schemas/Revision'}
+              modRevision: {$ref: '#/components/schemas/Revision'}
+              lease: {description: The ID of the lease that the key is attached to. An etcd lease can have a negative ID., type: integer, format: int64}
+              value: {type: string}
+              encoding: {type: string, enum: [utf8, base64]}
+              deleted: {type: integer, format: int64, minimum: 0}
+              revision: {$ref: '#/components/schemas/Revision'}
+              ttlMillis: {type: integer, format: int64, minimum: 1000}
+              type: {type: string, pattern: '^urn:balsa:problem:[a-z_]+$'}
+              title: {type: string}
+              detail: {type: string}
+              code: {$ref: '#/components/schemas/Problem/properties/code'}
+              retryable: {type: boolean}
+              outcome: {type: string, enum: [not_applied, unknown]}
+              leader: {$ref: '#/components/schemas/NodeId'}
+              limit: {type: integer, format: int64, minimum: 0}
+              actual: {type: integer, format: int64, minimum: 0}
+              holder: {type: integer, format: int64, minimum: 0}
+            if: {type: object}
+            then:
+              oneOf:
+                - title: Successful put
+                  required: [key, version, createRevision, modRevision]
+                  propertyNames: {enum: [status, key, version, createRevision, modRevision, lease]}
+                  properties: {status: {enum: [200, 201]}}
+                - title: Successful get
+                  required: [key, value, encoding, version, createRevision, modRevision]
+                  propertyNames: {enum: [status, key, value, encoding, version, createRevision, modRevision, lease]}
+                  properties: {status: {const: 200}}
+                - title: Successful delete
+                  required: [deleted, revision]
+                  propertyNames: {enum: [status, deleted, revision]}
+                  properties: {status: {const: 200}}
+                - title: Successful lease renewal
+                  required: [lease, ttlMillis]
+                  propertyNames: {enum: [status, lease, ttlMillis]}
+                  properties: {status: {const: 200}}
+                - title: Value not modified
+                  propertyNames: {enum: [status]}
+                  properties: {status: {const: 304}}
+                - title: Failed operation
+                  required: [type, title, detail, code, retryable, outcome]
+                  propertyNames: {enum: [type, title, status, detail, code, retryable, outcome, leader, limit, actual, holder, modRevision, retryAfter, location]}
+                  properties: {status: {anyOf: [{const: 307}, {minimum: 400}]}}
     Cluster:
       type: object
       additionalProperties: false
       required: [clusterId, leader, leaderUrl, term, membershipRevision, failureTolerance, members]
       properties:
         clusterId: {type: string}
-        leader: {oneOf: [{type: 'null'}, {$ref: '#/components/schemas/NodeId'}]}
+        leader: {type: [string, 'null'], pattern: '^n[1-9][0-9]*$'}
         leaderUrl: {type: [string, 'null']}
-        term: {type: integer, minimum: 0}
-        membershipRevision: {description: A revision number that changes with every membership change., type: integer, minimum: 0}
-        failureTolerance: {description: The number of voter failures that the cluster can tolerate when all voters are up., type: integer, minimum: 0}
+        term: {type: integer, format: int64, minimum: 0}
+        membershipRevision: {description: A revision number that changes with every membership change., type: integer, format: int64, minimum: 0}
+        failureTolerance: {description: The number of voter failures that the cluster can tolerate when all voters are up., type: integer, format: int64, minimum: 0}
         currentFailureTolerance:
           description: |
             The number of additional voter failures that the cluster can currently tolerate. Only members that are `up` are
             counted. The value is 0 if there is no leader.
           type: integer
+          format: int64
           minimum: 0
         health:
           description: |
@@ -3629,6 +3699,7 @@ components:
               certificate has expired.
             * `unavailable` means that there is no leader.
             * `unknown` means that a check could not be completed.
+          type: string
           enum: [healthy, degraded, unavailable, unknown]
         healthSummary: {description: A human-readable summary of the cluster's health., type: string}
         findings:
@@ -3655,7 +3726,7 @@ components:
         matchIndex: [lag, sinceContactMillis]
       properties:
         id: {$ref: '#/components/schemas/NodeId'}
-        role: {enum: [voter, learner]}
+        role: {type: string, enum: [voter, learner]}
         autoPromote: {description: True for a learner that will be promoted to voter once it has caught up., type: boolean}
         raftAddress: {type: [string, 'null']}
         httpUrl: {type: [string, 'null']}
@@ -3663,10 +3734,11 @@ components:
         isLeader: {type: boolean}
         health:
           description: A member is `up` if it responds and keeps up with the leader's log.
+          type: string
           enum: [up, behind, cut-off, down, unknown]
-        matchIndex: {description: The highest log index known to be stored on the member's disk. Reported only by the leader., type: integer, minimum: 0}
-        lag: {description: "The member's replication lag, in log entries. Reported only by the leader.", type: integer, minimum: 0}
-        sinceContactMillis: {description: The time since the leader last received a message from the member. Reported only by the leader., type: integer, minimum: -1}
+        matchIndex: {description: The highest log index known to be stored on the member's disk. Reported only by the leader., type: integer, format: int64, minimum: 0}
+        lag: {description: "The member's replication lag, in log entries. Reported only by the leader.", type: integer, format: int64, minimum: 0}
+        sinceContactMillis: {description: The time since the leader last received a message from the member. Reported only by the leader., type: integer, format: int64, minimum: -1}
     Elections:
       type: object
       additionalProperties: false
@@ -3680,15 +3752,16 @@ components:
       type: object
       required: [term, at, trigger, leader, previousLeader, durationMillis, leaderlessMillis, explanation]
       properties:
-        term: {type: integer, minimum: 0}
+        term: {type: integer, format: int64, minimum: 0}
         at: {description: "The start time of the election, according to one server's wall clock.", type: string, format: date-time}
         trigger: {$ref: '#/components/schemas/ElectionTrigger'}
-        leader: {description: "The elected server, or null if no winner is known.", oneOf: [{type: 'null'}, {$ref: '#/components/schemas/NodeId'}]}
-        previousLeader: {oneOf: [{type: 'null'}, {$ref: '#/components/schemas/NodeId'}]}
-        durationMillis: {description: The time from the start of the election until the new leader was known., type: [integer, 'null'], minimum: 0}
-        leaderlessMillis: {description: The time from the last message of the previous leader until the new leader was known., type: [integer, 'null'], minimum: 0}
+        leader: {description: "The elected server, or null if no winner is known.", type: [string, 'null'], pattern: '^n[1-9][0-9]*$'}
+        previousLeader: {type: [string, 'null'], pattern: '^n[1-9][0-9]*$'}
+        durationMillis: {description: The time from the start of the election until the new leader was known., type: [integer, 'null'], format: int64, minimum: 0}
+        leaderlessMillis: {description: The time from the last message of the previous leader until the new leader was known., type: [integer, 'null'], format: int64, minimum: 0}
         explanation: {type: string}
     ElectionTrigger:
+      type: string
       enum: [started, timeout, connection_closed, transfer, pause, disk, check_quorum, other_server]
     Election:
       allOf:
@@ -3710,15 +3783,15 @@ components:
         node: {$ref: '#/components/schemas/NodeId'}
         at: {type: string, format: date-time}
         trigger: {$ref: '#/components/schemas/ElectionTrigger'}
-        outcome: {description: The result for this server. `followed` means that another server won., enum: [won, followed, none]}
-        leader: {oneOf: [{type: 'null'}, {$ref: '#/components/schemas/NodeId'}]}
-        previousLeader: {oneOf: [{type: 'null'}, {$ref: '#/components/schemas/NodeId'}]}
-        heartbeatAgeMillis: {description: "The time since this server's last contact with the previous leader, at the start of the election.", type: [integer, 'null'], minimum: 0}
-        pauseMillis: {description: The longest process pause on this server shortly before the election., type: [integer, 'null'], minimum: 0}
-        commitMillis: {description: The duration of the slowest log write on this server shortly before the election., type: [integer, 'null'], minimum: 0}
-        durationMillis: {type: [integer, 'null'], minimum: 0}
-        leaderlessMillis: {type: [integer, 'null'], minimum: 0}
-        earlierAttempts: {description: The number of earlier unsuccessful election attempts for this term., type: integer, minimum: 0}
+        outcome: {description: The result for this server. `followed` means that another server won., type: string, enum: [won, followed, none]}
+        leader: {type: [string, 'null'], pattern: '^n[1-9][0-9]*$'}
+        previousLeader: {type: [string, 'null'], pattern: '^n[1-9][0-9]*$'}
+        heartbeatAgeMillis: {description: "The time since this server's last contact with the previous leader, at the start of the election.", type: [integer, 'null'], format: int64, minimum: 0}
+        pauseMillis: {description: The longest process pause on this server shortly before the election., type: [integer, 'null'], format: int64, minimum: 0}
+        commitMillis: {description: The duration of the slowest log write on this server shortly before the election., type: [integer, 'null'], format: int64, minimum: 0}
+        durationMillis: {type: [integer, 'null'], format: int64, minimum: 0}
+        leaderlessMillis: {type: [integer, 'null'], format: int64, minimum: 0}
+        earlierAttempts: {description: The number of earlier unsuccessful election attempts for this term., type: integer, format: int64, minimum: 0}
         votes:
           type: array
           items: {$ref: '#/components/schemas/Vote'}
@@ -3754,7 +3827,7 @@ components:
       type: object
       additionalProperties: false
       properties:
-        target: {oneOf: [{type: 'null'}, {$ref: '#/components/schemas/NodeId'}]}
+        target: {type: [string, 'null'], pattern: '^n[1-9][0-9]*$'}
     Transferred:
       type: object
       additionalProperties: false
@@ -3762,8 +3835,8 @@ components:
       properties:
         leader: {$ref: '#/components/schemas/NodeId'}
         leaderUrl: {type: [string, 'null']}
-        term: {type: integer, minimum: 1}
-        failureTolerance: {description: The number of voter failures that the cluster can tolerate when all voters are up., type: integer, minimum: 0}
+        term: {type: integer, format: int64, minimum: 1}
+        failureTolerance: {description: The number of voter failures that the cluster can tolerate when all voters are up., type: integer, format: int64, minimum: 0}
     Servers:
       type: object
       additionalProperties: false
@@ -3780,8 +3853,8 @@ components:
       required: [status, roomBytes, followers, operations]
       properties:
         status: {$ref: '#/components/schemas/Status'}
-        roomBytes: {description: The disk space available to the server., type: integer, minimum: 0}
-        quotaFreeBytes: {description: The unused part of the server's storage quota. Older server versions omit this field., type: integer, minimum: 0}
+        roomBytes: {description: The disk space available to the server., type: integer, format: int64, minimum: 0}
+        quotaFreeBytes: {description: The unused part of the server's storage quota. Older server versions omit this field., type: integer, format: int64, minimum: 0}
         followers:
           description: The replication status of each follower. Empty unless this server is the leader.
           type: array
@@ -3791,8 +3864,8 @@ components:
             required: [id, lag, sinceContactMillis]
             properties:
               id: {$ref: '#/components/schemas/NodeId'}
-              lag: {description: "The follower's replication lag, in log entries.", type: integer, minimum: 0}
-              sinceContactMillis: {type: integer, minimum: -1}
+              lag: {description: "The follower's replication lag, in log entries.", type: integer, format: int64, minimum: 0}
+              sinceContactMillis: {type: integer, format: int64, minimum: -1}
         operations:
           description: |
             Latency histograms of writes and reads since the server started. `upToMicros` lists the upper bounds of the buckets,
@@ -3801,104 +3874,106 @@ components:
           additionalProperties: false
           required: [upToMicros, writes, reads]
           properties:
-            upToMicros: {type: array, items: {type: integer, minimum: 1}}
-            writes: {type: array, items: {type: integer, minimum: 0}}
-            reads: {type: array, items: {type: integer, minimum: 0}}
+            upToMicros: {type: array, items: {type: integer, format: int64, minimum: 1}}
+            writes: {type: array, items: {type: integer, format: int64, minimum: 0}}
+            reads: {type: array, items: {type: integer, format: int64, minimum: 0}}
     Limits:
       type: object
       additionalProperties: false
       required: [keyBytes, valueBytes, requestBytes, batchOperations, batchBytes, batchAnswerBytes, txnEntries, txnBytes, txnAnswerBytes, appendPrefixBytes, leases, leaseKeys, ttlMillisLeast, ttlMillis, lockNameBytes, lockValueBytes, lockWaitMillis, lockWaits, requestLineBytes, headers, headerBytes, idempotencyKeyBytes, idempotencyKeys, idempotencyBytes, pipelinedRequests, pageItems, pageItemsDefault, pageBytes, delimiterBytes, countedKeys, deletedKeys, timeoutMillis, timeoutMillisDefault, stateBytes, diskFreeBytes, connections, watches, watchSelectors, watchWaitMillis, watchSilenceMillis, inFlightRequests, inFlightBytes, headMillis, bodyMillis, idleMillis]
       properties:
-        keyBytes: {type: integer, minimum: 0}
-        valueBytes: {type: integer, minimum: 0}
-        requestBytes: {type: integer, minimum: 0}
-        batchOperations: {type: integer, minimum: 0}
-        batchBytes: {type: integer, minimum: 0}
-        batchAnswerBytes: {description: The maximum total size of the keys and values returned by one batch., type: integer, minimum: 0}
-        txnEntries: {description: "The maximum number of entries in each of a transaction's `if`, `then` and `else` lists.", type: integer, minimum: 0}
-        txnBytes: {type: integer, minimum: 0}
-        txnAnswerBytes: {description: The maximum total size of the keys and values read by one transaction., type: integer, minimum: 0}
-        appendPrefixBytes: {type: integer, minimum: 0}
-        leases: {type: integer, minimum: 0}
-        leaseKeys: {description: The maximum number of keys per lease., type: integer, minimum: 0}
-        ttlMillisLeast: {type: integer, minimum: 0}
-        ttlMillis: {type: integer, minimum: 0}
-        lockNameBytes: {type: integer, minimum: 0}
-        lockValueBytes: {type: integer, minimum: 0}
-        lockWaitMillis: {description: The maximum time that one request can wait for a lock., type: integer, minimum: 0}
-        lockWaits: {description: The maximum number of concurrent requests waiting for locks., type: integer, minimum: 0}
-        requestLineBytes: {type: integer, minimum: 0}
-        headers: {type: integer, minimum: 0}
-        headerBytes: {type: integer, minimum: 0}
-        idempotencyKeyBytes: {type: integer, minimum: 0}
-        idempotencyKeys: {description: The maximum number of stored idempotency keys. The oldest keys are evicted first., type: integer, minimum: 0}
-        idempotencyBytes: {description: The maximum total size of the stored idempotency keys and their results. The oldest keys are evicted first., type: integer, minimum: 0}
+        keyBytes: {type: integer, format: int64, minimum: 0}
+        valueBytes: {type: integer, format: int64, minimum: 0}
+        requestBytes: {type: integer, format: int64, minimum: 0}
+        batchOperations: {type: integer, format: int64, minimum: 0}
+        batchBytes: {type: integer, format: int64, minimum: 0}
+        batchAnswerBytes: {description: The maximum total size of the keys and values returned by one batch., type: integer, format: int64, minimum: 0}
+        txnEntries: {description: "The maximum number of entries in each of a transaction's `if`, `then` and `else` lists.", type: integer, format: int64, minimum: 0}
+        txnBytes: {type: integer, format: int64, minimum: 0}
+        txnAnswerBytes: {description: The maximum total size of the keys and values read by one transaction., type: integer, format: int64, minimum: 0}
+        appendPrefixBytes: {type: integer, format: int64, minimum: 0}
+        leases: {type: integer, format: int64, minimum: 0}
+        leaseKeys: {description: The maximum number of keys per lease., type: integer, format: int64, minimum: 0}
+        ttlMillisLeast: {type: integer, format: int64, minimum: 0}
+        ttlMillis: {type: integer, format: int64, minimum: 0}
+        lockNameBytes: {type: integer, format: int64, minimum: 0}
+        lockValueBytes: {type: integer, format: int64, minimum: 0}
+        lockWaitMillis: {description: The maximum time that one request can wait for a lock., type: integer, format: int64, minimum: 0}
+        lockWaits: {description: The maximum number of concurrent requests waiting for locks., type: integer, format: int64, minimum: 0}
+        requestLineBytes: {type: integer, format: int64, minimum: 0}
+        headers: {type: integer, format: int64, minimum: 0}
+        headerBytes: {type: integer, format: int64, minimum: 0}
+        idempotencyKeyBytes: {type: integer, format: int64, minimum: 0}
+        idempotencyKeys: {description: The maximum number of stored idempotency keys. The oldest keys are evicted first., type: integer, format: int64, minimum: 0}
+        idempotencyBytes: {description: The maximum total size of the stored idempotency keys and their results. The oldest keys are evicted first., type: integer, format: int64, minimum: 0}
         pipelinedRequests:
           type: integer
+          format: int64
           minimum: 0
           description: |
             The maximum number of pipelined requests in flight per connection. Responses are sent in request order. Consecutive
             reads run concurrently, as do consecutive key writes. Any other request waits for the preceding requests to finish.
-        pageItems: {type: integer, minimum: 0}
-        pageItemsDefault: {type: integer, minimum: 0}
-        pageBytes: {type: integer, minimum: 0}
-        delimiterBytes: {type: integer, minimum: 0}
-        countedKeys: {type: integer, minimum: 0}
-        deletedKeys: {type: integer, minimum: 0}
-        timeoutMillis: {type: integer, minimum: 0}
-        timeoutMillisDefault: {type: integer, minimum: 0}
-        stateBytes: {description: "The storage quota. When it is exceeded, writes that add data are rejected with 507.", type: integer}
-        diskFreeBytes: {description: The minimum free disk space required on each server. Reusable database pages count as free space., type: integer}
-        connections: {type: integer, minimum: 0}
-        watches: {description: The maximum number of watches per server., type: integer, minimum: 0}
-        watchSelectors: {description: "The maximum number of keys, prefixes and locks per watch.", type: integer, minimum: 0}
-        watchWaitMillis: {type: integer, minimum: 0}
-        watchSilenceMillis: {description: The idle time after which a watch receives a `progress` event. The actual interval varies by up to 20%., type: integer, minimum: 0}
-        inFlightRequests: {type: integer, minimum: 0}
-        inFlightBytes: {type: integer, minimum: 0}
-        responseBytes: {description: The memory limit for large responses and watch events that clients have not read yet., type: integer, minimum: 0}
-        reservedLocks: {description: The number of locks with a holder value that can still be granted when the store is full., type: integer, minimum: 0}
-        headMillis: {type: integer, minimum: 0}
-        bodyMillis: {type: integer, minimum: 0}
-        idleMillis: {type: integer, minimum: 0}
+        pageItems: {type: integer, format: int64, minimum: 0}
+        pageItemsDefault: {type: integer, format: int64, minimum: 0}
+        pageBytes: {type: integer, format: int64, minimum: 0}
+        delimiterBytes: {type: integer, format: int64, minimum: 0}
+        countedKeys: {type: integer, format: int64, minimum: 0}
+        deletedKeys: {type: integer, format: int64, minimum: 0}
+        timeoutMillis: {type: integer, format: int64, minimum: 0}
+        timeoutMillisDefault: {type: integer, format: int64, minimum: 0}
+        stateBytes: {description: "The storage quota. When it is exceeded, writes that add data are rejected with 507.", type: integer, format: int64}
+        diskFreeBytes: {description: The minimum free disk space required on each server. Reusable database pages count as free space., type: integer, format: int64}
+        connections: {type: integer, format: int64, minimum: 0}
+        watches: {description: The maximum number of watches per server., type: integer, format: int64, minimum: 0}
+        watchSelectors: {description: "The maximum number of keys, prefixes and locks per watch.", type: integer, format: int64, minimum: 0}
+        watchWaitMillis: {type: integer, format: int64, minimum: 0}
+        watchSilenceMillis: {description: The idle time after which a watch receives a `progress` event. The actual interval varies by up to 20%., type: integer, format: int64, minimum: 0}
+        inFlightRequests: {type: integer, format: int64, minimum: 0}
+        inFlightBytes: {type: integer, format: int64, minimum: 0}
+        responseBytes: {description: The memory limit for large responses and watch events that clients have not read yet., type: integer, format: int64, minimum: 0}
+        reservedLocks: {description: The number of locks with a holder value that can still be granted when the store is full., type: integer, format: int64, minimum: 0}
+        headMillis: {type: integer, format: int64, minimum: 0}
+        bodyMillis: {type: integer, format: int64, minimum: 0}
+        idleMillis: {type: integer, format: int64, minimum: 0}
     Status:
       type: object
       additionalProperties: false
       required: [id, role, leader, leaderUrl, term, revision, firstLogIndex, snapshotIndex, lastLogIndex, commitIndex, lastApplied, writesPending, readsPending, unappliedBytes, leaderChanges, comparedIndex, readLeases, holdsLease, logBytes, stateBytes, writable, setAsideStores, setAsideBytes, version, clusterId, uptimeSeconds]
       properties:
         id: {$ref: '#/components/schemas/NodeId'}
-        role: {enum: [follower, pre-candidate, candidate, leader]}
-        leader: {oneOf: [{type: 'null'}, {$ref: '#/components/schemas/NodeId'}]}
+        role: {type: string, enum: [follower, pre-candidate, candidate, leader]}
+        leader: {type: [string, 'null'], pattern: '^n[1-9][0-9]*$'}
         leaderUrl: {type: [string, 'null']}
         memberUrls: {type: array, items: {type: string}, description: The advertised URLs of the members that this server has been connected to.}
-        term: {type: integer, minimum: 0}
-        revision: {type: integer, minimum: 0}
-        firstLogIndex: {type: integer, minimum: 1, description: The index of the oldest entry in the Raft log. A follower that needs older entries receives a snapshot.}
-        snapshotIndex: {type: integer, minimum: 0, description: The index of the last log entry applied to the on-disk state. A new snapshot would include the entries up to this index.}
-        lastLogIndex: {type: integer, minimum: 0}
-        commitIndex: {type: integer, minimum: 0}
-        lastApplied: {type: integer, minimum: 0}
-        writesPending: {type: integer, minimum: 0}
-        readsPending: {type: integer, minimum: 0}
-        unappliedBytes: {type: integer, minimum: 0}
-        leaderChanges: {type: integer, minimum: 0}
-        comparedIndex: {type: integer, minimum: 0, description: The last log index at which this server's state was verified to match a majority of the voters. The value is 0 if no comparison has completed since the server started.}
+        term: {type: integer, format: int64, minimum: 0}
+        revision: {type: integer, format: int64, minimum: 0}
+        firstLogIndex: {type: integer, format: int64, minimum: 1, description: The index of the oldest entry in the Raft log. A follower that needs older entries receives a snapshot.}
+        snapshotIndex: {type: integer, format: int64, minimum: 0, description: The index of the last log entry applied to the on-disk state. A new snapshot would include the entries up to this index.}
+        lastLogIndex: {type: integer, format: int64, minimum: 0}
+        commitIndex: {type: integer, format: int64, minimum: 0}
+        lastApplied: {type: integer, format: int64, minimum: 0}
+        writesPending: {type: integer, format: int64, minimum: 0}
+        readsPending: {type: integer, format: int64, minimum: 0}
+        unappliedBytes: {type: integer, format: int64, minimum: 0}
+        leaderChanges: {type: integer, format: int64, minimum: 0}
+        comparedIndex: {type: integer, format: int64, minimum: 0, description: The last log index at which this server's state was verified to match a majority of the voters. The value is 0 if no comparison has completed since the server started.}
         readLeases: {type: boolean, description: True if lease-based reads are enabled on this server (`--read-leases`).}
         holdsLease: {type: boolean, description: True if this server currently holds a read lease.}
-        logBytes: {type: integer, minimum: 0}
-        stateBytes: {type: integer, minimum: 0}
+        logBytes: {type: integer, format: int64, minimum: 0}
+        stateBytes: {type: integer, format: int64, minimum: 0}
         writable: {description: False if writes that add data are rejected because the quota is exceeded or disk space is low. This reflects the local view of this server., type: boolean}
-        setAsideStores: {description: The number of corrupt stores quarantined in this server's data directory. They are never deleted automatically., type: integer, minimum: 0}
-        setAsideBytes: {description: The disk space used by quarantined stores., type: integer, minimum: 0}
+        setAsideStores: {description: The number of corrupt stores quarantined in this server's data directory. They are never deleted automatically., type: integer, format: int64, minimum: 0}
+        setAsideBytes: {description: The disk space used by quarantined stores., type: integer, format: int64, minimum: 0}
         version: {type: string}
         clusterId: {type: string}
-        uptimeSeconds: {type: integer, minimum: 0}
+        uptimeSeconds: {type: integer, format: int64, minimum: 0}
         dataDirectoryId: {type: string}
-        commandVersion: {description: The version of the log command format that the cluster uses. Servers that do not support this version are rejected., type: integer, minimum: 1}
+        commandVersion: {description: The version of the log command format that the cluster uses. Servers that do not support this version are rejected., type: integer, format: int64, minimum: 1}
         authentication:
           description: |
             The authentication status. `turned_off` means that the server runs with `--auth`, but authentication was disabled
             with `balsa access off`.
+          type: string
           enum: ['on', 'off', turned_off]
         certificateExpiresAt: {description: The earliest expiry time of this server's TLS certificates., type: [string, 'null'], format: date-time}
         raftAddress: {description: The address at which other servers reach this server., type: [string, 'null']}
@@ -3924,9 +3999,10 @@ components:
       properties:
         type: {type: string, pattern: '^urn:balsa:problem:[a-z_]+$'}
         title: {type: string}
-        status: {type: integer, minimum: 300, maximum: 599}
+        status: {type: integer, format: int32, minimum: 300, maximum: 599}
         detail: {type: string}
         code:
+          type: string
           enum:
             - bad_request
             - unauthenticated
@@ -3976,13 +4052,13 @@ components:
             - transfer_timeout
             - internal
         retryable: {description: True if the same request can safely be retried and may then succeed., type: boolean}
-        outcome: {enum: [not_applied, unknown]}
+        outcome: {type: string, enum: [not_applied, unknown]}
         leader: {$ref: '#/components/schemas/NodeId'}
-        limit: {type: integer, minimum: 0}
-        actual: {type: integer, minimum: 0}
-        holder: {description: "The current holder's fencing token, or 0 if the lock is free. Returned with `lock_held` and `fence_lost`.", type: integer, minimum: 0}
+        limit: {type: integer, format: int64, minimum: 0}
+        actual: {type: integer, format: int64, minimum: 0}
+        holder: {description: "The current holder's fencing token, or 0 if the lock is free. Returned with `lock_held` and `fence_lost`.", type: integer, format: int64, minimum: 0}
         value: {description: The value that the current holder supplied. Returned with `lock_held`., type: string}
-        lease: {description: The lease ID of the queue entry that is kept for this `Idempotency-Key`. Returned with `lock_held`., type: integer, minimum: 1}
-        oldest: {description: "The oldest revision that can be read, or that a watch can start from. Returned with `compacted`.", type: integer, minimum: 0}
-        revision: {description: The current revision. Returned with `future_revision`., type: integer, minimum: 0}
+        lease: {description: The lease ID of the queue entry that is kept for this `Idempotency-Key`. Returned with `lock_held`., type: integer, format: int64, minimum: 1}
+        oldest: {description: "The oldest revision that can be read, or that a watch can start from. Returned with `compacted`.", type: integer, format: int64, minimum: 0}
+        revision: {description: The current revision. Returned with `future_revision`., type: integer, format: int64, minimum: 0}
         modRevision: {$ref: '#/components/schemas/Revision'}

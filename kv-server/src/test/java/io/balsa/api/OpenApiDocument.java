@@ -98,7 +98,8 @@ public final class OpenApiDocument {
                 .as("content type %s is documented", media)
                 .isTrue();
         JsonNode schema = content.path(media).path("schema");
-        if (!schema.isMissingNode() && !method.equals("HEAD")) {
+        boolean isBinary = schema.path("format").asText().equals("binary");
+        if (!schema.isMissingNode() && !isBinary && !method.equals("HEAD")) {
             try {
                 validate(schema, JSON.readTree(body), "the body");
             } catch (IOException notJson) {
