@@ -29,6 +29,7 @@ import javax.net.ssl.SSLSocket;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -208,6 +209,7 @@ final class TlsContractTest {
     }
 
     @Test
+    @Tag("slow")
     void newCertificatesAreUsedWithoutLosingAConnection() throws Exception {
         int port = serve(tls(false, false));
         AtomicBoolean done = new AtomicBoolean();
