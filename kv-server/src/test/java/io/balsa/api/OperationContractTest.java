@@ -27,8 +27,7 @@ class OperationContractTest {
 
     @Test
     void unknownPathsReturn404() {
-        for (String target :
-                List.of("/v1", "/v1/kvx", "/V1/kv/a", "/v1/txns", "/livez/", "/v1/%6Bv/a", "//v1/kv/a")) {
+        for (String target : List.of("/v1", "/v1/kvx", "/V1/kv/a", "/v1/txns", "/livez/", "/v1/%6Bv/a", "//v1/kv/a")) {
             Answer answer = server.get(target);
             assertThat(answer.status()).as(target).isEqualTo(404);
             assertThat(answer.code()).isEqualTo("not_found");

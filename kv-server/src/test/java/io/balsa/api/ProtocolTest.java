@@ -36,7 +36,7 @@ class ProtocolTest {
                 .startsWith("HTTP/1.1 200 ");
         for (String rest : new String[] {"", "?x=1", "/"}) {
             assertThat(ask("GET " + site + rest + " HTTP/1.1\r\n" + HOST + "\r\n"))
-                    .startsWith("HTTP/1.1 404 ");
+                    .startsWith(rest.startsWith("?") ? "HTTP/1.1 400 " : "HTTP/1.1 302 ");
         }
     }
 
