@@ -108,7 +108,8 @@ final class Inbox {
         return claimed;
     }
 
-    private boolean needsTurn() {
+    /** Returns whether any queued input needs an iteration of the Raft loop. */
+    synchronized boolean needsTurn() {
         return !inputs.isEmpty() && (acknowledgedIndex == NONE || acknowledgedIndex != settledIndex);
     }
 

@@ -134,6 +134,10 @@ public record NodeStatus(
         public static final Comparisons NONE = new Comparisons(0, 0, 0);
     }
 
+    NodeStatus with(Leadership changed) {
+        return new NodeStatus(id, changed, log, state, pending, readLease, comparisons, membership, members);
+    }
+
     public String role() {
         return leadership.role();
     }

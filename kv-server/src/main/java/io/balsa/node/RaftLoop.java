@@ -56,6 +56,7 @@ public final class RaftLoop {
     private final WaitingReads reads;
     private final LockWaits lockWaits;
     private long tick;
+    private long nextExpiryTick = EXPIRE_TICKS;
     private boolean stopped;
     private boolean wasLeader;
     private boolean lostQuorum;
@@ -121,6 +122,24 @@ public final class RaftLoop {
      * @return whether work remains, so that the next iteration should start without waiting for inputs
      */
     public boolean turn(List<Input> inputs) {
+        return finishTurn(beginTurn(inputs));
+    }
+
+    /**
+     * An iteration of the loop that has yet to write its batch.
+     *
+     * @param hasApplied whether it has already applied its committed entries and served its reads
+     */
+    record Turn(Ready ready, boolean hasApplied, long startedAtNanos, int inputs) {
+
+        /** Returns whether it may have completed requests. */
+        boolean hasResponses() {
+            return hasApplied && !(ready.committed().isEmpty() && ready.reads().isEmpty());
+        }
+    }
+
+    /** Runs an iteration up to its disk write. The loop must get no further input before {@link #finishTurn}. */
+    Turn beginTurn(List<Input> inputs) {
         long startedAt = nanoClock.getAsLong();
         observer.turnBegins(startedAt);
         heardFromLeader = false;
@@ -144,16 +163,22 @@ public final class RaftLoop {
         if (appliesFirst) {
             applyAndServe(ready);
         }
+        return new Turn(ready, appliesFirst, startedAt, inputs.size());
+    }
+
+    /** Writes the batch, completes the iteration, and returns whether work remains. */
+    boolean finishTurn(Turn turn) {
+        Ready ready = turn.ready();
         write(ready);
         transport.send(ready.messagesAfterWrite());
         raft.written();
-        if (!appliesFirst) {
+        if (!turn.hasApplied()) {
             applyAndServe(ready);
         }
         startTasksAndNotify(ready);
         storage.prepare();
         trackLeader();
-        observer.turn(nanoClock.getAsLong() - startedAt, inputs.size());
+        observer.turn(nanoClock.getAsLong() - turn.startedAtNanos(), turn.inputs());
         boolean hasBacklog = applier.hasWork() || readyReads.hasWork() || admission.pacer.hasWork();
         return hasBacklog || raft.hasReady(applier.wantsEntries()) || (leaderFound && reads.size() > 0);
     }
@@ -226,7 +251,7 @@ public final class RaftLoop {
     }
 
     private void write(Ready ready) {
-        if (ready.hardState() == null && ready.entries().isEmpty()) {
+        if (!ready.needsWrite()) {
             return;
         }
         long startedAt = nanoClock.getAsLong();
@@ -280,16 +305,27 @@ public final class RaftLoop {
 
     public void tick() {
         tick++;
-        admission.tick();
+        admission.advance(1);
         raft.tick();
         trimmer.tick();
         proposals.tick();
-        if (tick % EXPIRE_TICKS == 0) {
+        if (tick >= nextExpiryTick) {
+            nextExpiryTick = tick + EXPIRE_TICKS;
             admission.expire();
             reads.expire(tick);
             lockWaits.expire(tick);
             compact();
         }
+    }
+
+    /**
+     * Reports ticks that passed while the loop was blocked or paused, so that deadlines and reported ages follow the
+     * clock. It must precede the iteration's other inputs.
+     */
+    public void missedTicks(int ticks) {
+        tick += ticks;
+        admission.advance(ticks);
+        raft.missedTicks(ticks);
     }
 
     /** Returns the receiver for the results of {@link SnapshotTask}s. */
@@ -375,6 +411,15 @@ public final class RaftLoop {
         lockWaits.rejectAll(Refusal.STOPPING);
     }
 
+    /** Returns whether this server leads and has entries that a majority has yet to acknowledge. */
+    boolean awaitsAcknowledgements() {
+        return raft.isLeader() && raft.commitIndex() < raft.lastLog().index();
+    }
+
+    NodeStatus.Leadership leadership() {
+        return new NodeStatus.Leadership(raft.role(), raft.currentTerm(), raft.leader(), leaderChanges);
+    }
+
     public NodeStatus status() {
         List<NodeStatus.Member> members = new ArrayList<>();
         for (Member member : raft.membership().members()) {
@@ -385,7 +430,7 @@ public final class RaftLoop {
         }
         return new NodeStatus(
                 raft.self(),
-                new NodeStatus.Leadership(raft.role(), raft.currentTerm(), raft.leader(), leaderChanges),
+                leadership(),
                 new NodeStatus.Log(
                         raft.lastCompacted().index() + 1,
                         raft.lastLog().index(),

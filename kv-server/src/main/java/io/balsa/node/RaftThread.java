@@ -9,7 +9,6 @@ import io.balsa.raft.Message;
 import io.balsa.raft.NodeId;
 import io.balsa.raft.SnapshotChunk;
 import io.balsa.raft.SnapshotTransferId;
-import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
@@ -23,11 +22,19 @@ import org.jspecify.annotations.Nullable;
  * Runs the {@link RaftLoop} on the only thread that may access Raft and the state machine. An iteration (turn) runs at
  * each tick and whenever inputs arrive. Other threads submit inputs through a bounded inbox.
  *
+ * <p>The thread is an event loop that also serves sockets. It gets control after every flush of the log, so that the
+ * next turn sees what has arrived, and before a flush that would delay responses.
+ *
  * <p>After a violated invariant or a disk failure, the loop's state cannot be trusted. The loop stops, and
  * {@code onFailure} is called to halt the server.
  */
 public final class RaftThread implements Node, Snapshots.Outcomes {
     private static final long TICK_NANOS = TimeUnit.MILLISECONDS.toNanos(Timeouts.TICK_MILLIS);
+
+    /** A flush of at least this duration is worth a short wait for the followers; see {@link #lingerNanos}. */
+    private static final long SLOW_FLUSH_NANOS = TimeUnit.MILLISECONDS.toNanos(40);
+
+    private static final int LINGER_DIVISOR = 12;
 
     private final RaftLoop loop;
     private final ScheduledExecutorService thread;
@@ -39,16 +46,13 @@ public final class RaftThread implements Node, Snapshots.Outcomes {
     private volatile boolean halted;
 
     // The following fields are used only by the Raft thread.
-    private long nextTick;
-
-    /**
-     * When the next tick should start: one tick interval after the start of the last one. Missed ticks are counted from
-     * this time, because unlike {@link #nextTick} it is not postponed by a long loop iteration.
-     */
-    private long dueNanos = System.nanoTime();
-
+    private long nextTick = System.nanoTime() + TICK_NANOS;
+    private long lastFlushNanos;
     private boolean hasMoreWork;
-    private boolean continuationScheduled;
+
+    /** Whether the next step is already scheduled, so that ticks and wake-ups must not start a turn. */
+    private boolean isYielding;
+
     private boolean finished;
 
     /**
@@ -66,7 +70,7 @@ public final class RaftThread implements Node, Snapshots.Outcomes {
             Consumer<Throwable> onFailure) {
         this.loop = loop;
         this.thread = thread;
-        this.inbox = new Inbox(requestsMax, messagesMax, () -> thread.execute(this::turnIfNeeded));
+        this.inbox = new Inbox(requestsMax, messagesMax, () -> thread.execute(() -> run(this::turnIfNeeded)));
         this.onFailure = onFailure;
         this.status = loop.status();
     }
@@ -80,72 +84,102 @@ public final class RaftThread implements Node, Snapshots.Outcomes {
     }
 
     private void scheduleTick() {
-        ScheduledFuture<?> unused =
-                thread.schedule(this::tickOrFail, nextTick - System.nanoTime(), TimeUnit.NANOSECONDS);
+        long delayNanos = nextTick - System.nanoTime();
+        schedule(this::tick, delayNanos > 0 ? delayNanos : TICK_NANOS);
     }
 
-    /** Runs a tick, and halts the server on an Error, which would otherwise stop the ticks unnoticed. */
-    private void tickOrFail() {
-        try {
-            tick();
-        } catch (Error failure) {
-            fail(failure);
-        }
+    /** Runs a step after the event loop has polled its sockets, which {@code execute} would not allow it to do. */
+    private void schedule(Runnable step, long delayNanos) {
+        ScheduledFuture<?> unused = thread.schedule(() -> run(step), delayNanos, TimeUnit.NANOSECONDS);
     }
 
     private void tick() {
-        if (finished) { // Leave the queued requests for close(), which rejects them.
-            return;
-        }
-        List<Input> inputs = new ArrayList<>(inbox.take());
-        // A leader whose backlog makes loop iterations long makes up for missed ticks, to keep its heartbeats on time.
-        long due = hasMoreWork && status.isLeader() ? 1 + (System.nanoTime() - dueNanos) / TICK_NANOS : 1;
-        dueNanos = System.nanoTime() + TICK_NANOS;
-        inputs.addAll(Collections.nCopies((int) Math.max(1, Math.min(due, loop.heartbeatTicks)), RaftLoop::tick));
-        turn(inputs, true);
-        if (!finished) {
-            // After a pause, run a single late tick instead of all the missed ones.
-            nextTick = Math.max(nextTick + TICK_NANOS, System.nanoTime());
-            scheduleTick();
-        }
+        turnIfNeeded();
+        scheduleTick();
     }
 
-    private void continueTurning() {
-        continuationScheduled = false;
+    private void resume() {
+        isYielding = false;
         turnIfNeeded();
     }
 
     private void turnIfNeeded() {
-        if (finished) {
+        if (isYielding) {
             return;
         }
         List<Input> inputs = inbox.take();
-        if (hasMoreWork || !inputs.isEmpty()) {
-            turn(inputs, false);
-        } else { // A tick has already processed the inputs.
+        boolean isTick = addTicks(inputs);
+        if (!hasMoreWork && inputs.isEmpty()) {
+            inbox.turnFinished(loop.settledIndex());
+            return;
+        }
+        RaftLoop.Turn turn = loop.beginTurn(inputs);
+        if (turn.ready().hardState() != null) {
+            // A deposed leader must not keep claiming to lead while it stores the new term.
+            status = status.with(loop.leadership());
+        }
+        if (turn.ready().needsWrite() && (turn.hasResponses() || lastFlushNanos >= SLOW_FLUSH_NANOS)) {
+            isYielding = true;
+            // The second hop lets connections send what they have written during the poll.
+            schedule(() -> thread.execute(() -> run(() -> finish(turn, isTick))), 0);
+        } else {
+            finish(turn, isTick);
+        }
+    }
+
+    /** Adds the time since the last tick to a turn's inputs. Returns false if no tick is due. */
+    private boolean addTicks(List<Input> inputs) {
+        long lateNanos = System.nanoTime() - nextTick;
+        if (lateNanos < 0) {
+            return false;
+        }
+        int due = (int) Math.min(Integer.MAX_VALUE, 1 + lateNanos / TICK_NANOS);
+        nextTick += due * TICK_NANOS;
+        // A leader whose backlog makes its turns long runs several ticks, to keep its periodic work on time.
+        int ticks = hasMoreWork && status.isLeader() ? Math.min(due, loop.heartbeatTicks) : 1;
+        if (due > ticks) {
+            inputs.add(0, blocked -> blocked.missedTicks(due - ticks));
+        }
+        inputs.addAll(Collections.nCopies(ticks, RaftLoop::tick));
+        return true;
+    }
+
+    private void finish(RaftLoop.Turn turn, boolean isTick) {
+        boolean flushes = turn.ready().needsWrite();
+        long startedAt = System.nanoTime();
+        hasMoreWork = loop.finishTurn(turn);
+        lastTurnNanos = System.nanoTime();
+        if (flushes) {
+            lastFlushNanos = lastTurnNanos - startedAt;
+        }
+        if (isTick || !turn.ready().transitions().isEmpty()) {
+            status = loop.status();
+        }
+        isYielding = hasMoreWork || flushes || inbox.needsTurn();
+        if (isYielding) {
+            schedule(this::resume, flushes ? lingerNanos() : 0);
+        } else {
             inbox.turnFinished(loop.settledIndex());
         }
     }
 
-    /** Runs one iteration of the Raft loop and reports any failure, because the executor would only log it. */
-    private void turn(List<Input> inputs, boolean tick) {
-        if (halted) {
+    /**
+     * Returns how long to wait after a flush. Equally slow followers acknowledge just after the leader's own flush. If
+     * the next one had begun by then, their writes would wait for it too.
+     */
+    private long lingerNanos() {
+        return lastFlushNanos >= SLOW_FLUSH_NANOS && !hasMoreWork && loop.awaitsAcknowledgements()
+                ? Math.min(lastFlushNanos / LINGER_DIVISOR, 2 * TICK_NANOS)
+                : 0;
+    }
+
+    /** Runs a step of the loop and reports any failure, because the executor would only log it. */
+    private void run(Runnable step) {
+        if (finished || halted) { // Leave the queued requests for close(), which rejects them.
             return;
         }
         try {
-            hasMoreWork = loop.turn(inputs);
-            lastTurnNanos = System.nanoTime();
-            if (tick) {
-                status = loop.status();
-            }
-            if (!hasMoreWork) {
-                inbox.turnFinished(loop.settledIndex());
-            } else if (!continuationScheduled) {
-                // Use schedule() instead of execute(), so that the event loop polls its sockets and timers between
-                // iterations. Only one continuation is scheduled at a time, and it also takes any new inputs.
-                continuationScheduled = true;
-                ScheduledFuture<?> unused = thread.schedule(this::continueTurning, 0, TimeUnit.NANOSECONDS);
-            }
+            step.run();
         } catch (CorruptStoreException corruption) {
             try {
                 loop.stop(); // The server may restart in this process, so complete all pending requests.

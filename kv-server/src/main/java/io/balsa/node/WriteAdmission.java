@@ -63,8 +63,8 @@ final class WriteAdmission implements IdempotentWrites.Listener {
         pacer.proposed(tick);
     }
 
-    void tick() {
-        tick++;
+    void advance(int ticks) {
+        tick += ticks;
     }
 
     void expire() {

@@ -12,6 +12,9 @@ import org.jspecify.annotations.Nullable;
 final class Leader extends RaftRole {
     private static final ByteBuffer NO_OP = ByteBuffer.allocate(0).asReadOnlyBuffer();
 
+    /** The election timeouts without a majority after which a leader steps down even though it was mostly blocked. */
+    private static final int BLOCKED_ELECTION_TIMEOUTS = 4;
+
     private final TreeMap<NodeId, Progress> peers = new TreeMap<>();
     private final SnapshotTransfers snapshots = new SnapshotTransfers(raft, peers);
     private final PendingReads reads = new PendingReads();
@@ -85,7 +88,7 @@ final class Leader extends RaftRole {
         for (Progress progress : peers.values()) {
             progress.tick(raft.log().lastIndex());
         }
-        if (ticksSinceMajorityContact() >= raft.config().electionTicksMin()) {
+        if (hasLostMajority()) {
             raft.becomeFollower(raft.currentTerm(), null, Transition.Trigger.NO_MAJORITY_CONTACT);
             return;
         }
@@ -99,6 +102,13 @@ final class Leader extends RaftRole {
         changes.tick();
         comparisons.tick();
         ticksUntilHeartbeat--;
+    }
+
+    void missedTicks(int ticks) {
+        for (Progress progress : peers.values()) {
+            progress.missedTicksSinceContact += ticks;
+        }
+        ticksUntilHeartbeat -= ticks;
     }
 
     /** Proposes to change the membership; see {@link Raft#changeMembership}. */
@@ -172,7 +182,7 @@ final class Leader extends RaftRole {
     }
 
     long ticksSinceContact(NodeId server) {
-        return server.equals(raft.self()) ? 0 : progressOf(server).ticksSinceContact;
+        return server.equals(raft.self()) ? 0 : progressOf(server).elapsedTicksSinceContact();
     }
 
     boolean hasReady() {
@@ -281,6 +291,7 @@ final class Leader extends RaftRole {
         Progress progress = peers.get(from);
         if (progress != null) {
             progress.ticksSinceContact = 0;
+            progress.missedTicksSinceContact = 0;
             changes.onKnownDisk(from);
         }
         return progress;
@@ -401,8 +412,17 @@ final class Leader extends RaftRole {
         }
     }
 
-    private long ticksSinceMajorityContact() {
-        return -majorityReached(0, progress -> -progress.ticksSinceContact);
+    /**
+     * Returns whether no majority has responded for an election timeout (thesis §6.2). Time during which the leader
+     * could not read responses counts only after it has had two heartbeat intervals to receive one.
+     */
+    private boolean hasLostMajority() {
+        long timeoutTicks = raft.config().electionTicksMin();
+        long listened = -majorityReached(0, progress -> -progress.ticksSinceContact);
+        return listened >= timeoutTicks
+                || (listened >= 2L * raft.config().heartbeatTicks()
+                        && -majorityReached(0, progress -> -progress.elapsedTicksSinceContact())
+                                >= BLOCKED_ELECTION_TIMEOUTS * timeoutTicks);
     }
 
     /**

@@ -29,6 +29,9 @@ final class Progress {
     boolean probeSent;
     long ticksSinceContact;
 
+    /** The ticks since the last contact during which the leader was blocked; not part of {@link #ticksSinceContact}. */
+    long missedTicksSinceContact;
+
     @Nullable
     SnapshotTransfer transfer;
 
@@ -62,6 +65,10 @@ final class Progress {
             keepsUp = false;
         }
         caughtUpTicks = keepsUp && ticksSinceContact <= timeoutTicks ? caughtUpTicks + 1 : 0;
+    }
+
+    long elapsedTicksSinceContact() {
+        return ticksSinceContact + missedTicksSinceContact;
     }
 
     boolean mayStream() {

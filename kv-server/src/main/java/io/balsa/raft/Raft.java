@@ -82,6 +82,17 @@ public final class Raft {
         role.tick();
     }
 
+    /**
+     * Reports ticks that passed while this server was blocked or paused. They start no election, because the leader's
+     * messages may be waiting to be read.
+     */
+    public void missedTicks(int ticks) {
+        timers.electionTimeout().blocked(ticks);
+        if (role instanceof Leader leader) {
+            leader.missedTicks(ticks);
+        }
+    }
+
     /** Processes a message from another server. */
     public void step(Envelope envelope) {
         Check.that(envelope.to().equals(self), "%s is not for %s", envelope, self);

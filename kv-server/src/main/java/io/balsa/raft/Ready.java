@@ -51,6 +51,10 @@ public record Ready(
         List<Transition> transitions,
         List<Vote> votes) {
 
+    public boolean needsWrite() {
+        return hardState != null || !entries.isEmpty();
+    }
+
     /**
      * A fully received snapshot that must be installed.
      *

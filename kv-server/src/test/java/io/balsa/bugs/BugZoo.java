@@ -292,10 +292,7 @@ public final class BugZoo {
                                 new Patch("raft/VoteRules.java", "if (raft.hasLiveLeader()) {", "if (false) {"),
                                 new Patch("raft/Raft.java", "voteRules.ignores(vote)", "false")),
                 partitioned("a leader without a majority does not step down", "15")
-                        .by(
-                                "raft/Leader.java",
-                                "if (ticksSinceMajorityContact() >= raft.config().electionTicksMin()) {",
-                                "if (false) {"),
+                        .by("raft/Leader.java", "if (hasLostMajority()) {", "if (false) {"),
                 scripted("a failed leadership transfer blocks proposals forever", "9", "05-leadership-transfer.txt")
                         .by("raft/LeadershipTransfer.java", "--ticksUntilTimeout > 0", "--ticksUntilTimeout > -1_000"),
                 scripted("a candidate gives up at the first rejection", "14", "13-candidate-waits-for-late-vote.txt")
