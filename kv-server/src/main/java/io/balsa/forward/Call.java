@@ -2,16 +2,17 @@ package io.balsa.forward;
 
 import io.balsa.node.Node;
 import io.balsa.node.NodeStatus;
+import io.balsa.node.OpenRequest;
 import io.balsa.node.Refusal;
+import io.balsa.node.StallGuard;
 import io.balsa.node.Uncertainty;
-import io.balsa.raft.NodeId;
 import java.nio.ByteBuffer;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** One request for the leader, through all of its attempts. Used by one thread at a time. */
-abstract class Call<R> {
+abstract class Call<R> implements OpenRequest.Failures<R> {
     static final byte WRITE = 1;
     static final byte LOCK_WAIT = 2;
     static final byte CHANGE = 3;
@@ -23,6 +24,9 @@ abstract class Call<R> {
     final byte kind;
     private final long deadlineNanos;
     private final Consumer<R> reply;
+
+    /** Null while only the local node has had the call, because the node guards its requests itself. */
+    private @Nullable OpenRequest<R> guarded;
 
     /** The number of attempts that did not reach a leader. */
     int retries;
@@ -38,8 +42,26 @@ abstract class Call<R> {
         return TimeUnit.NANOSECONDS.toMillis(deadlineNanos - System.nanoTime());
     }
 
+    /** Ensures that the call completes even if the Raft thread, which forwards it, is blocked. */
+    final void trackWith(StallGuard guard) {
+        if (guarded == null) {
+            long graceMillis = kind == LOCK_WAIT ? Node.LOCK_WAIT_GRACE_MILLIS : 0;
+            guarded = new OpenRequest<>(remainingMillis() + graceMillis, this, reply);
+            guard.track(guarded);
+        }
+    }
+
+    /** Returns whether the call may be executed; see {@link OpenRequest#start}. */
+    final boolean start() {
+        return guarded == null || guarded.start();
+    }
+
+    final boolean isCompleted() {
+        return guarded != null && guarded.isCompleted();
+    }
+
     final void complete(R result) {
-        reply.accept(result);
+        (guarded == null ? reply : guarded).accept(result);
     }
 
     final void reject(Refusal reason, NodeStatus status) {
@@ -77,8 +99,6 @@ abstract class Call<R> {
     /** Returns why the request was certainly not executed; null for any other result. */
     abstract @Nullable Refusal refusal(R result);
 
-    abstract R notApplied(Refusal reason, @Nullable NodeId leader, long term);
-
     /** Completes the request with the leader's result. */
     void received(R result, Node local) {
         complete(result);
@@ -90,7 +110,14 @@ abstract class Call<R> {
     }
 
     /** Completes a request that was sent and got no result. */
-    abstract void lost(Uncertainty reason, NodeStatus status);
+    final void lost(Uncertainty reason, NodeStatus status) {
+        R unknown = unknown(reason, status.leader(), status.term());
+        if (unknown == null) {
+            reject(Refusal.NO_LEADER, status);
+        } else {
+            complete(unknown);
+        }
+    }
 
     /** Completes a request that the leader's release does not accept from a follower. */
     void unsupported(Forwarder forwarder) {

@@ -2,7 +2,6 @@ package io.balsa.forward;
 
 import io.balsa.node.ChangeResult;
 import io.balsa.node.Node;
-import io.balsa.node.NodeStatus;
 import io.balsa.node.Refusal;
 import io.balsa.node.Uncertainty;
 import io.balsa.raft.Member;
@@ -139,12 +138,12 @@ final class ChangeCall extends Call<ChangeResult> {
     }
 
     @Override
-    ChangeResult notApplied(Refusal reason, @Nullable NodeId leader, long term) {
+    public ChangeResult notApplied(Refusal reason, @Nullable NodeId leader, long term) {
         return new ChangeResult.NotApplied(reason, leader, term);
     }
 
     @Override
-    void lost(Uncertainty reason, NodeStatus status) {
-        complete(new ChangeResult.Unknown(reason, status.leader(), status.term()));
+    public ChangeResult unknown(Uncertainty reason, @Nullable NodeId leader, long term) {
+        return new ChangeResult.Unknown(reason, leader, term);
     }
 }

@@ -4,6 +4,7 @@ import io.balsa.node.Node;
 import io.balsa.node.NodeStatus;
 import io.balsa.node.PeerLink;
 import io.balsa.node.Refusal;
+import io.balsa.node.StallGuard;
 import io.balsa.node.Timeouts;
 import io.balsa.node.Uncertainty;
 import io.balsa.raft.NodeId;
@@ -34,6 +35,7 @@ final class Forwarder {
     final Node node;
     final BooleanSupplier hasResultMemory;
     private final ScheduledExecutorService thread;
+    private final StallGuard guard;
     private final Function<NodeId, @Nullable PeerLink> links;
     private volatile boolean closed;
 
@@ -48,17 +50,19 @@ final class Forwarder {
     Forwarder(
             Node node,
             ScheduledExecutorService thread,
+            StallGuard guard,
             Function<NodeId, @Nullable PeerLink> links,
             BooleanSupplier hasResultMemory) {
         this.node = node;
         this.thread = thread;
+        this.guard = guard;
         this.links = links;
         this.hasResultMemory = hasResultMemory;
     }
 
     /** Starts the call. Callable from any thread; on the leader it runs without a thread handoff. */
     void start(Call<?> call, long timeoutMillis) {
-        if (node.status().isLeader()) {
+        if (node.status().isLeader() || guard.rejectsRequests()) {
             runLocally(call, timeoutMillis);
         } else {
             submit(call);
@@ -67,8 +71,12 @@ final class Forwarder {
 
     /** Queues the call for routing on the Raft thread. Callable from any thread. */
     void submit(Call<?> call) {
+        call.trackWith(guard);
         synchronized (this) {
             if (!closed) {
+                if (!submitted.isEmpty() && submitted.get(0).isCompleted()) {
+                    submitted.removeIf(Call::isCompleted); // They have timed out, and no budget covers their memory.
+                }
                 submitted.add(call);
                 if (submitted.size() == 1) {
                     thread.execute(this::route);
@@ -87,6 +95,7 @@ final class Forwarder {
 
     private void route() {
         List<Call<?>> calls = takeSubmitted();
+        calls.removeIf(call -> !call.start());
         NodeStatus status = node.status();
         NodeId leader = status.leader();
         if (leader == null || leader.equals(status.id())) {
@@ -124,6 +133,7 @@ final class Forwarder {
         if (call.kind == Call.LOCK_WAIT || ++call.retries > RETRIES_MAX || call.remainingMillis() <= RETRY_MILLIS) {
             call.reject(Refusal.NO_LEADER, node.status());
         } else {
+            call.trackWith(guard);
             after(RETRY_MILLIS, () -> submit(call));
         }
     }

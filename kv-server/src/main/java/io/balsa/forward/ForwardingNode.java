@@ -7,6 +7,7 @@ import io.balsa.node.NodeStatus;
 import io.balsa.node.PeerLink;
 import io.balsa.node.ReadResult;
 import io.balsa.node.Refusal;
+import io.balsa.node.StallGuard;
 import io.balsa.node.WriteRequest;
 import io.balsa.node.WriteResult;
 import io.balsa.raft.Membership;
@@ -33,6 +34,7 @@ public final class ForwardingNode extends DelegatingNode implements AutoCloseabl
     private static final long POLL_MILLIS = 10;
 
     private final Forwarder forwarder;
+    private final StallGuard guard;
 
     /**
      * Wraps this server's node.
@@ -45,10 +47,12 @@ public final class ForwardingNode extends DelegatingNode implements AutoCloseabl
     public ForwardingNode(
             Node node,
             ScheduledExecutorService thread,
+            StallGuard guard,
             Function<NodeId, @Nullable PeerLink> links,
             BooleanSupplier hasResultMemory) {
         super(node);
-        this.forwarder = new Forwarder(node, thread, links, hasResultMemory);
+        this.guard = guard;
+        this.forwarder = new Forwarder(node, thread, guard, links, hasResultMemory);
     }
 
     @Override
@@ -91,6 +95,7 @@ public final class ForwardingNode extends DelegatingNode implements AutoCloseabl
         Membership members = now.membership();
         if (!(result instanceof ChangeResult.Unknown)
                 || forwarder.isClosed()
+                || guard.isBlocked()
                 || System.nanoTime() - deadlineNanos > 0) {
             reply.accept(result);
         } else if (!members.contains(server) && members.revision() <= now.log().commitIndex()) {

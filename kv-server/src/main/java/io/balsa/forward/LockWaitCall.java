@@ -6,10 +6,8 @@ import io.balsa.kv.Query;
 import io.balsa.kv.QueryResult;
 import io.balsa.node.Consistency;
 import io.balsa.node.Node;
-import io.balsa.node.NodeStatus;
 import io.balsa.node.ReadResult;
 import io.balsa.node.Refusal;
-import io.balsa.node.Uncertainty;
 import io.balsa.raft.NodeId;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
@@ -121,13 +119,8 @@ final class LockWaitCall extends Call<ReadResult> {
     }
 
     @Override
-    ReadResult notApplied(Refusal reason, @Nullable NodeId leader, long term) {
+    public ReadResult notApplied(Refusal reason, @Nullable NodeId leader, long term) {
         return new ReadResult.Refused(reason, leader, term);
-    }
-
-    @Override
-    void lost(Uncertainty reason, NodeStatus status) {
-        reject(Refusal.NO_LEADER, status);
     }
 
     /**

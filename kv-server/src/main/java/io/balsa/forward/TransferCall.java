@@ -1,7 +1,6 @@
 package io.balsa.forward;
 
 import io.balsa.node.Node;
-import io.balsa.node.NodeStatus;
 import io.balsa.node.Refusal;
 import io.balsa.node.Uncertainty;
 import io.balsa.raft.NodeId;
@@ -63,12 +62,12 @@ final class TransferCall extends Call<TransferResult> {
     }
 
     @Override
-    TransferResult notApplied(Refusal reason, @Nullable NodeId leader, long term) {
+    public TransferResult notApplied(Refusal reason, @Nullable NodeId leader, long term) {
         return new TransferResult(false, reason);
     }
 
     @Override
-    void lost(Uncertainty reason, NodeStatus status) {
-        complete(new TransferResult(true, null));
+    public TransferResult unknown(Uncertainty reason, @Nullable NodeId leader, long term) {
+        return new TransferResult(true, null);
     }
 }

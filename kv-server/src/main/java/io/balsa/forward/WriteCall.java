@@ -10,7 +10,6 @@ import io.balsa.kv.TxnOperation;
 import io.balsa.kv.codec.CommandCodec;
 import io.balsa.node.Consistency;
 import io.balsa.node.Node;
-import io.balsa.node.NodeStatus;
 import io.balsa.node.Refusal;
 import io.balsa.node.Uncertainty;
 import io.balsa.node.WriteRequest;
@@ -115,7 +114,7 @@ final class WriteCall extends Call<WriteResult> {
     }
 
     @Override
-    WriteResult notApplied(Refusal reason, @Nullable NodeId leader, long term) {
+    public WriteResult notApplied(Refusal reason, @Nullable NodeId leader, long term) {
         return new WriteResult.NotApplied(reason, leader, term);
     }
 
@@ -143,7 +142,7 @@ final class WriteCall extends Call<WriteResult> {
     }
 
     @Override
-    void lost(Uncertainty reason, NodeStatus status) {
-        complete(new WriteResult.Unknown(reason, status.leader(), status.term()));
+    public WriteResult unknown(Uncertainty reason, @Nullable NodeId leader, long term) {
+        return new WriteResult.Unknown(reason, leader, term);
     }
 }

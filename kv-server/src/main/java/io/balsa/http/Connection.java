@@ -146,7 +146,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
      */
     private @Nullable Dispatcher reserveSlotFor(HttpRequest request) {
         boolean idle = slot == null && inFlight.isEmpty() && !flushScheduled && !closing && hasSentAll();
-        return idle && movesConnection(request) ? dispatcher.reserveRaftSlot() : null;
+        return idle && movesConnection(request) ? dispatcher.reserveRaftSlot(channel) : null;
     }
 
     private boolean hasSentAll() {
@@ -521,7 +521,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
     void ended() {
         dispatcher.disconnected(this);
         if (slot != null) {
-            slot.releaseSlot();
+            slot.server.raftSlots().release(channel);
         }
     }
 

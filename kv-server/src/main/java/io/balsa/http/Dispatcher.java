@@ -5,6 +5,7 @@ import io.balsa.admission.SharedBodies;
 import io.balsa.admission.UploadPacer;
 import io.balsa.metrics.HttpTimer;
 import io.balsa.tls.TlsPort;
+import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.codec.TooLongFrameException;
 import io.netty.handler.codec.http.HttpRequest;
@@ -22,7 +23,6 @@ import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Set;
 import java.util.UUID;
-import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -52,8 +52,6 @@ final class Dispatcher {
      * dispatcher, or if this object is that dispatcher.
      */
     private final @Nullable Dispatcher raftDispatcher;
-    /** The number of connections that have moved to this event loop or are about to. */
-    private final AtomicInteger slotsTaken = new AtomicInteger();
 
     private final Set<Connection> connections = Collections.newSetFromMap(new IdentityHashMap<>());
 
@@ -112,13 +110,8 @@ final class Dispatcher {
      * Returns that loop's dispatcher, or null if there is no room.
      */
     @Nullable
-    Dispatcher reserveRaftSlot() {
-        Dispatcher other = stopping ? null : raftDispatcher;
-        if (other != null && other.slotsTaken.incrementAndGet() > Limits.CONNECTIONS_AT_RAFT_MAX) {
-            other.releaseSlot();
-            return null;
-        }
-        return other;
+    Dispatcher reserveRaftSlot(Channel channel) {
+        return !stopping && raftDispatcher != null && server.raftSlots().tryReserve(channel) ? raftDispatcher : null;
     }
 
     void detach(Connection connection) {
@@ -136,11 +129,6 @@ final class Dispatcher {
         connections.remove(connection);
         connection.budget.close();
         completeIfEmpty();
-    }
-
-    /** Releases a slot reserved by {@link #reserveRaftSlot}. Thread-safe. */
-    void releaseSlot() {
-        slotsTaken.decrementAndGet();
     }
 
     /** Closes the connections that have timed out, and rejects stalled uploads while memory is scarce. */

@@ -39,6 +39,7 @@ public final class HttpServer {
 
     private final Budgets budgets;
     private final Service service;
+    private final RaftSlots raftSlots = new RaftSlots();
     private final List<Listener> listeners = new CopyOnWriteArrayList<>();
 
     private volatile int port;
@@ -93,6 +94,10 @@ public final class HttpServer {
         Dispatcher dispatcher = new Dispatcher(this, raft, null);
         raft.runOnContext(nothing -> scheduleSweep(raft.owner(), dispatcher));
         raftDispatcher = dispatcher;
+    }
+
+    public RaftSlots raftSlots() {
+        return raftSlots;
     }
 
     /** Enables HTTPS. Call before {@link #start}. The caller closes {@code tls} after {@link #stop}. */

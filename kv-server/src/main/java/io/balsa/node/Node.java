@@ -11,12 +11,15 @@ import org.jspecify.annotations.Nullable;
 /**
  * The interface through which clients and operators access a server's Raft loop. It is thread-safe and never blocks.
  *
- * <p>Each {@code reply} callback is invoked exactly once and must not block. It runs on the Raft thread, or on the
- * calling thread if the request is rejected immediately.
+ * <p>Each {@code reply} callback is invoked exactly once and must not block. It runs on the Raft thread, on the
+ * calling thread if the request is rejected immediately, or on that of the {@link StallGuard}.
  */
 public interface Node {
     /** The maximum number of requests that may wait for locks. Further requests are rejected as busy. */
     int LOCK_WAITS_MAX = 10_000;
+
+    /** How long after its end a lock wait fails if the Raft thread, which alone knows the result, is blocked. */
+    long LOCK_WAIT_GRACE_MILLIS = 1_500;
 
     /** Replicates a command and applies it. */
     void write(WriteRequest request, Consumer<WriteResult> reply);

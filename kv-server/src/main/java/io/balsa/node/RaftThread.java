@@ -36,17 +36,22 @@ public final class RaftThread implements Node, Snapshots.Outcomes {
 
     private static final int LINGER_DIVISOR = 12;
 
+    /** How long a request to start a leadership transfer may be queued. */
+    private static final long TRANSFER_MILLIS_MAX = 5_000;
+
     private final RaftLoop loop;
     private final ScheduledExecutorService thread;
     private final Inbox inbox;
+    private final StallGuard guard;
     private final Consumer<Throwable> onFailure;
     private final CountDownLatch ended = new CountDownLatch(1);
     private volatile NodeStatus status;
-    private volatile long lastTurnNanos = System.nanoTime();
+
     private volatile boolean halted;
 
     // The following fields are used only by the Raft thread.
     private long nextTick = System.nanoTime() + TICK_NANOS;
+    private long turnNanos;
     private long lastFlushNanos;
     private boolean hasMoreWork;
 
@@ -65,11 +70,13 @@ public final class RaftThread implements Node, Snapshots.Outcomes {
     public RaftThread(
             RaftLoop loop,
             ScheduledExecutorService thread,
+            StallGuard guard,
             int requestsMax,
             int messagesMax,
             Consumer<Throwable> onFailure) {
         this.loop = loop;
         this.thread = thread;
+        this.guard = guard;
         this.inbox = new Inbox(requestsMax, messagesMax, () -> thread.execute(() -> run(this::turnIfNeeded)));
         this.onFailure = onFailure;
         this.status = loop.status();
@@ -108,6 +115,7 @@ public final class RaftThread implements Node, Snapshots.Outcomes {
             return;
         }
         List<Input> inputs = inbox.take();
+        turnNanos = System.nanoTime();
         boolean isTick = addTicks(inputs);
         if (!hasMoreWork && inputs.isEmpty()) {
             inbox.turnFinished(loop.settledIndex());
@@ -129,7 +137,7 @@ public final class RaftThread implements Node, Snapshots.Outcomes {
 
     /** Adds the time since the last tick to a turn's inputs. Returns false if no tick is due. */
     private boolean addTicks(List<Input> inputs) {
-        long lateNanos = System.nanoTime() - nextTick;
+        long lateNanos = turnNanos - nextTick;
         if (lateNanos < 0) {
             return false;
         }
@@ -148,9 +156,10 @@ public final class RaftThread implements Node, Snapshots.Outcomes {
         boolean flushes = turn.ready().needsWrite();
         long startedAt = System.nanoTime();
         hasMoreWork = loop.finishTurn(turn);
-        lastTurnNanos = System.nanoTime();
+        long endedAt = System.nanoTime();
+        guard.turnFinished(endedAt);
         if (flushes) {
-            lastFlushNanos = lastTurnNanos - startedAt;
+            lastFlushNanos = endedAt - startedAt;
         }
         if (isTick || !turn.ready().transitions().isEmpty()) {
             status = loop.status();
@@ -234,49 +243,57 @@ public final class RaftThread implements Node, Snapshots.Outcomes {
 
     @Override
     public void write(WriteRequest request, Consumer<WriteResult> reply) {
-        int ticks = ticks(request.timeoutMillis());
-        Refusal refusal = inbox.request(loop -> loop.write(request.command(), request.since(), ticks, reply));
-        if (refusal != null) {
-            NodeStatus now = status;
-            reply.accept(new WriteResult.NotApplied(refusal, now.leader(), now.term()));
-        }
+        submit(new QueuedRequest<>(
+                request.timeoutMillis(),
+                QueuedRequest.WRITE,
+                reply,
+                (ticks, then) -> loop.write(request.command(), request.since(), ticks, then)));
     }
 
     @Override
     public void read(Query query, Consistency consistency, long timeoutMillis, Consumer<ReadResult> reply) {
-        int ticks = ticks(timeoutMillis);
-        rejectRead(inbox.request(loop -> loop.read(query, consistency, ticks, reply)), reply);
+        submit(new QueuedRequest<>(
+                timeoutMillis,
+                ReadResult.Refused::new,
+                reply,
+                (ticks, then) -> loop.read(query, consistency, ticks, OptionalRead.like(reply, then))));
     }
 
     @Override
     public void awaitLock(long lease, boolean keepsQueueEntry, long timeoutMillis, Consumer<ReadResult> reply) {
-        int ticks = ticks(timeoutMillis);
-        rejectRead(inbox.request(loop -> loop.awaitLock(lease, keepsQueueEntry, ticks, reply)), reply);
-    }
-
-    private void rejectRead(@Nullable Refusal refusal, Consumer<ReadResult> reply) {
-        if (refusal != null) {
-            NodeStatus now = status;
-            reply.accept(new ReadResult.Refused(refusal, now.leader(), now.term()));
-        }
+        int graceTicks = (int) (LOCK_WAIT_GRACE_MILLIS / Timeouts.TICK_MILLIS);
+        submit(new QueuedRequest<>(
+                timeoutMillis + LOCK_WAIT_GRACE_MILLIS,
+                ReadResult.Refused::new,
+                reply,
+                (ticks, then) -> loop.awaitLock(lease, keepsQueueEntry, Math.max(1, ticks - graceTicks), then)));
     }
 
     @Override
     public void transferLeadership(@Nullable NodeId target, Consumer<Boolean> reply) {
-        Refusal refusal = inbox.request(loop -> reply.accept(loop.transferLeadership(target)));
-        if (refusal != null) {
-            reply.accept(false);
-        }
+        submit(new QueuedRequest<>(
+                TRANSFER_MILLIS_MAX,
+                (reason, leader, term) -> false,
+                reply,
+                (ticks, then) -> then.accept(loop.transferLeadership(target))));
     }
 
     @Override
     public void change(
             MembershipChange change, long expectedRevision, long timeoutMillis, Consumer<ChangeResult> reply) {
-        int ticks = ticks(timeoutMillis);
-        Refusal refusal = inbox.request(loop -> loop.change(change, expectedRevision, ticks, reply));
-        if (refusal != null) {
-            NodeStatus now = status;
-            reply.accept(new ChangeResult.NotApplied(refusal, now.leader(), now.term()));
+        submit(new QueuedRequest<>(
+                timeoutMillis,
+                QueuedRequest.CHANGE,
+                reply,
+                (ticks, then) -> loop.change(change, expectedRevision, ticks, then)));
+    }
+
+    private void submit(QueuedRequest<?> request) {
+        Refusal refusal = guard.rejectsRequests() ? Refusal.NO_LEADER : inbox.request(unused -> request.run(turnNanos));
+        if (refusal == null) {
+            guard.track(request);
+        } else {
+            request.fail(refusal, false, status());
         }
     }
 
@@ -327,7 +344,7 @@ public final class RaftThread implements Node, Snapshots.Outcomes {
 
     @Override
     public NodeStatus status() {
-        return status;
+        return guard.reported(status);
     }
 
     /** Returns the current status, not that of the last tick. Call only on the Raft thread, between loop iterations. */
@@ -339,10 +356,6 @@ public final class RaftThread implements Node, Snapshots.Outcomes {
      * Returns the time since the Raft loop last finished an iteration, which keeps growing while the disk is stalled.
      */
     public long lastTurnAgeMillis() {
-        return TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - lastTurnNanos);
-    }
-
-    private static int ticks(long millis) {
-        return (int) Math.min(Integer.MAX_VALUE, Math.max(1, millis / Timeouts.TICK_MILLIS));
+        return TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - guard.lastTurnNanos());
     }
 }

@@ -20,6 +20,7 @@ import io.balsa.node.Node;
 import io.balsa.node.RaftThread;
 import io.balsa.node.Snapshots;
 import io.balsa.node.SpaceGuard;
+import io.balsa.node.StallGuard;
 import io.balsa.node.StorageException;
 import io.balsa.node.TurnBudget;
 import io.balsa.server.auth.AuthenticationGuard;
@@ -105,6 +106,7 @@ public final class Server implements AutoCloseable {
     private final Listeners listeners;
     private final Peers peers;
     private final DiskSpaceMonitor spaceMonitor;
+    private final StallGuard stallGuard;
     private final RaftThread raftThread;
     private final Api api;
     private final TransportRemoteServers.RequestHandler peerRequests = new TransportRemoteServers.RequestHandler();
@@ -149,9 +151,11 @@ public final class Server implements AutoCloseable {
                 this::raftThread,
                 tls.raft());
         spaceMonitor = new DiskSpaceMonitor(config.id(), store.space(), peers);
+        stallGuard = new StallGuard(config.timeouts());
         raftThread = new RaftThread(
                 core.loop(snapshots, peers.transport(), telemetry, turnBudget()),
                 peers.transport().thread(),
+                stallGuard,
                 REQUESTS_MAX,
                 MESSAGE_BATCHES_MAX,
                 this::halt);
@@ -234,7 +238,11 @@ public final class Server implements AutoCloseable {
         TcpTransport transport = peers.transport();
         transport.serveForwarded(follower -> new ForwardedRequests(node, transport.thread(), follower));
         ForwardingNode forwarding = closeStack.closeLater(new ForwardingNode(
-                node, transport.thread(), transport::linkTo, () -> queuedResultBytes() < QUEUED_RESULT_BYTES_MAX / 4));
+                node,
+                transport.thread(),
+                stallGuard,
+                transport::linkTo,
+                () -> queuedResultBytes() < QUEUED_RESULT_BYTES_MAX / 4));
         return new Api(
                 new ClusterView(store.directory()::clusterId, node, peers::httpUrlOf, peers::removedBy),
                 new LocalSettings(
@@ -297,6 +305,7 @@ public final class Server implements AutoCloseable {
         closeStack.closeLater(() -> await(Future.join(http.stop(), etcd.stop()), STOP_SECONDS_MAX));
         await(etcd.start(vertx, EVENT_LOOPS, api, http, tls.http(), audit, transport), START_SECONDS_MAX);
         listeners.close();
+        vertx.setPeriodic(StallGuard.CHECK_MILLIS, timer -> stallGuard.check(System.nanoTime(), raftThread.status()));
         vertx.setPeriodic(AddressUpdater.INTERVAL_MILLIS, timer -> {
             addressUpdater.record();
             peers.checkForRemoval();

@@ -8,6 +8,8 @@ import io.balsa.forward.ForwardingNode;
 import io.balsa.forward.TestLink;
 import io.balsa.node.Node;
 import io.balsa.node.PeerLink;
+import io.balsa.node.StallGuard;
+import io.balsa.node.Timeouts;
 import io.balsa.raft.NodeId;
 import io.netty.util.concurrent.GlobalEventExecutor;
 import java.util.ArrayList;
@@ -35,7 +37,7 @@ public final class TestOthers implements RemoteServers {
     private final Node forwarding;
 
     TestOthers(Node local) {
-        forwarding = new ForwardingNode(local, thread, this::connect, () -> true);
+        forwarding = new ForwardingNode(local, thread, new StallGuard(Timeouts.STANDARD), this::connect, () -> true);
     }
 
     @Override

@@ -17,6 +17,8 @@ import io.balsa.node.Consistency;
 import io.balsa.node.PeerLink;
 import io.balsa.node.ReadResult;
 import io.balsa.node.Refusal;
+import io.balsa.node.StallGuard;
+import io.balsa.node.Timeouts;
 import io.balsa.node.Uncertainty;
 import io.balsa.node.WriteRequest;
 import io.balsa.node.WriteResult;
@@ -56,7 +58,9 @@ final class ForwardingNodeTest {
     private final Map<NodeId, PeerLink> links =
             new HashMap<>(Map.of(leader.id, link, successor.id, new TestLink(successor, thread.eventLoop())));
     private final AtomicBoolean hasMemory = new AtomicBoolean(true);
-    private final ForwardingNode node = new ForwardingNode(follower, thread.eventLoop(), links::get, hasMemory::get);
+    private final StallGuard guard = new StallGuard(Timeouts.STANDARD);
+    private final ForwardingNode node =
+            new ForwardingNode(follower, thread.eventLoop(), guard, links::get, hasMemory::get);
     private final List<WriteResult> results = new ArrayList<>();
 
     private static ByteBuffer put(int bytes, boolean returnsPrevious) {

@@ -36,7 +36,8 @@ final class RaftThreadTest {
     private final MemoryLog log = new MemoryLog();
     private final AtomicInteger turns = new AtomicInteger();
     private final CompletableFuture<Throwable> failure = new CompletableFuture<>();
-    private final RaftThread thread = new RaftThread(loop(), executor, 4, 4, failure::complete);
+    private final StallGuard guard = new StallGuard(Timeouts.LAN);
+    private final RaftThread thread = new RaftThread(loop(), executor, guard, 4, 4, failure::complete);
 
     private RaftLoop loop() {
         Observer observer = new Observer() {
