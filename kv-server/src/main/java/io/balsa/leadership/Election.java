@@ -23,6 +23,7 @@ import org.jspecify.annotations.Nullable;
  * @param leaderlessMillis the time from the last contact with the previous leader until this server knew the new one
  * @param attempts the number of earlier, unsuccessful attempts at an election for this term
  * @param votes each voter's latest vote and pre-vote for each candidate
+ * @param handover why this server, as the previous leader, decided to transfer leadership; otherwise null
  */
 public record Election(
         long number,
@@ -39,7 +40,8 @@ public record Election(
         long durationMillis,
         long leaderlessMillis,
         int attempts,
-        List<Vote> votes) {
+        List<Vote> votes,
+        @Nullable Handover handover) {
 
     /** The cause of an election, from one server's point of view. */
     public enum Trigger {
@@ -49,7 +51,7 @@ public record Election(
         TIMEOUT,
         /** The leader's process closed its connection. */
         CONNECTION_CLOSED,
-        /** The leader transferred leadership to this server. */
+        /** The leader transferred leadership to this server, or this server decided on a {@link Handover}. */
         TRANSFER,
         /** The server was the leader, and its process was paused for too long. */
         PAUSE,
@@ -70,7 +72,7 @@ public record Election(
         votes = List.copyOf(votes);
     }
 
-    Election withVotes(List<Vote> newVotes) {
+    Election with(List<Vote> newVotes, @Nullable Handover newHandover) {
         return new Election(
                 number,
                 node,
@@ -86,7 +88,8 @@ public record Election(
                 durationMillis,
                 leaderlessMillis,
                 attempts,
-                newVotes);
+                newVotes,
+                newHandover);
     }
 
     /** Returns {@code won}, {@code followed} (another server won) or {@code none} (no winner is known). */

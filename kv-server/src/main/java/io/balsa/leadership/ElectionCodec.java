@@ -21,13 +21,16 @@ import org.jspecify.annotations.Nullable;
  *   vote      term:8 | candidate:4 | voter:4 | preVote:1 | verdict (a string)
  *   string    length:2 | ASCII
  * </pre>
+ *
+ * <p>What this format lacks is carried by {@link Supplements}.
  */
 public final class ElectionCodec {
     private static final int VERSION = 1;
 
     private ElectionCodec() {}
 
-    public static byte[] encode(List<Election> elections) {
+    public static byte[] encode(List<Election> complete) {
+        List<Election> elections = Supplements.split(complete);
         ByteArrayOutputStream bytes = new ByteArrayOutputStream(256 * elections.size() + 8);
         try (DataOutputStream out = new DataOutputStream(bytes)) {
             out.writeByte(VERSION);
@@ -90,7 +93,7 @@ public final class ElectionCodec {
             if (in.read() >= 0) {
                 throw new IllegalArgumentException("unexpected bytes after " + count + " election records");
             }
-            return elections;
+            return Supplements.merge(elections);
         } catch (IOException truncated) {
             throw new IllegalArgumentException("an election record is truncated", truncated);
         }
@@ -112,7 +115,8 @@ public final class ElectionCodec {
                 in.readLong(),
                 in.readLong(),
                 in.readInt(),
-                votes(in));
+                votes(in),
+                null);
     }
 
     private static List<Vote> votes(DataInputStream in) throws IOException {

@@ -62,6 +62,9 @@ public final class ElectionJournal {
         long leaderlessNanos = UNKNOWN;
         long closesAtNanos;
 
+        @Nullable
+        Handover handover;
+
         Draft(
                 long number,
                 long term,
@@ -104,6 +107,8 @@ public final class ElectionJournal {
     private long leaderTerm;
     private boolean hadLeaderContact;
     private long leaderContactNanos;
+    private @Nullable Handover handover;
+    private long handoverNanos;
     /** The reason why there is no leader, or null while there is one. */
     private Election.@Nullable Trigger cause;
 
@@ -162,6 +167,17 @@ public final class ElectionJournal {
         leaderContactNanos = nanoClock.getAsLong();
     }
 
+    /** Returns the time since the last message from a leader, or since this server became the leader or started. */
+    public synchronized long leaderContactMillis() {
+        return millis(nanoClock.getAsLong() - leaderContactNanos);
+    }
+
+    /** Records why this leader is about to transfer leadership. Any thread may call it. */
+    public synchronized void handingOver(Handover decided) {
+        handover = decided;
+        handoverNanos = nanoClock.getAsLong();
+    }
+
     /** Completes the election record in progress if its deadline has passed. Called regularly by the Raft thread. */
     public synchronized void turn() {
         if (draft != null && nanoClock.getAsLong() - draft.closesAtNanos >= 0) {
@@ -188,7 +204,7 @@ public final class ElectionJournal {
             if (past.term() == vote.term()) {
                 List<Vote> votes = new ArrayList<>(past.votes());
                 add(votes, vote);
-                completed.set(i, past.withVotes(votes));
+                completed.set(i, past.with(votes, past.handover()));
                 sink.store(completed.get(i), true);
                 return;
             }
@@ -320,6 +336,9 @@ public final class ElectionJournal {
         Election previousAttempt = isRetry ? completed.remove(completed.size() - 1) : null;
         Draft started = newDraft(term, previousAttempt, nanoClock.getAsLong());
         draft = started;
+        if (self.equals(leader) && term == leaderTerm + 1 && started.startNanos - handoverNanos <= idleTimeoutNanos) {
+            started.handover = handover;
+        }
         if (previousAttempt != null) {
             copyVotes(previousAttempt, started);
         }
@@ -369,6 +388,7 @@ public final class ElectionJournal {
             open.leaderlessNanos = now - leaderContactNanos;
             leader = newLeader;
             leaderTerm = term;
+            handover = null;
         }
         if (draft != null) {
             draft.closesAtNanos = now + SETTLE_NANOS;
@@ -400,7 +420,9 @@ public final class ElectionJournal {
         long pause = pauses.longestSince(since);
         long commit = commits.longestSince(since);
         Election.Trigger trigger = open.trigger == null ? Election.Trigger.OTHER_SERVER : open.trigger;
-        if (self.equals(open.previousLeader) && trigger != Election.Trigger.STARTED) {
+        if (open.handover != null && open.handover.target().equals(open.leader)) {
+            trigger = Election.Trigger.TRANSFER;
+        } else if (self.equals(open.previousLeader) && trigger != Election.Trigger.STARTED) {
             trigger = pause >= stallNanosMin
                     ? Election.Trigger.PAUSE
                     : commit >= stallNanosMin ? Election.Trigger.DISK : trigger;
@@ -420,7 +442,8 @@ public final class ElectionJournal {
                 millis(open.durationNanos),
                 millis(open.leaderlessNanos),
                 open.attempts,
-                open.votes);
+                open.votes,
+                open.handover);
     }
 
     private static long millis(long nanos) {

@@ -148,7 +148,7 @@ public record ElectionSummary(
         private String cause() {
             String previousName = previous == null ? "the previous leader" : previous.toString();
             return switch (trigger) {
-                case TRANSFER -> previousName + " transferred leadership";
+                case TRANSFER -> previousName + " transferred leadership" + handoverReason();
                 case PAUSE -> previousName + "'s process was paused for " + stall(Election::pauseMillis) + " ms";
                 case DISK -> previousName + "'s disk took " + stall(Election::commitMillis) + " ms to complete a write";
                 case CHECK_QUORUM -> previousName + " lost contact with a majority of the voters";
@@ -160,6 +160,11 @@ public record ElectionSummary(
                             + (best.heartbeatAgeMillis() < 0 ? "" : " for " + best.heartbeatAgeMillis() + " ms")
                             + (isRestarted() ? " (" + previousName + " has since restarted)" : "");
             };
+        }
+
+        private String handoverReason() {
+            Handover handover = deposed == null ? null : deposed.handover();
+            return handover != null && handover.target().equals(leader) ? " because " + handover.describe() : "";
         }
 
         private interface Millis {
@@ -220,6 +225,10 @@ public record ElectionSummary(
                 case VOTED_ALREADY ->
                     rejected + " because " + vote.voter() + " had already voted for another candidate";
                 case LOG_BEHIND -> rejected + " because " + vote.candidate() + "'s log was out of date";
+                case DISK_REPLACED ->
+                    rejected + " because " + vote.voter() + " has a new data directory and may not vote yet";
+                case LEASE_GRANTED ->
+                    rejected + " because " + vote.voter() + " had granted a read lease that was still valid";
                 case OLD_TERM -> rejected + " because " + vote.candidate() + "'s term was out of date";
             };
         }

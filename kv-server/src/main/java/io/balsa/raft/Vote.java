@@ -16,6 +16,8 @@ public record Vote(long term, NodeId candidate, NodeId voter, boolean preVote, V
         LEADER_ALIVE("rejected the request because the current leader was still active"),
         VOTED_ALREADY("had already voted for another candidate"),
         LOG_BEHIND("rejected the request because the candidate's log was out of date"),
+        DISK_REPLACED("may not vote until it has caught up, because its data directory is new"),
+        LEASE_GRANTED("rejected the request because the read lease that it had granted was still valid"),
         OLD_TERM("rejected the request because the candidate's term was out of date");
 
         private final String description;

@@ -31,17 +31,16 @@ final class VoteRules {
         // This server may have promised a leader not to vote until that leader's read lease expires. Voting sooner
         // could elect a new leader while the old one still serves lease reads.
         boolean isBoundByLease = !request.leaderTransfer() && raft.readLeases().hasActiveLeaseGrant();
-        // LOG_BEHIND is the verdict for all three failures: this server may not vote, it has granted a read lease, or
-        // the candidate's log is behind.
-        return raft.mayVote() && !isBoundByLease && isUpToDate(request.lastLog())
-                ? Verdict.GRANTED
-                : Verdict.LOG_BEHIND;
+        if (raft.mayVote() && !isBoundByLease) {
+            return isUpToDate(request.lastLog()) ? Verdict.GRANTED : Verdict.LOG_BEHIND;
+        }
+        return raft.mayVote() ? Verdict.LEASE_GRANTED : Verdict.DISK_REPLACED;
     }
 
     /** Decides on a pre-vote request. Pre-votes are not binding, so any number may be granted (thesis §9.6). */
     Verdict decidePreVote(Message.PreVote request) {
         Verdict verdict = assessCandidate(request);
-        return verdict == Verdict.GRANTED && !raft.mayVote() ? Verdict.LOG_BEHIND : verdict;
+        return verdict == Verdict.GRANTED && !raft.mayVote() ? Verdict.DISK_REPLACED : verdict;
     }
 
     /**

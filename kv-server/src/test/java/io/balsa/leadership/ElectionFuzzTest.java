@@ -14,8 +14,9 @@ final class ElectionFuzzTest implements FuzzTest {
     @Override
     public List<byte[]> examples() {
         List<Vote> votes = List.of(new Vote(7, N1, N1, true, Vote.Verdict.GRANTED));
-        Election won = new Election(1, N1, 7, 2, Election.Trigger.TIMEOUT, null, 6, N1, 3, 4, 5, 6, 7, 0, votes);
-        Election lost = new Election(2, N1, 8, 2, Election.Trigger.DISK, N1, 7, null, -1, 4, 5, 6, 7, 9, List.of());
+        Election won = new Election(1, N1, 7, 2, Election.Trigger.TIMEOUT, null, 6, N1, 3, 4, 5, 6, 7, 0, votes, null);
+        Election lost =
+                new Election(2, N1, 8, 2, Election.Trigger.DISK, N1, 7, null, -1, 4, 5, 6, 7, 9, List.of(), null);
         return List.of(
                 ElectionCodec.encode(List.of(won, lost)),
                 ElectionCodec.encode(List.of()),

@@ -192,7 +192,8 @@ class ElectionJournalTest {
     @Test
     void summaryFromARejectingVoterDoesNotSayTheWinnerHadOnlyItsOwnVote() {
         List<Vote> votes = List.of(new Vote(8, N2, N3, false, Verdict.VOTED_ALREADY));
-        Election record = new Election(1, N3, 8, 0, Election.Trigger.TIMEOUT, N1, 7, N2, -1, -1, -1, -1, -1, 0, votes);
+        Election record =
+                new Election(1, N3, 8, 0, Election.Trigger.TIMEOUT, N1, 7, N2, -1, -1, -1, -1, -1, 0, votes, null);
         assertThat(ElectionSummary.of(List.of(record)).sentence())
                 .contains("n3 rejected n2")
                 .doesNotContain("its own vote");

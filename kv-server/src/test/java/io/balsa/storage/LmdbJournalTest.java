@@ -40,7 +40,22 @@ class LmdbJournalTest {
     private static Election election(long number, @Nullable NodeId leader) {
         Vote vote = new Vote(number, SELF, new NodeId(2), false, Vote.Verdict.GRANTED);
         return new Election(
-                number, SELF, number, 5, Election.Trigger.TIMEOUT, null, 0, leader, -1, 1, 2, 3, 4, 0, List.of(vote));
+                number,
+                SELF,
+                number,
+                5,
+                Election.Trigger.TIMEOUT,
+                null,
+                0,
+                leader,
+                -1,
+                1,
+                2,
+                3,
+                4,
+                0,
+                List.of(vote),
+                null);
     }
 
     @Test

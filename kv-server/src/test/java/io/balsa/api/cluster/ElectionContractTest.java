@@ -58,7 +58,8 @@ public class ElectionContractTest {
                 9,
                 187,
                 0,
-                votes);
+                votes,
+                null);
     }
 
     private static Election asTheWinnerKnowsIt(long term) {
