@@ -17,7 +17,7 @@ public final class RaftSlots {
     private volatile boolean isFull;
     private volatile boolean isOpen = true;
 
-    /** Sets whether further connections may move, which is pointless while the loop is slow or blocked. */
+    /** Sets whether further connections may move, which is pointless while the loop is blocked. */
     public void setOpen(boolean open) {
         isOpen = open;
     }

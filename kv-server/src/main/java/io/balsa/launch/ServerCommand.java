@@ -186,6 +186,14 @@ public final class ServerCommand implements Callable<Integer> {
     private boolean readLeases;
 
     @Option(
+            names = "--leader-priority",
+            defaultValue = "0",
+            paramLabel = "N",
+            description = "From 0 to 100. The leader transfers leadership to a healthy,"
+                    + " caught-up voter with a higher value. Default: ${DEFAULT-VALUE}")
+    private int leaderPriority;
+
+    @Option(
             names = "--log-map-gb",
             defaultValue = "64",
             paramLabel = "GIB",
@@ -408,6 +416,7 @@ public final class ServerCommand implements Callable<Integer> {
                     store(),
                     timeouts(),
                     readLeases,
+                    (int) within("--leader-priority", leaderPriority, 0, 100),
                     compaction(),
                     within("--slow-commit-ms", slowCommitMillis, 1, 3_600_000),
                     within("--watch-mb", watchMib, 1, 65_536) << 20);

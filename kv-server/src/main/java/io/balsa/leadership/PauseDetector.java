@@ -3,7 +3,6 @@ package io.balsa.leadership;
 import io.balsa.node.Timeouts;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
-import java.util.function.LongConsumer;
 
 /**
  * Detects process pauses caused by signals, the hypervisor, garbage collection or CPU starvation. A dedicated thread
@@ -16,8 +15,14 @@ public final class PauseDetector implements AutoCloseable {
     /** Shorter delays are normal scheduling noise, and would push the significant pauses out of the history. */
     private static final long RECORDED_NANOS_MIN = TimeUnit.MILLISECONDS.toNanos(20);
 
+    /** Is called on the detector's thread each time it wakes up. */
+    public interface Listener {
+        /** Reports that the process was paused for {@code pauseNanos} of the last {@code intervalNanos}, usually 0. */
+        void measured(long nowNanos, long pauseNanos, long intervalNanos);
+    }
+
     private final PauseHistory pauses;
-    private final LongConsumer observer;
+    private final Listener observer;
     private final Thread thread = new Thread(this::run, "pause-watch");
     private volatile boolean closed;
 
@@ -25,9 +30,8 @@ public final class PauseDetector implements AutoCloseable {
      * Creates a detector, which does nothing until {@link #start} is called.
      *
      * @param pauses the history in which pauses are recorded
-     * @param observer receives each pause's duration in nanoseconds, on the detector's thread
      */
-    public PauseDetector(PauseHistory pauses, LongConsumer observer) {
+    public PauseDetector(PauseHistory pauses, Listener observer) {
         this.pauses = pauses;
         this.observer = observer;
         thread.setDaemon(true);
@@ -45,8 +49,8 @@ public final class PauseDetector implements AutoCloseable {
             long pause = now - before - PERIOD_NANOS;
             if (pause >= RECORDED_NANOS_MIN) {
                 pauses.add(now, pause);
-                observer.accept(pause);
             }
+            observer.measured(now, pause >= RECORDED_NANOS_MIN ? pause : 0, now - before);
             before = now;
         }
     }

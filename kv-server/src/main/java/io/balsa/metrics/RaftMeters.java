@@ -1,5 +1,6 @@
 package io.balsa.metrics;
 
+import io.balsa.health.Vitals;
 import io.balsa.node.NodeStatus;
 import io.micrometer.core.instrument.Timer;
 import java.util.concurrent.TimeUnit;
@@ -49,6 +50,26 @@ public final class RaftMeters {
         comparisons(status);
         HistoryMeters.register(meters, () -> status.get().state().history());
         peers = new PeerGauges(meters.registry, status);
+    }
+
+    /** Registers the meters that stay current while the Raft thread is blocked. Call it once. */
+    public void vitals(Supplier<Vitals> vitals) {
+        meters.gauge(
+                "balsa.raft.stalled",
+                "Time for which this server has been stuck, or 0",
+                "seconds",
+                vitals,
+                now -> now.stalledMillis() / 1e3);
+        for (boolean isPause : new boolean[] {false, true}) {
+            meters.gauge(
+                    "balsa.raft.sustained.delay",
+                    "Lasting delay of this server's work by log flushes (cause=disk) or process pauses (cause=cpu)",
+                    "seconds",
+                    vitals,
+                    now -> now.speed().isDueToPauses() == isPause ? now.speed().sustainedMillis() / 1e3 : 0,
+                    "cause",
+                    isPause ? "cpu" : "disk");
+        }
     }
 
     private void leadership(Supplier<NodeStatus> status) {

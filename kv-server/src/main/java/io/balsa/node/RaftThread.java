@@ -358,4 +358,8 @@ public final class RaftThread implements Node, Snapshots.Outcomes {
     public long lastTurnAgeMillis() {
         return TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - guard.lastTurnNanos());
     }
+
+    public StallGuard stallGuard() {
+        return guard;
+    }
 }

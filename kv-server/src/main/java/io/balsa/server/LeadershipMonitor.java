@@ -2,6 +2,7 @@ package io.balsa.server;
 
 import static io.balsa.logging.ServerLog.LOG;
 
+import io.balsa.health.SpeedMeter;
 import io.balsa.leadership.Election;
 import io.balsa.leadership.ElectionJournal;
 import io.balsa.leadership.ElectionSummary;
@@ -17,6 +18,7 @@ import java.util.List;
 final class LeadershipMonitor implements AutoCloseable {
     private final Metrics metrics;
     private final PauseHistory commits = new PauseHistory();
+    private final SpeedMeter speed = new SpeedMeter();
     private final LmdbJournal journalStore;
     private final ElectionJournal journal;
     private final PauseDetector pauseDetector;
@@ -34,12 +36,21 @@ final class LeadershipMonitor implements AutoCloseable {
                 pauses,
                 commits,
                 this::onElectionEnded);
-        pauseDetector = new PauseDetector(pauses, metrics.leadership()::paused);
+        pauseDetector = new PauseDetector(pauses, (now, pause, interval) -> {
+            speed.paused(now, pause, interval);
+            if (pause > 0) {
+                metrics.leadership().paused(pause);
+            }
+        });
     }
 
     /** Starts detecting process pauses. */
     void start() {
         pauseDetector.start();
+    }
+
+    SpeedMeter speed() {
+        return speed;
     }
 
     ElectionJournal journal() {

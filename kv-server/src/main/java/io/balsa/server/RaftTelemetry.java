@@ -1,5 +1,6 @@
 package io.balsa.server;
 
+import io.balsa.health.SpeedMeter;
 import io.balsa.leadership.ElectionJournal;
 import io.balsa.leadership.PauseHistory;
 import io.balsa.metrics.Metrics;
@@ -34,6 +35,7 @@ final class RaftTelemetry implements Observer, SnapshotObserver {
     private final Metrics metrics;
     private final ElectionJournal journal;
     private final PauseHistory commits;
+    private final SpeedMeter speed;
     private final long slowCommitMillis;
     private final Watches watches;
     private long suppressedWarnings;
@@ -48,12 +50,14 @@ final class RaftTelemetry implements Observer, SnapshotObserver {
             Metrics metrics,
             ElectionJournal journal,
             PauseHistory commits,
+            SpeedMeter speed,
             long slowCommitMillis,
             Watches watches) {
         this.self = self;
         this.metrics = metrics;
         this.journal = journal;
         this.commits = commits;
+        this.speed = speed;
         this.slowCommitMillis = slowCommitMillis;
         this.watches = watches;
     }
@@ -204,10 +208,11 @@ final class RaftTelemetry implements Observer, SnapshotObserver {
 
     @Override
     public void committed(long nanos) {
+        long now = System.nanoTime();
+        speed.flushed(now, nanos);
         if (nanos < RECORDED_NANOS_MIN) {
             return;
         }
-        long now = System.nanoTime();
         commits.add(now, nanos);
         if (nanos < TimeUnit.MILLISECONDS.toNanos(slowCommitMillis)) {
             return;

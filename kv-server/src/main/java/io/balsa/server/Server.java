@@ -37,6 +37,9 @@ import io.balsa.server.cluster.TransportMemberProbe;
 import io.balsa.server.cluster.TransportRemoteServers;
 import io.balsa.server.config.Listeners;
 import io.balsa.server.config.ServerConfig;
+import io.balsa.server.vitals.PeerReports;
+import io.balsa.server.vitals.StallAlarm;
+import io.balsa.server.vitals.VitalsMonitor;
 import io.balsa.storage.Store;
 import io.balsa.tls.TlsPort;
 import io.balsa.transport.TcpTransport;
@@ -106,8 +109,9 @@ public final class Server implements AutoCloseable {
     private final Listeners listeners;
     private final Peers peers;
     private final DiskSpaceMonitor spaceMonitor;
-    private final StallGuard stallGuard;
+
     private final RaftThread raftThread;
+    private final VitalsMonitor vitals;
     private final Api api;
     private final TransportRemoteServers.RequestHandler peerRequests = new TransportRemoteServers.RequestHandler();
     private final HttpServer http;
@@ -136,7 +140,13 @@ public final class Server implements AutoCloseable {
                 config.timeouts().electionMillisMax(),
                 () -> TimeUnit.NANOSECONDS.toMillis(System.nanoTime()));
         telemetry = new RaftTelemetry(
-                config.id(), metrics, leadership.journal(), leadership.commits(), config.slowCommitMillis(), watches);
+                config.id(),
+                metrics,
+                leadership.journal(),
+                leadership.commits(),
+                leadership.speed(),
+                config.slowCommitMillis(),
+                watches);
         Snapshots snapshots = store.openSnapshots(this::raftThread, this::halt, telemetry);
         vertx = openVertx(EVENT_LOOPS);
         listeners = closeStack.closeLater(new Listeners(config));
@@ -151,14 +161,15 @@ public final class Server implements AutoCloseable {
                 this::raftThread,
                 tls.raft());
         spaceMonitor = new DiskSpaceMonitor(config.id(), store.space(), peers);
-        stallGuard = new StallGuard(config.timeouts());
+
         raftThread = new RaftThread(
                 core.loop(snapshots, peers.transport(), telemetry, turnBudget()),
                 peers.transport().thread(),
-                stallGuard,
+                new StallGuard(config.timeouts()),
                 REQUESTS_MAX,
                 MESSAGE_BATCHES_MAX,
                 this::halt);
+        vitals = vitalsMonitor();
         api = api();
         HttpConfig httpConfig =
                 HttpConfig.at(listeners.http().host(), listeners.http().port(), host.memoryBytes());
@@ -176,6 +187,16 @@ public final class Server implements AutoCloseable {
         registerMetrics(quarantineCount, exposure);
     }
 
+    private VitalsMonitor vitalsMonitor() {
+        return new VitalsMonitor(
+                raftThread,
+                raftThread.stallGuard(),
+                leadership.speed(),
+                new PeerReports(peers.transport()),
+                config.leaderPriority(),
+                leadership.journal());
+    }
+
     private TurnBudget turnBudget() {
         return new TurnBudget(
                 TurnBudget.WORK_DEFAULT,
@@ -189,6 +210,7 @@ public final class Server implements AutoCloseable {
 
     private void registerMetrics(int quarantineCount, ExposureCheck exposure) {
         metrics.raft().node(raftThread::status);
+        metrics.raft().vitals(vitals::vitals);
         metrics.store().sizes(this::storeSizes, quarantineCount);
         metrics.store()
                 .space(
@@ -240,11 +262,11 @@ public final class Server implements AutoCloseable {
         ForwardingNode forwarding = closeStack.closeLater(new ForwardingNode(
                 node,
                 transport.thread(),
-                stallGuard,
+                raftThread.stallGuard(),
                 transport::linkTo,
                 () -> queuedResultBytes() < QUEUED_RESULT_BYTES_MAX / 4));
         return new Api(
-                new ClusterView(store.directory()::clusterId, node, peers::httpUrlOf, peers::removedBy),
+                new ClusterView(store.directory()::clusterId, node, peers::httpUrlOf, peers::removedBy, vitals::vitals),
                 new LocalSettings(
                         store.directory().id(),
                         config.access().authEnabled(),
@@ -260,7 +282,10 @@ public final class Server implements AutoCloseable {
                 new StartupReplay(raftThread.status()),
                 new TransportJournals(leadership.journal(), peers.transport()),
                 new TransportRemoteServers(
-                        transport, guarded(forwarding), new RaftLeaderTransfer(vertx, forwarding, true)),
+                        transport,
+                        vitals.reports()::recent,
+                        guarded(forwarding),
+                        new RaftLeaderTransfer(vertx, forwarding, true)),
                 metrics,
                 watches,
                 new StoreBackups(store),
@@ -305,7 +330,10 @@ public final class Server implements AutoCloseable {
         closeStack.closeLater(() -> await(Future.join(http.stop(), etcd.stop()), STOP_SECONDS_MAX));
         await(etcd.start(vertx, EVENT_LOOPS, api, http, tls.http(), audit, transport), START_SECONDS_MAX);
         listeners.close();
-        vertx.setPeriodic(StallGuard.CHECK_MILLIS, timer -> stallGuard.check(System.nanoTime(), raftThread.status()));
+        vitals.start(
+                vertx,
+                new StallAlarm(
+                        vertx, config.id(), raftThread.stallGuard(), http.raftSlots(), transport.stallNotices()));
         vertx.setPeriodic(AddressUpdater.INTERVAL_MILLIS, timer -> {
             addressUpdater.record();
             peers.checkForRemoval();

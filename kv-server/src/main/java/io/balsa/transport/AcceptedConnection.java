@@ -108,7 +108,9 @@ final class AcceptedConnection {
         try {
             reader.add(chunk);
             for (ByteBuffer frame = reader.next(); frame != null && !isClosed; frame = reader.next()) {
-                if (peer == null) {
+                if (peer == null && StallNotices.isNotice(frame)) {
+                    acceptor.onStallNotice(this, frame);
+                } else if (peer == null) {
                     onHello(Hello.decode(frame));
                 } else if (isPing(frame)) {
                     pings++;

@@ -6,6 +6,7 @@ import io.balsa.raft.NodeId;
 import io.balsa.tls.TlsPort;
 import io.vertx.core.Vertx;
 import io.vertx.core.net.NetSocket;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.LinkedHashSet;
@@ -58,6 +59,8 @@ final class Acceptor {
 
         /** Called when this server has closed the peer's connection in favor of another process with the same ID. */
         void replaced(NodeId peer);
+
+        void onStallNotice(ByteBuffer frame);
     }
 
     /**
@@ -178,6 +181,12 @@ final class Acceptor {
 
     Counters counters() {
         return counters;
+    }
+
+    void onStallNotice(AcceptedConnection connection, ByteBuffer frame) {
+        listener.onStallNotice(frame);
+        handshaking.remove(connection);
+        connection.close();
     }
 
     /** Rejects and closes a connection that has not completed the handshake. */

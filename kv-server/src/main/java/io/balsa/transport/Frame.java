@@ -58,6 +58,9 @@ final class Frame {
     /** The results of forwarded requests, on the connection that carried the requests. */
     static final byte RESULTS = 22;
 
+    /** See {@link StallNotices}. Sent only to peers whose status report shows that they support it. */
+    static final byte STALLED = 23;
+
     private Frame() {}
 
     /** Starts a frame in {@code out} and returns its start index. The caller writes the body and calls {@link #end}. */

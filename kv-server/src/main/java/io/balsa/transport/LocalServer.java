@@ -34,4 +34,9 @@ public interface LocalServer {
      * no response.
      */
     byte[] handleRequest(byte[] request);
+
+    /** Returns whether the event loop has been blocked for a long time. Called on any thread. */
+    default boolean isStalled() {
+        return false;
+    }
 }

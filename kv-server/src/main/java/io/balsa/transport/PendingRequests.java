@@ -37,13 +37,16 @@ final class PendingRequests {
                 socket,
                 Frame.requestBytes(request),
                 out -> Frame.writeRequestOrResponse(out, Frame.REQUEST, id, request));
-        return response.future()
-                .timeout(timeoutMillis, TimeUnit.MILLISECONDS)
+        return within(response.future(), timeoutMillis).onComplete(ended -> inFlight.remove(id));
+    }
+
+    /** Fails the response with an IOException after the timeout, on a thread other than the event loop. */
+    static Future<byte[]> within(Future<byte[]> response, long timeoutMillis) {
+        return response.timeout(timeoutMillis, TimeUnit.MILLISECONDS)
                 .recover(failure -> Future.failedFuture(
                         failure instanceof IOException
                                 ? failure
-                                : new IOException("no response within " + timeoutMillis + " ms")))
-                .onComplete(ended -> inFlight.remove(id));
+                                : new IOException("no response within " + timeoutMillis + " ms")));
     }
 
     /** Completes the request that the body of a {@link Frame#RESPONSE} refers to, if it is still pending. */

@@ -74,6 +74,7 @@ public final class TcpTransport implements Transport {
     private final Acceptor acceptor;
     private final IdentityClaims claims;
     private final OutdatedPeers outdated;
+    private final StallNotices stallNotices;
     private final String processId = UUID.randomUUID().toString();
     /** The outbound connections. Modified only on the event loop. */
     private final ConcurrentSkipListMap<NodeId, PeerConnection> connections = new ConcurrentSkipListMap<>();
@@ -118,6 +119,7 @@ public final class TcpTransport implements Transport {
                 .setTcpNoDelay(true)
                 .setTcpKeepAlive(true));
         this.dialler = new Dialler(client, context, tls, log);
+        this.stallNotices = new StallNotices(config.self(), processId, hellos, connections, tls, log);
         this.outdated = new OutdatedPeers(config);
         this.claims = new IdentityClaims(this::member, this::responder, log);
         this.acceptor = new Acceptor(
@@ -320,6 +322,9 @@ public final class TcpTransport implements Transport {
             return Future.failedFuture(
                     new IOException("the server runs an older version that does not support this request"));
         }
+        if (local.isStalled()) {
+            return Future.failedFuture(new IOException("not queried, because " + config.self() + " is stuck"));
+        }
         Promise<byte[]> response = Promise.promise();
         context.runOnContext(ignored -> {
             PeerConnection connection = connections.get(peer);
@@ -329,7 +334,8 @@ public final class TcpTransport implements Transport {
                 connection.sendRequest(request, timeoutMillis).onComplete(response);
             }
         });
-        return response.future();
+        // The event loop cannot enforce the timeout while it is blocked.
+        return PendingRequests.within(response.future(), timeoutMillis);
     }
 
     /**
@@ -412,6 +418,10 @@ public final class TcpTransport implements Transport {
         return connection == null ? null : connection.spaceAlarm();
     }
 
+    public StallNotices stallNotices() {
+        return stallNotices;
+    }
+
     /** Returns a snapshot of the counters. Thread-safe. */
     public TransportStats stats() {
         int connected = 0;
@@ -466,6 +476,11 @@ public final class TcpTransport implements Transport {
         public void replaced(NodeId peer) {
             inboundPeers.remove(peer);
             context.runOnContext(ignored -> connectToPeers());
+        }
+
+        @Override
+        public void onStallNotice(ByteBuffer frame) {
+            stallNotices.receive(frame);
         }
 
         @Override

@@ -42,8 +42,10 @@ final class ProgressNotifier {
             return;
         }
         boolean leaderStateChanged = isLeaderless != watch.leaderlessReported;
-        if ((!leaderStateChanged && nowMillis - watch.lastEventMillis < watch.progressIntervalMillis)
-                || !watch.watcher.isReady()) {
+        boolean isDue = leaderStateChanged
+                || nowMillis - watch.lastEventMillis >= watch.progressIntervalMillis
+                || (!isLeaderless && watch.watcher.wantsProgress());
+        if (!isDue || !watch.watcher.isReady()) {
             return;
         }
         watch.leaderlessReported = isLeaderless;

@@ -47,4 +47,9 @@ public interface Watcher {
 
     /** Reports that the watch's time limit has expired. Repeated until the watch is closed. */
     default void timedOut() {}
+
+    /** Returns whether to report progress now, although it is not due. */
+    default boolean wantsProgress() {
+        return false;
+    }
 }

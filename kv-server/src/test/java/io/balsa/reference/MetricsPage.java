@@ -2,6 +2,7 @@ package io.balsa.reference;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.health.Vitals;
 import io.balsa.metrics.Metrics;
 import io.balsa.metrics.StoreSizes;
 import io.balsa.metrics.TransportTotals;
@@ -111,6 +112,7 @@ final class MetricsPage {
             metrics.etcdCalls(() -> 0);
             metrics.watches(() -> 0, () -> 0, () -> 0);
             metrics.openPorts(() -> 0);
+            metrics.raft().vitals(() -> Vitals.INITIAL);
             return metrics.scrape(null).text();
         }
     }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
+import io.balsa.health.SpeedMeter;
 import io.balsa.leadership.ElectionJournal;
 import io.balsa.leadership.PauseHistory;
 import io.balsa.metrics.Metrics;
@@ -80,6 +81,7 @@ final class RaftTelemetryTest {
                 new PauseHistory(),
                 commits,
                 (election, amended) -> {});
-        return new RaftTelemetry(new NodeId(1), metrics, journal, commits, 100, new Watches(1 << 20, 1_000, () -> 0));
+        return new RaftTelemetry(
+                new NodeId(1), metrics, journal, commits, new SpeedMeter(), 100, new Watches(1 << 20, 1_000, () -> 0));
     }
 }

@@ -75,6 +75,7 @@ final class ServerTest {
                                 32 << 20),
                         Timeouts.preset("lan"),
                         false,
+                        0,
                         new Compaction.Limits(1_000, 1 << 20, 1 << 20, 100_000, 100, 1 << 30),
                         100,
                         1 << 20),

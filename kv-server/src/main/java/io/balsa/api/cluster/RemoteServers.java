@@ -1,6 +1,7 @@
 package io.balsa.api.cluster;
 
 import io.balsa.admission.node.LeaderTransfer;
+import io.balsa.health.JsonObject;
 import io.balsa.health.Observations;
 import io.balsa.node.Node;
 import io.balsa.raft.NodeId;
@@ -11,6 +12,16 @@ import java.util.function.Consumer;
 public interface RemoteServers {
     /** Requests the status report of {@code server} ({@code Api.report}). Calls {@code reply} once, on any thread. */
     void requestReport(NodeId server, Consumer<Result> reply);
+
+    /** Returns a report that {@code server} has sent in the last few seconds, or an empty object. */
+    default JsonObject recentReport(NodeId server) {
+        return JsonObject.EMPTY;
+    }
+
+    /** Returns for how long {@code server} says that it has been stuck, or 0 if it does not. */
+    default long stalledMillisOf(NodeId server) {
+        return 0;
+    }
 
     /** Returns the processes that this server rejects because another process has their ID. */
     default List<Observations.Duplicate> duplicates() {

@@ -1,5 +1,6 @@
 package io.balsa.api.support;
 
+import io.balsa.health.Vitals;
 import io.balsa.node.Node;
 import io.balsa.raft.NodeId;
 import java.util.function.Function;
@@ -16,10 +17,12 @@ public record ClusterView(
         Supplier<String> currentId,
         Node node,
         Function<NodeId, @Nullable String> httpUrl,
-        Supplier<@Nullable NodeId> removedBy) {
+        Supplier<@Nullable NodeId> removedBy,
+        Supplier<Vitals> vitals) {
+
     public ClusterView(
             String id, Node node, Function<NodeId, @Nullable String> httpUrl, Supplier<@Nullable NodeId> removedBy) {
-        this(() -> id, node, httpUrl, removedBy);
+        this(() -> id, node, httpUrl, removedBy, () -> Vitals.INITIAL);
     }
 
     /** Returns the cluster id. Do not cache it: a joining server learns it after its start. */

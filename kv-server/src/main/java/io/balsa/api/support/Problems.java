@@ -213,6 +213,10 @@ public final class Problems {
                 NO_LEADER, by + " reports that this server was removed from the cluster; use another server", null);
     }
 
+    static Problem stuck() {
+        return retryable(NO_LEADER, "this server is stuck, probably on its disk; use another server", null);
+    }
+
     /** Reports that there is no leader because, according to its own log, this server is not a member. */
     static Problem notAMember() {
         return retryable(

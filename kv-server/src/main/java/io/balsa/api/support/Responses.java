@@ -19,6 +19,8 @@ public final class Responses {
     private static final CharSequence RAFT_LEADER = Headers.of("Raft-Leader");
     private static final CharSequence RAFT_LEADER_URL = Headers.of("Raft-Leader-Url");
     private static final CharSequence RAFT_CONSISTENCY = Headers.of("Raft-Consistency");
+    private static final CharSequence RAFT_SLOW = Headers.of("Raft-Slow");
+    private static final CharSequence TRUE = Headers.of("true");
     private static final CharSequence LINEARIZABLE = Headers.of("linearizable");
     private static final CharSequence LEASE = Headers.of("lease");
     private static final CharSequence AUTHENTICATE = Headers.of("WWW-Authenticate");
@@ -65,11 +67,19 @@ public final class Responses {
             leaderText = Headers.of(leaderId.toString());
         }
         exchange.response().header(RAFT_LEADER, leaderText);
+        if (isSlowFollower()) {
+            exchange.response().header(RAFT_SLOW, TRUE);
+        }
         String url =
                 exchange.wantsForwarding() && !leaderId.equals(node.status().id()) ? url(leaderId) : null;
         if (url != null) {
             exchange.response().header(RAFT_LEADER_URL, url);
         }
+    }
+
+    /** Returns whether clients should prefer another server. */
+    public boolean isSlowFollower() {
+        return cluster.vitals().get().isSlowFollower();
     }
 
     /** Sets {@code Kv-Revision}. The text is cached, because reads often see the same revision. */
@@ -143,6 +153,9 @@ public final class Responses {
     }
 
     public Problem problem(Refusal reason, @Nullable NodeId leaderId) {
+        if (reason == Refusal.NO_LEADER && cluster.vitals().get().stalledMillis() > 0) {
+            return Problems.stuck();
+        }
         NodeId remover = reason == Refusal.NO_LEADER ? cluster.removedBy().get() : null;
         if (remover != null) {
             return remover.equals(cluster.node().status().id()) ? Problems.notAMember() : Problems.removed(remover);

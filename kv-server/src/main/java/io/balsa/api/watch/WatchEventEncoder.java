@@ -54,9 +54,12 @@ final class WatchEventEncoder {
         return end(type, asEvent, more ? -1 : change.revision());
     }
 
-    ByteBuffer progress(long revision, boolean asEvent) {
+    ByteBuffer progress(long revision, boolean isSlow, boolean asEvent) {
         begin("progress");
         json.field("revision", revision);
+        if (isSlow) {
+            json.field("slow", true);
+        }
         return end("progress", asEvent, revision);
     }
 

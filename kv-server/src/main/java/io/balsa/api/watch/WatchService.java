@@ -130,6 +130,7 @@ public final class WatchService implements Service {
                 encoder,
                 asEvents,
                 previous,
+                responses::isSlowFollower,
                 () -> responses.deniedInPart(exchange, null, responses.user(exchange) != null),
                 open);
         refuseIf(stream.isRefused());

@@ -7,6 +7,7 @@ import io.balsa.watch.WatchLoop;
 import io.balsa.watch.Watcher;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -19,20 +20,24 @@ final class WatchStream implements ResponseStream.Source, Watcher {
     private final boolean asEvents;
     private final boolean previous;
     private final Runnable auditDenial;
+    private final BooleanSupplier isServerSlow;
     private final @Nullable Watch watch;
     private @Nullable ResponseStream stream;
+    private boolean hasReportedSlow;
 
     /** Creates the watch with {@code open}, which behaves like {@link WatchLoop#watch}. */
     WatchStream(
             WatchEventEncoder encoder,
             boolean asEvents,
             boolean previous,
+            BooleanSupplier isServerSlow,
             Runnable auditDenial,
             Function<Watcher, @Nullable Watch> open) {
         this.encoder = encoder;
         this.asEvents = asEvents;
         this.previous = previous;
         this.auditDenial = auditDenial;
+        this.isServerSlow = isServerSlow;
         this.watch = open.apply(this);
     }
 
@@ -101,7 +106,13 @@ final class WatchStream implements ResponseStream.Source, Watcher {
 
     @Override
     public void progress(long revision) {
-        write(encoder.progress(revision, asEvents));
+        hasReportedSlow = isServerSlow.getAsBoolean();
+        write(encoder.progress(revision, hasReportedSlow, asEvents));
+    }
+
+    @Override
+    public boolean wantsProgress() {
+        return hasReportedSlow != isServerSlow.getAsBoolean();
     }
 
     @Override

@@ -156,6 +156,11 @@ public final class Peers implements SpaceStatus {
         }
 
         @Override
+        public boolean isStalled() {
+            return node.get().stallGuard().stalledMillis() > 0;
+        }
+
+        @Override
         public long lastLogIndex() {
             return node.get().statusNow().log().lastIndex();
         }

@@ -5,6 +5,7 @@ import io.balsa.api.Api;
 import io.balsa.api.cluster.DuplicatesJson;
 import io.balsa.api.cluster.RemoteServers;
 import io.balsa.forward.SingleWrites;
+import io.balsa.health.JsonObject;
 import io.balsa.health.Observations;
 import io.balsa.leadership.ElectionJournal;
 import io.balsa.node.Node;
@@ -14,20 +15,38 @@ import io.vertx.core.Future;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.Function;
 
 /** Queries other servers over the Raft transport; see {@link PeerRequestType}. */
-public record TransportRemoteServers(TcpTransport transport, Node forwardingNode, LeaderTransfer forwardingTransfer)
+public record TransportRemoteServers(
+        TcpTransport transport,
+        Function<NodeId, JsonObject> recentReports,
+        Node forwardingNode,
+        LeaderTransfer forwardingTransfer)
         implements RemoteServers {
 
     private static final int REPORT_MILLIS_MAX = 1_000;
 
     @Override
     public void requestReport(NodeId server, Consumer<Result> reply) {
-        transport
-                .sendRequest(server, PeerRequestType.REPORT.request(), REPORT_MILLIS_MAX)
+        report(transport, server, REPORT_MILLIS_MAX)
                 .<Result>map(Result.Reported::new)
                 .otherwise(failure -> new Result.Unreachable(String.valueOf(failure.getMessage())))
                 .onSuccess(reply::accept);
+    }
+
+    public static Future<byte[]> report(TcpTransport transport, NodeId server, long timeoutMillis) {
+        return transport.sendRequest(server, PeerRequestType.REPORT.request(), timeoutMillis);
+    }
+
+    @Override
+    public JsonObject recentReport(NodeId server) {
+        return recentReports.apply(server);
+    }
+
+    @Override
+    public long stalledMillisOf(NodeId server) {
+        return transport.stallNotices().stalledMillisOf(server);
     }
 
     @Override

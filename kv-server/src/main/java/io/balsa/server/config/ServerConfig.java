@@ -22,6 +22,7 @@ import org.jspecify.annotations.Nullable;
  * @param access the authentication settings
  * @param auditLog the file that records administrative changes and denied requests
  * @param readLeases whether this server grants read leases to leaders, and serves lease reads as the leader
+ * @param leaderPriority leadership is transferred to the healthy voter with the highest value
  * @param compaction the thresholds for log compaction
  * @param slowCommitMillis the duration from which a log flush is logged as slow
  * @param watchBytes the size of the in-memory buffer of changes while there are watches
@@ -38,6 +39,7 @@ public record ServerConfig(
         Store.Config store,
         Timeouts timeouts,
         boolean readLeases,
+        int leaderPriority,
         Compaction.Limits compaction,
         long slowCommitMillis,
         long watchBytes) {
@@ -71,6 +73,7 @@ public record ServerConfig(
                 store,
                 timeouts,
                 readLeases,
+                leaderPriority,
                 compaction,
                 slowCommitMillis,
                 watchBytes);

@@ -51,6 +51,7 @@ final class ListenersTest {
                 new Store.Config(true, Store.MapBytes.DEFAULT, new DiskSpace.Limits(1 << 20, 1), 1, 0),
                 Timeouts.LAN,
                 false,
+                0,
                 new Compaction.Limits(100, 1, 1, 100, 10, 1),
                 1,
                 1);

@@ -1,0 +1,194 @@
+package io.balsa.handover;
+
+import io.balsa.health.Speed;
+import io.balsa.leadership.Handover;
+import io.balsa.node.NodeStatus;
+import io.balsa.raft.NodeId;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Decides whether a leader should transfer leadership: away from itself if a majority of caught-up voters is clearly
+ * faster, or else to a healthy voter with a higher priority. Every kind of decision has a {@link Cooldown}, so that
+ * leadership cannot flap. Deterministic and not thread-safe.
+ */
+public final class HandoverPolicy {
+    private static final long REPORT_AGE_MILLIS_MAX = 3_000;
+    private static final long CONTACT_MILLIS_MAX = 1_500;
+
+    /** A voter is caught up if it has what was committed one to two of these intervals ago. */
+    private static final long CATCH_UP_MILLIS = 500;
+
+    /** How long a voter must stay caught up before its priority counts. */
+    private static final long STABLE_MILLIS = 5_000;
+
+    /** A transfer that has not succeeded after this time has failed. */
+    private static final long ATTEMPT_MILLIS = 5_000;
+
+    /**
+     * The last report of another server that is ready to serve.
+     *
+     * @param speed null if it runs a release that does not measure it
+     * @param priority its {@link #offeredPriority}
+     * @param requestedAtMillis when the report was requested, so the figures are at least this recent
+     */
+    public record Peer(NodeId id, @Nullable Speed speed, int priority, long requestedAtMillis) {}
+
+    private record Target(NodeId id, Speed speed, int priority) {}
+
+    private final int priority;
+    private final Cooldown priorityAttempts = new Cooldown(Duration.ofSeconds(5), Duration.ofMinutes(5));
+    private final Cooldown slowAttempts = new Cooldown(Duration.ofSeconds(5), Duration.ofMinutes(5));
+    private final Cooldown slowHandovers = new Cooldown(Duration.ofMinutes(1), Duration.ofHours(1));
+    private final Cooldown prioritySuspension = new Cooldown(Duration.ofMinutes(1), Duration.ofHours(1));
+    private final Map<NodeId, Long> caughtUpSinceMillis = new TreeMap<>();
+
+    /** The term in which this server leads, or 0. */
+    private long term;
+
+    private Handover.@Nullable Reason attempted;
+    private long attemptedAtMillis;
+    private long lastFastMillis;
+    private long requiredIndex;
+    private long nextRequiredIndex;
+    private long nextRequiredAtMillis;
+
+    public HandoverPolicy(int priority) {
+        this.priority = priority;
+    }
+
+    /** Returns the priority to report to the leader, which is 0 for some time after this server has lost leadership. */
+    public int offeredPriority(long nowMillis) {
+        return prioritySuspension.isActive(nowMillis) ? 0 : priority;
+    }
+
+    /**
+     * Returns the transfer to start, or null. Call it several times a second, in any role.
+     *
+     * @param isBusy whether the leader's own load may explain its pauses, which would then follow leadership
+     */
+    public @Nullable Handover decide(long nowMillis, NodeStatus status, Speed own, boolean isBusy, List<Peer> peers) {
+        trackTerm(nowMillis, status);
+        if (!status.isLeader()) {
+            return null;
+        }
+        trackVoters(nowMillis, status);
+        if (!own.isClearlySlowerThan(Speed.FAST) || (isBusy && own.isDueToPauses())) {
+            lastFastMillis = nowMillis;
+        }
+        if (attempted != null && nowMillis - attemptedAtMillis < ATTEMPT_MILLIS) {
+            return null;
+        }
+        List<Peer> voters = peers.stream()
+                .filter(peer -> caughtUpSinceMillis.containsKey(peer.id()))
+                .filter(peer -> nowMillis - peer.requestedAtMillis() <= REPORT_AGE_MILLIS_MAX)
+                .toList();
+        Handover handover = slowAttempts.isActive(nowMillis) || slowHandovers.isActive(nowMillis)
+                ? null
+                : toFaster(own, voters, status.membership().majority());
+        if (handover == null && !priorityAttempts.isActive(nowMillis)) {
+            handover = toPreferred(nowMillis, own, voters);
+        }
+        attempted = handover == null ? null : handover.reason();
+        if (handover != null) {
+            attemptedAtMillis = nowMillis;
+            (attempted == Handover.Reason.PRIORITY ? priorityAttempts : slowAttempts).start(nowMillis);
+        }
+        return handover;
+    }
+
+    private void trackTerm(long nowMillis, NodeStatus status) {
+        long leadsIn = status.isLeader() ? status.term() : 0;
+        if (leadsIn == term) {
+            return;
+        }
+        if (term != 0 && attempted != Handover.Reason.PRIORITY) {
+            prioritySuspension.start(nowMillis);
+            if (attempted != null) {
+                slowHandovers.start(nowMillis);
+            }
+        }
+
+        term = leadsIn;
+        attempted = null;
+        lastFastMillis = nowMillis;
+        caughtUpSinceMillis.clear();
+        nextRequiredIndex = status.log().lastIndex();
+        nextRequiredAtMillis = nowMillis;
+    }
+
+    private void trackVoters(long nowMillis, NodeStatus status) {
+        if (nowMillis >= nextRequiredAtMillis) {
+            requiredIndex = nextRequiredIndex;
+            nextRequiredIndex = status.log().commitIndex();
+            nextRequiredAtMillis = nowMillis + CATCH_UP_MILLIS;
+        }
+        caughtUpSinceMillis.keySet().retainAll(status.membership().voters());
+        for (NodeStatus.Member member : status.members()) {
+            if (status.membership().isVoter(member.id())
+                    && member.matchIndex() >= requiredIndex
+                    && member.sinceContactMillis() <= CONTACT_MILLIS_MAX) {
+                caughtUpSinceMillis.putIfAbsent(member.id(), nowMillis);
+            } else {
+                caughtUpSinceMillis.remove(member.id());
+            }
+        }
+    }
+
+    /**
+     * Only reports from after the leader became slow count, because all servers may have slowed down together. A voter
+     * of unknown speed cannot be the target, but counts towards the majority, because it keeps up with this leader.
+     */
+    private @Nullable Handover toFaster(Speed own, List<Peer> voters, int majority) {
+        List<Peer> faster = voters.stream()
+                .filter(peer -> peer.requestedAtMillis() > lastFastMillis)
+                .filter(peer -> peer.speed() == null || own.isClearlySlowerThan(peer.speed()))
+                .toList();
+        Target target = faster.size() >= majority ? best(faster) : null;
+        if (target == null) {
+            return null;
+        }
+        return own.isDueToPauses()
+                ? new Handover(
+                        target.id(),
+                        Handover.Reason.PAUSES,
+                        own.pauseMillis(),
+                        target.speed().pauseMillis())
+                : new Handover(
+                        target.id(),
+                        Handover.Reason.SLOW_DISK,
+                        own.flushMillis(),
+                        target.speed().flushMillis());
+    }
+
+    private @Nullable Handover toPreferred(long nowMillis, Speed own, List<Peer> voters) {
+        Target target = best(voters.stream()
+                .filter(peer -> peer.priority() > priority)
+                .filter(peer -> nowMillis - caughtUpSinceMillis.getOrDefault(peer.id(), nowMillis) >= STABLE_MILLIS)
+                .toList());
+        return target != null && (target.speed().isFast() || target.speed().delayMillis() <= own.sustainedMillis())
+                ? new Handover(target.id(), Handover.Reason.PRIORITY, priority, target.priority())
+                : null;
+    }
+
+    /** Picks among the peers of known speed: health comes first, then priority, then the shorter delay. */
+    private static @Nullable Target best(List<Peer> peers) {
+        List<Target> targets = new ArrayList<>();
+        for (Peer peer : peers) {
+            Speed speed = peer.speed();
+            if (speed != null) {
+                targets.add(new Target(peer.id(), speed, peer.priority()));
+            }
+        }
+        return targets.stream()
+                .max(Comparator.comparing((Target target) -> target.speed().isFast())
+                        .thenComparingInt(Target::priority)
+                        .thenComparingLong(target -> -target.speed().delayMillis()))
+                .orElse(null);
+    }
+}

@@ -1,0 +1,22 @@
+package io.balsa.health;
+
+import java.util.List;
+
+/**
+ * What a server knows about its own condition without asking its Raft thread.
+ *
+ * @param stalledMillis for how long that thread has been blocked, or 0 if the server is not stalled
+ * @param isSlowFollower whether clients would be served clearly faster by the leader
+ * @param leaderContactMillis the time since the last message from a leader, or 0 on the leader
+ * @param offeredPriority the leader priority that currently applies, which may be lower than the configured one
+ * @param reachable the IDs of the servers that have responded to this one in the last few seconds
+ */
+public record Vitals(
+        Speed speed,
+        long stalledMillis,
+        boolean isSlowFollower,
+        long leaderContactMillis,
+        int offeredPriority,
+        List<String> reachable) {
+    public static final Vitals INITIAL = new Vitals(Speed.FAST, 0, false, 0, 0, List.of());
+}

@@ -1,0 +1,105 @@
+package io.balsa.server.vitals;
+
+import io.balsa.handover.HandoverPolicy;
+import io.balsa.health.JsonObject;
+import io.balsa.health.Speed;
+import io.balsa.node.NodeStatus;
+import io.balsa.raft.NodeId;
+import io.balsa.server.cluster.TransportRemoteServers;
+import io.balsa.transport.TcpTransport;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BinaryOperator;
+import org.jspecify.annotations.Nullable;
+
+/** Polls the status reports of the other members, and keeps the latest ones for a few seconds. Thread-safe. */
+public final class PeerReports {
+    static final long POLL_MILLIS = 500;
+
+    /** Between two servers with slow disks, a request and its response wait for up to four flushes. */
+    private static final long AGE_MILLIS_MAX = 3_000;
+
+    /** A server with more entries left to apply would keep clients waiting if it became the leader. */
+    private static final long UNAPPLIED_ENTRIES_MAX = 10_000;
+
+    private record Received(JsonObject report, long requestedAtMillis) {}
+
+    private final TcpTransport transport;
+    private final Map<NodeId, Received> latest = new ConcurrentHashMap<>();
+
+    public PeerReports(TcpTransport transport) {
+        this.transport = transport;
+    }
+
+    static long nowMillis() {
+        return TimeUnit.NANOSECONDS.toMillis(System.nanoTime());
+    }
+
+    void poll(NodeStatus status) {
+        long now = nowMillis();
+        latest.keySet().removeIf(peer -> !status.membership().contains(peer));
+        for (NodeStatus.Member member : status.members()) {
+            if (transport.isConnectedTo(member.id())) {
+                TransportRemoteServers.report(transport, member.id(), AGE_MILLIS_MAX)
+                        .onSuccess(json -> latest.merge(
+                                member.id(),
+                                new Received(JsonObject.parse(json), now),
+                                BinaryOperator.maxBy(Comparator.comparingLong(Received::requestedAtMillis))));
+            }
+        }
+    }
+
+    private @Nullable Received current(NodeId peer) {
+        Received last = latest.get(peer);
+        return last != null && nowMillis() - last.requestedAtMillis() <= AGE_MILLIS_MAX && transport.isConnectedTo(peer)
+                ? last
+                : null;
+    }
+
+    /** Returns a server's report from the last few seconds, or an empty object. */
+    public JsonObject recent(NodeId peer) {
+        Received last = current(peer);
+        return last == null ? JsonObject.EMPTY : last.report();
+    }
+
+    List<String> reachable() {
+        return latest.keySet().stream()
+                .filter(peer -> current(peer) != null)
+                .sorted()
+                .map(NodeId::toString)
+                .toList();
+    }
+
+    /** Returns the members whose release understands a stall notice, however old their last report is. */
+    List<NodeId> acceptingStallNotices() {
+        return latest.entrySet().stream()
+                .filter(peer -> peer.getValue().report().object("status").has("stalledMillis"))
+                .map(Map.Entry::getKey)
+                .toList();
+    }
+
+    /** Returns the servers that follow this leader and have applied its log. */
+    List<HandoverPolicy.Peer> followersOf(NodeStatus leader) {
+        List<HandoverPolicy.Peer> peers = new ArrayList<>();
+        for (NodeStatus.Member member : leader.members()) {
+            Received last = current(member.id());
+            if (last == null) {
+                continue;
+            }
+            JsonObject status = last.report().object("status");
+            if (status.text("leader").equals(leader.id().toString())
+                    && status.number("commitIndex", 0) - status.number("lastApplied", 0) <= UNAPPLIED_ENTRIES_MAX) {
+                peers.add(new HandoverPolicy.Peer(
+                        member.id(),
+                        Speed.read(status),
+                        (int) status.number("leaderPriority", 0),
+                        last.requestedAtMillis()));
+            }
+        }
+        return peers;
+    }
+}
