@@ -7,7 +7,7 @@ interface Member {
   role: 'voter' | 'learner';
   httpUrl: string | null;
   isLeader: boolean;
-  health?: 'up' | 'behind' | 'cut-off' | 'down' | 'unknown';
+  health?: 'up' | 'slow' | 'stuck' | 'behind' | 'cut-off' | 'down' | 'unknown';
 }
 
 interface Cluster {

@@ -3735,7 +3735,7 @@ components:
         health:
           description: A member is `up` if it responds and keeps up with the leader's log.
           type: string
-          enum: [up, behind, cut-off, down, unknown]
+          enum: [up, slow, stuck, behind, cut-off, down, unknown]
         matchIndex: {description: The highest log index known to be stored on the member's disk. Reported only by the leader., type: integer, format: int64, minimum: 0}
         lag: {description: "The member's replication lag, in log entries. Reported only by the leader.", type: integer, format: int64, minimum: 0}
         sinceContactMillis: {description: The time since the leader last received a message from the member. Reported only by the leader., type: integer, format: int64, minimum: -1}

@@ -39,11 +39,11 @@ function serverRow() {
   return {
     node,
     update(line) {
-      const { member, report, reason } = line;
-      node.className = report?.status.role === 'leader' ? 'leads' : report && member.health === 'up' ? '' : 'away';
+      const { member, report } = line;
+      node.className = report?.status.role === 'leader' && member.health === 'up' ? 'leads' : report && member.health === 'up' ? '' : 'away';
       nameServer(name, line);
       const told = report ? figures(report, line.lag) : ['', '', '', '', ''];
-      [report ? roleOf(member, report) : `unreachable: ${reason}`, ...told].forEach((value, i) => text(/** @type {Element} */ (cells[i]), value));
+      [stateOf(line), ...told].forEach((value, i) => text(/** @type {Element} */ (cells[i]), value));
     },
   };
 }
@@ -62,14 +62,25 @@ function nameServer(cell, { member, isOwn }) {
   }
 }
 
+/** @param {Line} line */
+function stateOf({ member, report, reason }) {
+  if (member.health === 'stuck') {
+    return 'stuck';
+  }
+  if (member.health === 'cut-off') {
+    return 'disconnected from the leader';
+  }
+  if (member.health === 'slow') {
+    return report ? `${roleOf(member, report)}, slow` : 'slow';
+  }
+  return report ? roleOf(member, report) : `unreachable: ${reason}`;
+}
+
 /**
  * @param {Member} member
  * @param {ServerReport} report
  */
 function roleOf(member, { status }) {
-  if (member.health === 'cut-off') {
-    return 'disconnected from the leader';
-  }
   if (member.health === 'behind') {
     return 'catching up';
   }

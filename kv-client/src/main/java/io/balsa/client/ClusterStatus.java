@@ -91,7 +91,8 @@ public record ClusterStatus(
      * @param raftAddress the address for peer connections, or null if unknown
      * @param httpUrl the client URL, or null if unknown
      * @param lag the replication lag in log entries, or -1 if the responding server is not the leader
-     * @param health {@code "up"}, {@code "behind"}, {@code "cut-off"}, {@code "down"} or {@code "unknown"}
+     * @param health {@code "up"}, {@code "slow"}, {@code "stuck"}, {@code "behind"}, {@code "cut-off"},
+     *     {@code "down"} or {@code "unknown"}
      */
     public record Member(
             String id,

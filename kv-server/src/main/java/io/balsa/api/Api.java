@@ -102,11 +102,7 @@ public record Api(
                 new LeaseService(gateway, new RenewalBatcher(routes::after)),
                 new LockService(gateway),
                 new MemberService(
-                        gateway,
-                        cluster,
-                        memberProbe,
-                        authorizer,
-                        new HealthProbe(responses.node, others, own, lastTurnAgeMillis)),
+                        gateway, cluster, memberProbe, authorizer, new HealthProbe(responses.node, others, own)),
                 new LeaderService(gateway, others, leaderTransfer, authorizer),
                 new ElectionService(responses, journals),
                 new ServersService(responses, others, own),

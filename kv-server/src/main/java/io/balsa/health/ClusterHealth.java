@@ -9,7 +9,7 @@ import java.util.Map;
 /**
  * The health of a cluster at one moment.
  *
- * @param currentFailureTolerance how many more voters may fail right now; only members that are known to be up count
+ * @param currentFailureTolerance how many more voters may fail right now; only members that can help commit count
  * @param members by server id
  * @param findings what needs attention; a healthy cluster can have warnings
  */
@@ -35,10 +35,17 @@ public record ClusterHealth(
 
     public enum MemberState {
         UP,
+        SLOW,
+        STUCK,
         BEHIND,
         CUT_OFF,
         DOWN,
         UNKNOWN;
+
+        /** Returns whether the member responds and replicates the log. */
+        public boolean isServing() {
+            return this == UP || this == SLOW;
+        }
 
         /** Returns the name in JSON and in tables. */
         public String label() {

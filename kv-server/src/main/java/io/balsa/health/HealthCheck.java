@@ -11,6 +11,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -27,6 +28,12 @@ public final class HealthCheck {
 
     /** A follower that lags by more entries is reported as behind, as in the alert BalsaServerBehind. */
     private static final long LAG_MAX = 10_000;
+
+    /** A member that has stopped responding stays in the other servers' {@code reachable} lists for up to this long. */
+    private static final long REACHABLE_MILLIS_MAX = 4_000;
+
+    static final String DOWN = "member-down";
+    static final String CUT_OFF = "member-cut-off";
 
     private static final String CLUSTER = "the cluster";
     private static final String RETRY =
@@ -75,6 +82,9 @@ public final class HealthCheck {
                             + observer + "=" + observerAddress()));
             return result(Verdict.UNAVAILABLE, 0, observer + " is not a member of a cluster yet.");
         }
+        if (stalledMillis(observer) > 0) {
+            return withStuckObserver(observer);
+        }
         if (leader != null && !hasMembersOf(leader)) {
             findings.add(new Finding(
                     Finding.NOT_CHECKED,
@@ -85,7 +95,7 @@ public final class HealthCheck {
         }
         for (Member member : observations.members()) {
             Report report = observations.reports().get(member.id());
-            states.put(member.id(), report == null ? withoutReport(member) : withReport(member, report.status()));
+            states.put(member.id(), stateOf(member, report));
             if (report != null) {
                 findings.addAll(ServerChecks.of(report.status(), now));
             }
@@ -93,6 +103,37 @@ public final class HealthCheck {
         ServerChecks.authentication(observations.reports().values()).ifPresent(findings::add);
         findings.addAll(SharedSettings.differences(observations.reports().values()));
         return verdict();
+    }
+
+    /** A stuck server cannot query the others, so it blames only itself. */
+    private ClusterHealth withStuckObserver(String observer) {
+        findings.add(DelayChecks.stuck(observer, stalledMillis(observer)));
+        states.put(observer, MemberState.STUCK);
+        return leader != null && voters().size() == 1
+                ? result(Verdict.UNAVAILABLE, 0, "The only voter, " + observer + ", is stuck.")
+                : result(Verdict.UNKNOWN, 0, observer + " is stuck, and cannot check the other servers.");
+    }
+
+    private long stalledMillis(String server) {
+        Report report = observations.reports().get(server);
+        return report == null
+                ? observations.stalledMillis().getOrDefault(server, 0L)
+                : report.status().number("stalledMillis", 0);
+    }
+
+    private MemberState stateOf(Member member, @Nullable Report report) {
+        if (stalledMillis(member.id()) > 0) {
+            findings.add(DelayChecks.stuck(member.id(), stalledMillis(member.id())));
+            return MemberState.STUCK;
+        }
+        if (report == null) {
+            return withoutReport(member);
+        }
+        MemberState state = withReport(member, report.status());
+        Optional<Finding> slow =
+                DelayChecks.slow(report.status(), observations.reports().values());
+        slow.ifPresent(findings::add);
+        return state == MemberState.UP && slow.isPresent() ? MemberState.SLOW : state;
     }
 
     /** Returns the observer's Raft address, or a placeholder if it runs an older release that does not report it. */
@@ -132,8 +173,14 @@ public final class HealthCheck {
         if (progress != null && hasAcknowledged(progress) && sinceContactMillis(progress) <= CONTACT_MILLIS_MAX) {
             return unknown(member, what + ", but the leader has heard from it recently");
         }
+        if (observations.reports().values().stream()
+                .anyMatch(report -> report.status().contains("reachable", member.id()))) {
+            return progress != null && sinceContactMillis(progress) > REACHABLE_MILLIS_MAX
+                    ? cutOff(member, lastContact(progress))
+                    : unknown(member, what + ", but another server has heard from it recently");
+        }
         findings.add(new Finding(
-                "member-down",
+                DOWN,
                 member.id(),
                 progress == null ? what : what + "; " + lastContact(progress),
                 "Start the server, or restore its network connection."
@@ -170,16 +217,14 @@ public final class HealthCheck {
         }
         JsonObject progress = followers.get(member.id());
         if (progress == null) {
-            return MemberState.UP; // The member is the leader, or no leader has reported.
+            // The member is the leader, or no leader has reported.
+            long silentMillis = status.number("leaderContactMillis", 0);
+            return isLeaderMissing && !status.has("leader") && silentMillis > CONTACT_MILLIS_MAX
+                    ? cutOff(member, "it has not heard from the leader for " + silentMillis / 1_000 + " s")
+                    : MemberState.UP;
         }
         if (sinceContactMillis(progress) > CONTACT_MILLIS_MAX) {
-            findings.add(new Finding(
-                    "member-cut-off",
-                    member.id(),
-                    "the server is running, but " + lastContact(progress),
-                    "Check the network between " + member.raftAddress()
-                            + " and the leader. See the logs of both servers for the error."));
-            return MemberState.CUT_OFF;
+            return cutOff(member, lastContact(progress));
         }
         if (member.isJoining()) {
             return behind(member, "the server is joining, and cannot vote until it has caught up");
@@ -215,6 +260,23 @@ public final class HealthCheck {
         return MemberState.UNKNOWN;
     }
 
+    private MemberState cutOff(Member member, String why) {
+        findings.add(new Finding(
+                CUT_OFF,
+                member.id(),
+                "the server is running, but " + why,
+                "Check the network between " + member.raftAddress()
+                        + " and the leader. See the logs of both servers for the error."));
+        return MemberState.CUT_OFF;
+    }
+
+    private boolean canHelpCommit(Member voter) {
+        Report report = observations.reports().get(voter.id());
+        return report != null
+                && states.getOrDefault(voter.id(), MemberState.UNKNOWN).isServing()
+                && DelayChecks.canHelpCommit(report.status());
+    }
+
     private MemberState behind(Member member, String what) {
         findings.add(new Finding(
                 "member-behind",
@@ -226,9 +288,7 @@ public final class HealthCheck {
 
     private ClusterHealth verdict() {
         List<Member> voters = voters();
-        int up = (int) voters.stream()
-                .filter(voter -> states.get(voter.id()) == MemberState.UP)
-                .count();
+        int up = (int) voters.stream().filter(this::canHelpCommit).count();
         int majority = voters.size() / 2 + 1;
         if (isLeaderMissing) {
             findings.add(new Finding(

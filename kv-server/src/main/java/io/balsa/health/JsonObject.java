@@ -54,6 +54,11 @@ public record JsonObject(Map<String, Object> values) {
         return text(name).equals("true");
     }
 
+    /** Returns whether the array {@code name} has this text as an element. */
+    public boolean contains(String name, String element) {
+        return values.get(name) instanceof List<?> items && items.contains(element);
+    }
+
     public JsonObject object(String name) {
         return values.get(name) instanceof JsonObject object ? object : EMPTY;
     }

@@ -8,6 +8,7 @@ import java.util.Map;
  *
  * @param observer the server that reported {@code members}
  * @param failures why servers did not respond
+ * @param stalledMillis for how long servers have said that they are stuck, instead of responding
  * @param duplicates the rejected processes that any server reported, so one process may occur several times
  */
 public record Observations(
@@ -15,10 +16,11 @@ public record Observations(
         List<Member> members,
         Map<String, Report> reports,
         Map<String, String> failures,
+        Map<String, Long> stalledMillis,
         List<Duplicate> duplicates) {
     public Observations(
             String observer, List<Member> members, Map<String, Report> reports, Map<String, String> failures) {
-        this(observer, members, reports, failures, List.of());
+        this(observer, members, reports, failures, Map.of(), List.of());
     }
 
     /**

@@ -5,6 +5,7 @@ import io.balsa.health.ClusterHealth;
 import io.balsa.health.HealthCheck;
 import io.balsa.health.JsonObject;
 import io.balsa.health.Observations;
+import io.balsa.health.Speed;
 import io.balsa.http.Exchange;
 import io.balsa.node.Node;
 import io.balsa.node.NodeStatus;
@@ -18,7 +19,6 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
-import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -35,14 +35,13 @@ public final class HealthProbe {
     private final Node node;
     private final RemoteServers remoteServers;
     private final ServerJson serverJson;
-    private final LongSupplier lastTurnAgeMillis;
+
     private @Nullable Round latest;
 
-    public HealthProbe(Node node, RemoteServers remoteServers, ServerJson serverJson, LongSupplier lastTurnAgeMillis) {
+    public HealthProbe(Node node, RemoteServers remoteServers, ServerJson serverJson) {
         this.node = node;
         this.remoteServers = remoteServers;
         this.serverJson = serverJson;
-        this.lastTurnAgeMillis = lastTurnAgeMillis;
     }
 
     /** Computes the health and passes it to {@code next} on the event loop, with the status that it is based on. */
@@ -56,11 +55,9 @@ public final class HealthProbe {
         }));
     }
 
-    private Result ownReport() {
-        long ageMillis = lastTurnAgeMillis.getAsLong();
-        return ageMillis > ProbeService.TURN_AGE_MILLIS_MAX
-                ? new Result.Unreachable("its Raft thread has been stuck for " + ageMillis / 1_000 + " s")
-                : new Result.Reported(serverJson.report());
+    private static boolean isDelayed(JsonObject report) {
+        Speed speed = Speed.read(report.object("status"));
+        return speed != null && !speed.isFast();
     }
 
     private final class Round {
@@ -68,6 +65,7 @@ public final class HealthProbe {
         private final Map<String, Observations.Report> reports = new HashMap<>();
         private final Map<String, String> failures = new HashMap<>();
         private final List<CompletableFuture<List<Observations.Duplicate>>> rejections = new ArrayList<>();
+        private final Map<String, Long> stalledMillis = new HashMap<>();
         private final CompletableFuture<Void> ended;
         private boolean isCollected;
 
@@ -91,8 +89,9 @@ public final class HealthProbe {
         Observations observations(NodeStatus status) {
             if (!isCollected) {
                 isCollected = true;
-                pending.forEach((id, result) -> collect(id, result.join()));
-                collect(status.id(), ownReport());
+                JsonObject own = JsonObject.parse(serverJson.report());
+                add(status.id(), own);
+                pending.forEach((id, result) -> collect(id, result.join(), isDelayed(own)));
             }
             List<Observations.Member> members = status.membership().members().stream()
                     .map(member -> new Observations.Member(
@@ -104,15 +103,26 @@ public final class HealthProbe {
                     .toList();
             List<Observations.Duplicate> duplicates = new ArrayList<>(remoteServers.duplicates());
             rejections.forEach(found -> duplicates.addAll(found.join()));
-            return new Observations(status.id().toString(), members, reports, failures, duplicates);
+            return new Observations(status.id().toString(), members, reports, failures, stalledMillis, duplicates);
         }
 
-        private void collect(NodeId id, Result result) {
-            if (result instanceof Result.Unreachable unreachable) {
-                failures.put(id.toString(), unreachable.reason());
+        private void collect(NodeId id, Result result, boolean isObserverDelayed) {
+            if (result instanceof Result.Reported reported) {
+                add(id, JsonObject.parse(reported.json()));
                 return;
             }
-            JsonObject report = JsonObject.parse(((Result.Reported) result).json());
+            long stalled = remoteServers.stalledMillisOf(id);
+            JsonObject recent = remoteServers.recentReport(id);
+            if (stalled > 0) {
+                stalledMillis.put(id.toString(), stalled);
+            } else if (recent.has("status") && (isObserverDelayed || isDelayed(recent))) {
+                add(id, recent); // The request and its response wait for the flushes of both servers.
+            } else {
+                failures.put(id.toString(), ((Result.Unreachable) result).reason());
+            }
+        }
+
+        private void add(NodeId id, JsonObject report) {
             if (report.has("status")) {
                 reports.put(
                         id.toString(), new Observations.Report(report.object("status"), report.objects("followers")));

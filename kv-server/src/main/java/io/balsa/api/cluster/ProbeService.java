@@ -14,7 +14,7 @@ import java.util.function.LongSupplier;
 /** {@code /livez} and {@code /readyz}: whether to restart this server, and whether to send it traffic. */
 public final class ProbeService implements Service {
     /** The Raft thread counts as stuck, for example on its disk, if one loop iteration takes longer than this. */
-    static final long TURN_AGE_MILLIS_MAX = 10_000;
+    private static final long TURN_AGE_MILLIS_MAX = 10_000;
     /** A server with more committed but unapplied entries than this is not ready. */
     private static final long UNAPPLIED_ENTRIES_MAX = 10_000;
 

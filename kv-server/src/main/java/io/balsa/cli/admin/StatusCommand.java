@@ -89,7 +89,7 @@ public final class StatusCommand implements Callable<Integer> {
             warn(out, rows.stream().map(row -> row.server().url()).toList());
         }
         boolean hasLeader = survey.servers().stream().anyMatch(Survey.Server::isLeader)
-                || health.stateOf(survey.cluster().text("leader")) == MemberState.UP;
+                || health.stateOf(survey.cluster().text("leader")).isServing();
         return hasLeader && !survey.hasConflicts() ? ExitCodes.OK : ExitCodes.NOT_APPLIED;
     }
 

@@ -1,8 +1,8 @@
 package io.balsa.cli.cluster;
 
 import io.balsa.health.ClusterHealth;
-import io.balsa.health.ClusterHealth.MemberState;
 import io.balsa.health.ClusterHealth.Verdict;
+import io.balsa.health.DirectResponses;
 import io.balsa.health.Finding;
 import io.balsa.health.HealthCheck;
 import io.balsa.health.JsonObject;
@@ -49,6 +49,10 @@ public final class Survey {
             return status.body().text("role").equals("leader");
         }
 
+        public boolean isStuck() {
+            return status.body().number("stalledMillis", 0) > 0;
+        }
+
         List<JsonObject> members() {
             return cluster.body().objects("members");
         }
@@ -61,6 +65,7 @@ public final class Survey {
         source = servers.stream()
                 .filter(server -> server.cluster().isOk())
                 .max(Comparator.comparing((Server server) -> !server.members().isEmpty())
+                        .thenComparing(server -> !server.isStuck())
                         .thenComparing(server -> server.cluster().body().has("leader"))
                         .thenComparingLong(server -> server.cluster().body().number("term", 0))
                         .thenComparing(Server::isLeader))
@@ -175,6 +180,9 @@ public final class Survey {
         }
         ClusterHealth own =
                 cluster().has("health") ? ClusterHealth.read(cluster()) : HealthCheck.of(observations(source), now);
+        for (Server server : responding()) {
+            own = DirectResponses.correct(own, server.status().body());
+        }
         List<Finding> findings = new ArrayList<>(own.findings());
         findings.addAll(wrongUrls(own));
         List<Finding> outside = members().isEmpty()
@@ -196,7 +204,7 @@ public final class Survey {
 
     private List<Finding> wrongUrls(ClusterHealth health) {
         List<JsonObject> up = members().stream()
-                .filter(member -> health.stateOf(member.text("id")) == MemberState.UP)
+                .filter(member -> health.stateOf(member.text("id")).isServing())
                 .toList();
         List<Finding> findings = up.stream()
                 .flatMap(member -> advertised(member).flatMap(server -> wrongUrl(member.text("id"), server)).stream())

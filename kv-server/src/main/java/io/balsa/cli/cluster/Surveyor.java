@@ -74,7 +74,7 @@ public final class Surveyor implements AutoCloseable {
         ClusterHealth health = survey.health();
         Map<String, JsonObject> statuses = new LinkedHashMap<>();
         if (survey.members().stream()
-                .anyMatch(member -> health.stateOf(member.text("id")) == ClusterHealth.MemberState.UP
+                .anyMatch(member -> health.stateOf(member.text("id")).isServing()
                         && !survey.serverOf(member).status().isOk())) {
             for (JsonObject report : relayedReports(survey)) {
                 statuses.put(report.object("status").text("id"), report.object("status"));
