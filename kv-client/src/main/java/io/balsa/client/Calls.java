@@ -107,7 +107,10 @@ final class Calls implements AutoCloseable {
         this.renewals = sender(transport::openUrgent, batching, clock);
         MemberDiscovery discovery = new MemberDiscovery(endpoints, transport, rawTransport, timer);
         endpoints.onUnverifiedLeader(discovery::verifySoon);
-        rawTransport.onResponse((endpoint, term) -> {
+        rawTransport.onResponse((endpoint, term, isSlow) -> {
+            if (isSlow) {
+                endpoints.avoid(endpoint);
+            }
             endpoints.recordTerm(endpoint, term);
             discovery.start();
         });

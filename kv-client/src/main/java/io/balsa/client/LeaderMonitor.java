@@ -102,6 +102,13 @@ final class LeaderMonitor {
                 Endpoint leader = found.server();
                 if (leader != null && found.leads() && !leader.equals(unresponsive)) {
                     moveFrom(unresponsive, leader, found.term(), graceEndNanos);
+                } else if (leader != null
+                        && found.forwards()
+                        && (!endpoints.isUsable(unresponsive)
+                                || endpoints.termAt(unresponsive) < endpoints.termAt(leader))) {
+                    // This client can reach the leader only through a follower. The writes that were sent may
+                    // still get their responses.
+                    redirect(unresponsive, leader);
                 }
             });
         } catch (RuntimeException | Error failure) {
@@ -122,14 +129,18 @@ final class LeaderMonitor {
         return TimeLimit.min(Duration.ofNanos(nanos), GRACE_MAX);
     }
 
-    private void moveFrom(Endpoint unresponsive, Endpoint leader, long term, long graceEndNanos) {
-        boolean led = unresponsive.equals(endpoints.leader());
+    private void redirect(Endpoint unresponsive, Endpoint leader) {
         endpoints.failed(unresponsive);
         endpoints.setLeader(leader);
         // Fail over the unsent calls first. Aborting a sent request triggers the next batch, which would otherwise send
         // them to the unresponsive server.
         inFlight.forEach(call -> call.failOverUnsent(endpoints, unresponsive, leader));
         inFlight.forEach(call -> call.failOver(endpoints, unresponsive, leader, false));
+    }
+
+    private void moveFrom(Endpoint unresponsive, Endpoint leader, long term, long graceEndNanos) {
+        boolean led = unresponsive.equals(endpoints.leader());
+        redirect(unresponsive, leader);
         if (led) {
             timer.arm(Duration.ofNanos(Math.max(0, graceEndNanos - timer.nanoTime())), () -> {
                 // An old leader that knows the new term forwards its pending writes to the new leader and reports their

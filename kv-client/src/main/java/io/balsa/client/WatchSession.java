@@ -36,6 +36,10 @@ final class WatchSession implements Watch {
     private static final long STABLE_CONNECTION_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     private static final long PAUSE_NANOS_MAX = TimeUnit.SECONDS.toNanos(2);
+
+    /** Limits how often a watch leaves a slow server, which may turn out to be the only reachable one. */
+    private static final long MOVE_NANOS_MIN = TimeUnit.SECONDS.toNanos(5);
+
     private static final int ERROR_BYTES_MAX = 64 << 10;
 
     private final Watched what;
@@ -55,6 +59,7 @@ final class WatchSession implements Watch {
     private final Set<Endpoint> tried = new HashSet<>();
     private Backoff backoff = new Backoff(PAUSE_NANOS_MAX);
     private String lastFailure = "";
+    private long nextMoveNanos = System.nanoTime();
     /** Whether any server has sent an event in the current round of connection attempts. */
     private boolean hasReceivedEventThisRound;
     /** Whether the listener has been notified of the current outage. */
@@ -182,6 +187,13 @@ final class WatchSession implements Watch {
         hasReceivedEventThisRound = true;
         isDisconnected = false;
         hasTriedNewToken = false;
+        if (event.isServerSlow()
+                && currentEndpoint != null
+                && System.nanoTime() - nextMoveNanos >= 0
+                && watches.endpoints.avoid(currentEndpoint)) {
+            nextMoveNanos = System.nanoTime() + MOVE_NANOS_MIN;
+            throw new IOException("the server is slow");
+        }
     }
 
     /** Handles an error response. Throws {@link NotAppliedException} if every server would reject the watch. */

@@ -47,6 +47,23 @@ final class WatchTest {
     }
 
     @Test
+    void watchLeavesASlowServerOnlyIfThereIsAnother() throws Exception {
+        FakeStream.Script script = (target, out) -> {
+            if (target.contains("from=58")) {
+                out.put(58, "moved").hang();
+            } else {
+                out.raw("{\"type\":\"progress\",\"revision\":57,\"slow\":true}\n")
+                        .put(58, "stayed")
+                        .hang();
+            }
+        };
+        client(server(script).url(), server(script).url()).watch(Watched.prefix(""), heard);
+        heard.expect("progress 57", "58 +moved");
+        client(server(script).url()).watch(Watched.prefix(""), heard);
+        heard.expect("progress 57", "58 +stayed");
+    }
+
+    @Test
     void reconnectsRotateThroughAllServers() throws Exception {
         List<String> asked = Collections.synchronizedList(new ArrayList<>());
         List<FakeStream> servers = new ArrayList<>();

@@ -2,6 +2,7 @@ package io.balsa.client.internal.net;
 
 import io.netty.channel.Channel;
 import io.netty.channel.EventLoop;
+import io.netty.handler.codec.http.HttpHeaders;
 import io.netty.handler.codec.http.HttpResponse;
 import java.util.ArrayDeque;
 import java.util.HashSet;
@@ -9,7 +10,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
-import java.util.function.LongConsumer;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,7 +28,7 @@ final class ConnectionPool {
     private final EventLoop loop;
     private final Connector connector;
     private final int connectionsMax;
-    private final LongConsumer onResponse;
+    private final Consumer<HttpHeaders> onResponse;
 
     private final ArrayDeque<NettyExchange> waiting = new ArrayDeque<>();
     /** The idle connections, most recently used first, so that surplus ones time out. */
@@ -44,7 +45,7 @@ final class ConnectionPool {
     private long checkedAtNanos = System.nanoTime();
     private boolean isIdleCheckScheduled;
 
-    ConnectionPool(Connector connector, EventLoop loop, int connectionsMax, LongConsumer onResponse) {
+    ConnectionPool(Connector connector, EventLoop loop, int connectionsMax, Consumer<HttpHeaders> onResponse) {
         this.onResponse = onResponse;
         this.loop = loop;
         this.connector = connector;
@@ -77,10 +78,10 @@ final class ConnectionPool {
         }
     }
 
-    /** Passes the Raft term of a Balsa server's response to the {@link HttpTransport#onResponse} listener. */
+    /** Passes the headers of a Balsa server's response to the {@link HttpTransport#onResponse} listener. */
     void received(HttpResponse head) {
         if (head.headers().contains("Raft-Node")) {
-            onResponse.accept(Connection.number(head.headers().get("Raft-Term")));
+            onResponse.accept(head.headers());
         }
     }
 

@@ -4,7 +4,6 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.ObjLongConsumer;
 import java.util.function.Supplier;
 
 /**
@@ -28,11 +27,19 @@ public interface HttpTransport extends AutoCloseable {
         return openInternal(endpoint, request);
     }
 
-    /**
-     * Sets a listener that is called on the I/O thread with the Raft term of each server response, or -1 if it has
-     * none. Call this before the first request.
-     */
-    default void onResponse(ObjLongConsumer<Endpoint> listener) {}
+    /** Is told on the I/O thread what the headers of each response say about the server. */
+    interface ResponseListener {
+        /**
+         * Reports a response.
+         *
+         * @param term the server's Raft term, or -1 if the response has none
+         * @param isSlow whether the server advises clients to prefer another one
+         */
+        void responded(Endpoint server, long term, boolean isSlow);
+    }
+
+    /** Sets the listener. Call this before the first request. */
+    default void onResponse(ResponseListener listener) {}
 
     /** Starts a request whose response is streamed. It uses a dedicated connection outside the pool. */
     Stream stream(Endpoint endpoint, Request request);

@@ -12,7 +12,6 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
-import java.util.function.ObjLongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -37,7 +36,7 @@ public final class NettyTransport implements HttpTransport {
     private final Set<NettyExchange> running = ConcurrentHashMap.newKeySet();
     private final EventLoop loop;
     private volatile boolean closed;
-    private volatile ObjLongConsumer<Endpoint> listener = (endpoint, term) -> {};
+    private volatile HttpTransport.ResponseListener listener = (endpoint, term, isSlow) -> {};
 
     /**
      * Creates a transport and its event loop.
@@ -99,7 +98,7 @@ public final class NettyTransport implements HttpTransport {
     }
 
     @Override
-    public void onResponse(ObjLongConsumer<Endpoint> newListener) {
+    public void onResponse(HttpTransport.ResponseListener newListener) {
         listener = newListener;
     }
 
@@ -118,7 +117,8 @@ public final class NettyTransport implements HttpTransport {
                         new Connector(e, loop, names, tls, connectTimeout, observers),
                         loop,
                         connectionsPerEndpointMax,
-                        term -> listener.accept(e, term)));
+                        headers -> listener.responded(
+                                e, Connection.number(headers.get("Raft-Term")), headers.contains("Raft-Slow"))));
     }
 
     /** Tracks an exchange so that closing the transport fails it. Returns false if the transport is already closed. */

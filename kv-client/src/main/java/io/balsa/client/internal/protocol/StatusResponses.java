@@ -29,6 +29,17 @@ public final class StatusResponses {
                 status.version);
     }
 
+    /** Returns the time since the server last heard from a leader, or 0 if its release does not report that. */
+    public static long leaderContactMillis(HttpTransport.Reply reply) {
+        StatusReader status = new StatusReader();
+        try {
+            Responses.object(reply, status);
+        } catch (IOException notAStatus) {
+            return 0;
+        }
+        return status.numbers.orElse("leaderContactMillis", 0);
+    }
+
     public static ClusterStatus cluster(HttpTransport.Reply reply) throws IOException {
         StatusReader status = new StatusReader();
         Responses.object(reply, status);

@@ -13,8 +13,13 @@ import org.jspecify.annotations.Nullable;
  * @param revision the revision of a change or progress event, otherwise 0
  * @param change the change, or null for other event types
  * @param more whether more changes of the same revision, or more keys of the initial listing, follow
+ * @param isServerSlow whether a progress event advises the client to prefer another server
  */
-public record WatchEvent(Type type, long revision, @Nullable Change change, boolean more) {
+public record WatchEvent(Type type, long revision, @Nullable Change change, boolean more, boolean isServerSlow) {
+    public WatchEvent(Type type, long revision, @Nullable Change change, boolean more) {
+        this(type, revision, change, more, false);
+    }
+
     public enum Type {
         CHANGE,
         PROGRESS,
@@ -38,7 +43,8 @@ public record WatchEvent(Type type, long revision, @Nullable Change change, bool
             // holder from a server, because the holder may have changed again.
             case "lock" ->
                 members.change(Change.delete(Responses.key(members.name, "utf8"), members.numbers.need("revision")));
-            case "progress" -> new WatchEvent(Type.PROGRESS, members.numbers.need("revision"), null, false);
+            case "progress" ->
+                new WatchEvent(Type.PROGRESS, members.numbers.need("revision"), null, false, members.slow);
             case "compacted" -> new WatchEvent(Type.COMPACTED, 0, null, false);
             case "no-leader" -> new WatchEvent(Type.NO_LEADER, 0, null, false);
             case "" -> throw new IOException("a watch event has no type");
@@ -52,6 +58,7 @@ public record WatchEvent(Type type, long revision, @Nullable Change change, bool
         private String type = "";
         private String name = "";
         private boolean more;
+        private boolean slow;
         private @Nullable KeyValue previous;
 
         @Override
@@ -59,6 +66,7 @@ public record WatchEvent(Type type, long revision, @Nullable Change change, bool
             switch (member) {
                 case "type" -> type = json.getText();
                 case "name" -> name = json.getText();
+                case "slow" -> slow = json.getBooleanValue();
                 case "more" -> more = json.getBooleanValue();
                 case "previous" ->
                     previous = json.currentToken() == JsonToken.VALUE_NULL ? null : Responses.keyValue(json);

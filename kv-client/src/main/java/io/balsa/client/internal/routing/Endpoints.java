@@ -18,9 +18,9 @@ import org.jspecify.annotations.Nullable;
  * Tracks the known servers and selects one for each request. Thread-safe.
  *
  * <p>Writes and lease reads go to the leader if it is known. Other requests go to one preferred server, which is chosen
- * at random to spread clients and kept until it fails; round-robin would keep hitting a dead server. Members that
- * {@link MemberDiscovery} has reached, and targets of redirects, are used when the others fail. The configured
- * endpoints are never dropped.
+ * at random to spread clients and kept until it fails or is slow; round-robin would keep hitting a dead server.
+ * Members that {@link MemberDiscovery} has reached, and targets of redirects, are used when the others fail.
+ * The configured endpoints are never dropped.
  *
  * <p>While the leader itself cannot be reached, the endpoint that forwards to it counts as the leader.
  */
@@ -135,7 +135,7 @@ public final class Endpoints {
     }
 
     /** Returns whether the endpoint is known and has not failed since its last response. */
-    synchronized boolean isUsable(Endpoint endpoint) {
+    public synchronized boolean isUsable(Endpoint endpoint) {
         return known.contains(endpoint) && !failedAtNanos.containsKey(endpoint);
     }
 
@@ -200,6 +200,14 @@ public final class Endpoints {
         return terms.getOrDefault(endpoint, -1L);
     }
 
+    /**
+     * Returns whether a usable server has reported a later term. Only each server's last response counts, because terms
+     * start over when a cluster is rebuilt at the same addresses.
+     */
+    boolean isOutdated(long term) {
+        return all().stream().anyMatch(server -> isUsable(server) && termAt(server) > term);
+    }
+
     /** Records a response and its revision. If {@code wantsLeader} is set, also records the leader that it names. */
     public void responded(Endpoint endpoint, HttpTransport.Reply reply, boolean wantsLeader) {
         recordResponse(endpoint);
@@ -221,6 +229,18 @@ public final class Endpoints {
         if (known.get(preferred).equals(endpoint)) {
             preferred = (preferred + 1) % known.size();
         }
+    }
+
+    /** Prefers another server to a slow one. Returns false if all others have failed since their last response. */
+    public synchronized boolean avoid(Endpoint slow) {
+        for (int i = 0; i < known.size(); i++) {
+            int index = (preferred + i) % known.size();
+            if (!known.get(index).equals(slow) && isUsable(known.get(index))) {
+                preferred = index;
+                return true;
+            }
+        }
+        return false;
     }
 
     public @Nullable Endpoint leader() {

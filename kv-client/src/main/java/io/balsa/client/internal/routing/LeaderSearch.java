@@ -47,6 +47,9 @@ public final class LeaderSearch {
      */
     private static final long RESTART_NANOS = Duration.ofSeconds(3).toNanos();
 
+    /** Longer than any preset's heartbeat interval, and shorter than {@link #REQUEST_TIMEOUT}. */
+    private static final long LEADER_CONTACT_MILLIS_MAX = 700;
+
     private static final String NO_CONNECTION = "connection timed out";
     private static final RequestTarget STATUS = RequestTarget.path("/v1/status");
 
@@ -61,8 +64,9 @@ public final class LeaderSearch {
      * The result of a search.
      *
      * @param server the leader if {@code leads} is true; otherwise any server that responded, or null if none did
+     * @param forwards whether {@code server} is a follower that is in contact with the leader
      */
-    public record Found(@Nullable Endpoint server, boolean leads, long term) {}
+    public record Found(@Nullable Endpoint server, boolean leads, boolean forwards, long term) {}
 
     public LeaderSearch(Endpoints endpoints, HttpTransport transport, Scheduler timer) {
         this.endpoints = endpoints;
@@ -72,7 +76,8 @@ public final class LeaderSearch {
 
     /**
      * Starts or joins a search. It completes when a server reports that it is the leader, or when every server has
-     * responded or failed.
+     * responded or failed. A silent server has failed if a follower still hears from the leader, because then no
+     * election is to be expected.
      */
     public CompletableFuture<Found> find() {
         Round begun;
@@ -135,6 +140,7 @@ public final class LeaderSearch {
         private final Map<Endpoint, String> responses = new LinkedHashMap<>();
         private final Set<Endpoint> pending = new HashSet<>();
         private @Nullable Endpoint alive;
+        private @Nullable Endpoint forwarder;
 
         /**
          * Creates a round of status queries. A restarted search passes on its {@code found} future, which has waiters.
@@ -168,7 +174,7 @@ public final class LeaderSearch {
             }
             var unused = request.reply().whenComplete((reply, failure) -> {
                 disarm.run();
-                if (late.get()) {
+                if (late.get() && !hasForwarder()) {
                     query(server);
                 } else {
                     onResponse(server, reply, failure);
@@ -190,7 +196,8 @@ public final class LeaderSearch {
             // server, which redirects it if it is not the leader.
             boolean isDenied =
                     reply != null && Problem.isDenial(Problem.read(reply.body()).code());
-            boolean leads = status != null && status.role().equals("leader");
+            boolean leads = status != null && status.role().equals("leader") && !endpoints.isOutdated(status.term());
+            boolean forwards = reply != null && status != null && followsLiveLeader(status, reply);
             Endpoint named =
                     status == null || status.leaderUrl() == null ? null : Endpoint.ofLocation(status.leaderUrl());
             boolean shouldQueryNamed = named != null && endpoints.isWorthTrying(named);
@@ -200,13 +207,14 @@ public final class LeaderSearch {
             synchronized (this) {
                 pending.remove(server);
                 alive = status == null && !isDenied ? alive : server;
+                forwarder = forwards ? server : server.equals(forwarder) ? null : forwarder;
                 responses.put(
                         server,
                         status != null ? "not the leader" : reply != null ? Outcome.text(reply) : reason(failure));
                 isNew = shouldQueryNamed && responses.putIfAbsent(named, NO_RESPONSE) == null && pending.add(named);
                 result = leads
-                        ? new Found(server, true, term)
-                        : pending.isEmpty() || isDenied ? new Found(alive, false, term) : null;
+                        ? new Found(server, true, false, term)
+                        : pending.isEmpty() || isDenied ? withoutLeader(term) : null;
             }
             if (result != null) {
                 ended(this);
@@ -224,6 +232,21 @@ public final class LeaderSearch {
                         Duration.ofNanos(Math.max(POLL_DELAY_MIN.toNanos(), waited / POLL_DELAY_DIVISOR)),
                         () -> query(server));
             }
+        }
+
+        private boolean followsLiveLeader(ServerStatus status, HttpTransport.Reply reply) {
+            return status.role().equals("follower")
+                    && status.leader() != null
+                    && !endpoints.isOutdated(status.term())
+                    && StatusResponses.leaderContactMillis(reply) <= LEADER_CONTACT_MILLIS_MAX;
+        }
+
+        private synchronized boolean hasForwarder() {
+            return forwarder != null;
+        }
+
+        private synchronized Found withoutLeader(long term) {
+            return new Found(forwarder == null ? alive : forwarder, false, forwarder != null, term);
         }
 
         synchronized void report(BiConsumer<Endpoint, String> to) {

@@ -1,0 +1,76 @@
+package io.balsa.client;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.balsa.client.FakeServer.Answer;
+import java.net.ServerSocket;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/** Routing around servers that accept connections but should not be used. */
+@Timeout(120)
+final class SlowServerTest {
+    private static final CallOption PATIENT = CallOption.deadline(Duration.ofSeconds(60));
+
+    private static FakeServer.Script serving(String role, long term, Answer otherwise) {
+        Answer status = Answer.json(200, """
+                {"id":"n1","role":"%s","term":%d,"leader":"n2","leaderContactMillis":20,
+                 "commitIndex":1,"lastApplied":1,"revision":1}""".formatted(role, term));
+        return request -> request.target().equals("/v1/status") ? status : otherwise;
+    }
+
+    @Test
+    void writeGoesThroughAFollowerIfThePathToTheLeaderIsSilent() throws Exception {
+        try (ServerSocket silent = FakeServer.blackHole();
+                FakeServer follower = new FakeServer(
+                        serving("follower", 2, Answer.written(58).with("Raft-Leader-Url", FakeServer.url(silent))));
+                BalsaClient client = BalsaClient.connect(FakeServer.url(silent), follower.url())) {
+            assertThat(client.put("k", "v", PATIENT).modRevision()).isEqualTo(58);
+            assertThat(client.put("k", "v", PATIENT).modRevision()).isEqualTo(58);
+        }
+    }
+
+    @Test
+    void claimFromAnOlderTermDoesNotKeepAWriteAtTheDeposedLeader() throws Exception {
+        CountDownLatch never = new CountDownLatch(1);
+        FakeServer.Script leading = serving("leader", 1, Answer.written(57));
+        try (FakeServer deposed = new FakeServer(leading);
+                FakeServer follower = new FakeServer(serving("follower", 1, Answer.redirect(deposed.url())));
+                BalsaClient client = BalsaClient.connect(deposed.url(), follower.url())) {
+            assertThat(client.put("k", "v", PATIENT).modRevision()).isEqualTo(57);
+            deposed.script(request -> {
+                if (request.method().equals("PUT")) {
+                    never.await();
+                }
+                return leading.answer(request);
+            });
+            follower.script(serving("follower", 2, Answer.written(58)));
+            CompletableFuture<PutResult> write =
+                    client.putAsync("k", "v", CallOption.deadline(Duration.ofHours(1)), CallOption.exactlyOnce());
+            assertThat(write.get().modRevision()).isEqualTo(58);
+        }
+    }
+
+    @Test
+    void readsLeaveAServerThatSaysItIsSlow() throws Exception {
+        AtomicBoolean isFirst = new AtomicBoolean(true);
+        Answer absent =
+                Answer.problem(404, "key_not_found", "not_applied", false).with("Raft-Node", "n1");
+        FakeServer.Script script = request -> request.target().startsWith("/v1/kv") && isFirst.getAndSet(false)
+                ? absent.with("Raft-Slow", "true")
+                : absent;
+        try (FakeServer one = new FakeServer(script);
+                FakeServer other = new FakeServer(script);
+                BalsaClient client = BalsaClient.connect(one.url(), other.url())) {
+            for (int i = 0; i < 4; i++) {
+                assertThat(client.get("k", PATIENT)).isEmpty();
+            }
+            assertThat(List.of(one.calls().size(), other.calls().size())).containsExactlyInAnyOrder(1, 3);
+        }
+    }
+}
