@@ -29,7 +29,10 @@ enum Feature {
     WALL_CLOCKS,
 
     /** Values that history omits from their changes. */
-    LARGE_VALUES;
+    LARGE_VALUES,
+
+    /** Missed ticks, lasting slow disks and the handover policy; see {@link Handovers}. */
+    SLOW_SERVERS;
 
     static final Set<Feature> ALL = Set.of(values());
 }

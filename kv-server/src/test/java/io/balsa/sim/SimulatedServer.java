@@ -1,5 +1,6 @@
 package io.balsa.sim;
 
+import io.balsa.health.SpeedMeter;
 import io.balsa.kv.MemoryState;
 import io.balsa.kv.machine.KvStateMachine;
 import io.balsa.kv.machine.Reference;
@@ -45,6 +46,7 @@ final class SimulatedServer implements SimulatedDisk.Hooks {
         final WatchedServer watched;
         final int number;
         private List<Input> inbox = new ArrayList<>();
+        final SpeedMeter speed = new SpeedMeter();
         private long nextTickMicros;
         private long freeAtMicros;
         private long nextTurnMicros = Long.MAX_VALUE;
@@ -413,6 +415,11 @@ final class SimulatedServer implements SimulatedDisk.Hooks {
         running.inbox = new ArrayList<>();
         if (now >= running.nextTickMicros) {
             inputs.add(RaftLoop::tick);
+            int missed = (int) ((now - running.nextTickMicros) / tickMicros);
+            if (missed > 0 && world.allows(Feature.SLOW_SERVERS)) {
+                inputs.add(0, loop -> loop.missedTicks(missed));
+                running.nextTickMicros += missed * tickMicros;
+            }
             running.nextTickMicros = Math.max(running.nextTickMicros + tickMicros, now);
         }
         turnMicros = TURN_MICROS;
@@ -455,9 +462,13 @@ final class SimulatedServer implements SimulatedDisk.Hooks {
     @Override
     public void writing(SimulatedDisk written, @Nullable HardState hardState, List<LogEntry> entries) {
         world.checks.writing(this, hardState, entries);
+        long before = turnMicros;
         turnMicros += 100 + random.nextLong(world.diskMicrosMax());
         if (world.scheduler.nowMicros() < slowUntilMicros) {
             turnMicros += slowDiskMicros;
+        }
+        if (life != null) {
+            life.speed.flushed(world.scheduler.nowMicros() * 1_000, (turnMicros - before) * 1_000);
         }
     }
 

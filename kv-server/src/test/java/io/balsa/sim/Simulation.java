@@ -188,12 +188,15 @@ public final class Simulation {
             }
             new Adversary(this, random.split()).start();
             divergences.start();
+            Handovers handovers = new Handovers(this);
+            handovers.start();
             scheduler.runUntil(FAULTS_MICROS);
             heal();
             new Recovery(this).run();
             watching.forEach(WatchingClient::stay);
             scheduler.runUntil(scheduler.nowMicros() + SECOND);
             watching.forEach(WatchingClient::judge);
+            handovers.checkPlacement();
             judge();
         } catch (SimulationFailure failure) {
             throw failure;

@@ -1,0 +1,148 @@
+package io.balsa.sim;
+
+import static io.balsa.sim.SimulationFailure.unless;
+
+import io.balsa.handover.HandoverPolicy;
+import io.balsa.health.Speed;
+import io.balsa.kv.Command;
+import io.balsa.kv.Key;
+import io.balsa.kv.Precondition;
+import io.balsa.leadership.Handover;
+import io.balsa.raft.NodeId;
+import java.nio.ByteBuffer;
+import java.util.IdentityHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.SplittableRandom;
+import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
+
+/**
+ * Runs the {@link HandoverPolicy} on every server, with delayed reports. During the faults, its transfers must break no
+ * invariant. Afterwards, some seeds check that it moves leadership when it should, and only then.
+ */
+final class Handovers {
+    private static final long STEP_MICROS = 200_000;
+    private static final long SLOW_FLUSH_MICROS = 40_000;
+    private static final int STEPS_MAX = 60;
+
+    private final Simulation world;
+    private final SplittableRandom random;
+    private final boolean isOn;
+    private final IdentityHashMap<SimulatedServer.Life, HandoverPolicy> policies = new IdentityHashMap<>();
+    private final Map<NodeId, Integer> priorities = new TreeMap<>();
+    private final Map<NodeId, HandoverPolicy.Peer> reports = new TreeMap<>();
+    private int decisions;
+    private int writes;
+
+    Handovers(Simulation world) {
+        this.world = world;
+        this.random = new SplittableRandom(97 * world.seed);
+        this.isOn = world.allows(Feature.SLOW_SERVERS) && random.nextBoolean();
+    }
+
+    void start() {
+        if (!isOn) {
+            return;
+        }
+        world.servers().forEach(server -> priorities.put(server.id, random.nextInt(3)));
+        world.scheduler.in(
+                random.nextLong(Simulation.FAULTS_MICROS / 2),
+                () -> world.servers().stream()
+                        .filter(SimulatedServer::isLeader)
+                        .forEach(
+                                leader -> leader.slowDisk(random.nextLong(30_000, 150_000), Simulation.FAULTS_MICROS)));
+        stepUntilHealed();
+    }
+
+    private void stepUntilHealed() {
+        if (!world.healed()) {
+            step();
+            world.scheduler.in(STEP_MICROS, this::stepUntilHealed);
+        }
+    }
+
+    private void step() {
+        long nowMillis = world.scheduler.nowMicros() / 1_000;
+        for (SimulatedServer server : world.servers()) {
+            SimulatedServer.Life life = server.life();
+            if (life == null) {
+                continue;
+            }
+            HandoverPolicy policy = policies.computeIfAbsent(
+                    life, started -> new HandoverPolicy(priorities.getOrDefault(server.id, 0)));
+            Speed speed = life.speed.speed(world.scheduler.nowMicros() * 1_000);
+            HandoverPolicy.Peer report =
+                    new HandoverPolicy.Peer(server.id, speed, policy.offeredPriority(nowMillis), nowMillis);
+            world.scheduler.in(random.nextLong(2 * Simulation.SECOND), () -> reports.put(server.id, report));
+            List<HandoverPolicy.Peer> peers = reports.values().stream()
+                    .filter(peer -> !peer.id().equals(server.id))
+                    .toList();
+            Handover handover = policy.decide(nowMillis, life.loop.status(), speed, false, peers);
+            if (handover != null) {
+                decisions++;
+                world.count("handover for " + handover.reason());
+                world.trace.add(() -> server.id + " decides on " + handover);
+                life.journal.handingOver(handover);
+                server.receive(loop -> loop.transferLeadership(handover.target()));
+            }
+        }
+    }
+
+    /** Checks the policy's decisions in a healthy, idle cluster whose disks and links are fast. */
+    void checkPlacement() {
+        List<SimulatedServer> voters = world.committed.membership().voters().stream()
+                .map(world::server)
+                .toList();
+        if (!isOn
+                || random.nextInt(4) > 0
+                || voters.size() < 3
+                || Math.max(world.diskMicrosMax(), world.faults.calmDelayMicros) > SLOW_FLUSH_MICROS / 8) {
+            return;
+        }
+        world.count("placement checked");
+        priorities.clear();
+        restartPolicies();
+        voters.forEach(voter -> voter.slowDisk(SLOW_FLUSH_MICROS, Long.MAX_VALUE));
+        runUntil(STEPS_MAX / 3, () -> decisions > 0);
+        unless(decisions == 0, "EquallySlowLeaderStays", "a leader handed over although all disks are equally slow");
+
+        SimulatedServer slow =
+                voters.stream().filter(SimulatedServer::isLeader).findFirst().orElseThrow();
+        voters.stream().filter(voter -> voter != slow).forEach(voter -> voter.slowDisk(0, 0));
+        runUntil(STEPS_MAX, () -> !slow.isLeader());
+        unless(!slow.isLeader(), "SlowLeaderHandsOver", "%s still leads with the only slow disk", slow.id);
+
+        slow.slowDisk(0, 0);
+        priorities.put(slow.id, 1);
+        restartPolicies();
+        runUntil(STEPS_MAX, slow::isLeader);
+        unless(slow.isLeader(), "PreferredServerLeads", "%s is healthy and preferred, but does not lead", slow.id);
+        world.scheduler.runUntil(world.scheduler.nowMicros() + Simulation.SECOND);
+    }
+
+    /** Replaces the figures of the previous faults with current ones, and ends all cooldowns. */
+    private void restartPolicies() {
+        for (int step = 0; step < STEPS_MAX / 4; step++) {
+            writeAndWait();
+        }
+        policies.clear();
+        reports.clear();
+        decisions = 0;
+    }
+
+    private void runUntil(int stepsMax, BooleanSupplier isDone) {
+        for (int step = 0; step < stepsMax && !isDone.getAsBoolean(); step++) {
+            step();
+            writeAndWait();
+        }
+    }
+
+    private void writeAndWait() {
+        ByteBuffer command = world.encode(new Command.Delete(Key.of("absent/" + writes++), Precondition.NONE, false));
+        world.servers().stream()
+                .filter(SimulatedServer::isLeader)
+                .forEach(leader -> leader.receive(loop -> loop.write(command, 100, result -> {})));
+        world.scheduler.runUntil(world.scheduler.nowMicros() + STEP_MICROS);
+    }
+}
