@@ -406,7 +406,7 @@ final class Leader extends RaftRole {
             if (read.from().equals(raft.self())) {
                 raft.readConfirmed(read.id(), read.readIndex());
             } else {
-                raft.sendAfterWrite(
+                raft.sendForRead(
                         read.from(), new Message.ReadIndexReply(raft.currentTerm(), read.id(), read.readIndex()));
             }
         }

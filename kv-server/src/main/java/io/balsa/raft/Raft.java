@@ -25,6 +25,9 @@ public final class Raft {
     private long lastApplied;
     private RaftRole role;
 
+    /** For how many more ticks this server expects its next write to be slow, because it has just been blocked. */
+    private int slowTicks;
+
     /** Peers that have sent no message since their connection closed. */
     private final TreeSet<NodeId> disconnected = new TreeSet<>();
 
@@ -78,6 +81,7 @@ public final class Raft {
 
     /** Advances the logical clock by one tick. A caller that was paused reports one tick, however long the pause. */
     public void tick() {
+        slowTicks = Math.max(0, slowTicks - 1);
         timers.electionTimeout().tick();
         role.tick();
     }
@@ -87,6 +91,7 @@ public final class Raft {
      * messages may be waiting to be read.
      */
     public void missedTicks(int ticks) {
+        slowTicks = config.electionTicksMin();
         timers.electionTimeout().blocked(ticks);
         if (role instanceof Leader leader) {
             leader.missedTicks(ticks);
@@ -189,7 +194,7 @@ public final class Raft {
         if (role instanceof Leader leading) {
             leading.readIndex(self, id);
         } else if (leader != null) {
-            sendAfterWrite(leader, new Message.ReadIndex(currentTerm(), id));
+            sendForRead(leader, new Message.ReadIndex(currentTerm(), id));
         }
         return leader != null;
     }
@@ -476,6 +481,18 @@ public final class Raft {
      */
     void sendAfterWrite(NodeId to, Message message) {
         outbox.sendAfterWrite(new Envelope(self, directoryId, to, message));
+    }
+
+    /**
+     * Queues a ReadIndex request or response, which depends on no write except that of its term. It normally shares a
+     * packet with the messages after the write, but does not wait for a slow disk.
+     */
+    void sendForRead(NodeId to, Message message) {
+        if (slowTicks > 0 && hardState.equals(writtenHardState)) {
+            sendBeforeWrite(to, message);
+        } else {
+            sendAfterWrite(to, message);
+        }
     }
 
     /**

@@ -26,7 +26,8 @@ import org.jspecify.annotations.Nullable;
  * <p><b>Why some messages do not wait.</b> AppendEntries makes no claim about the leader's disk: the leader counts its
  * own copy of an entry only once that copy is durable, so it can write in parallel with its followers (thesis §10.2.1).
  * InstallSnapshot carries only committed, durable state. A vote or pre-vote request is sent early if the log that it
- * describes is already durable; the candidate counts its own vote only after the write. All other messages wait.
+ * describes is already durable; the candidate counts its own vote only after the write. ReadIndex messages make no
+ * claim about the disk either. All other messages wait.
  *
  * @param messages the messages that may be sent before the write
  * @param snapshot a received snapshot that must durably replace the state and the entire log, or null
