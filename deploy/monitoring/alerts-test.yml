@@ -58,3 +58,43 @@ tests:
         exp_alerts:
           - exp_labels: {severity: warning, job: a, instance: n1}
             exp_annotations: {summary: "n1: a port accepts unauthenticated connections from other machines"}
+  - name: a stuck server and a partitioned one get different alerts
+    interval: 15s
+    input_series:
+      - {series: 'balsa_raft_is_leader{job="a", instance="n1"}', values: "1x40"}
+      - {series: 'balsa_raft_has_leader{job="a", instance="n2"}', values: "0x40"}
+      - {series: 'balsa_raft_has_leader{job="a", instance="n3"}', values: "0x40"}
+      - {series: 'balsa_raft_stalled_seconds{job="a", instance="n2"}', values: "2+15x40"}
+      - {series: 'balsa_raft_stalled_seconds{job="a", instance="n3"}', values: "0x40"}
+    alert_rule_test:
+      - eval_time: 8m
+        alertname: BalsaServerStuck
+        exp_alerts:
+          - exp_labels: {severity: warning, job: a, instance: n2}
+            exp_annotations: {summary: "n2: the server is running but stuck, probably on its disk"}
+      - eval_time: 8m
+        alertname: BalsaServerCutOff
+        exp_alerts:
+          - exp_labels: {severity: warning, job: a, instance: n3}
+            exp_annotations: {summary: "n3: the server is running, but has no contact with the leader"}
+  - name: a moderately slow server is reported only if another one is clearly faster
+    interval: 15s
+    input_series:
+      - {series: 'balsa_raft_sustained_delay_seconds{job="a", instance="n1", cause="disk"}', values: "0.05x40"}
+      - {series: 'balsa_raft_sustained_delay_seconds{job="a", instance="n2", cause="disk"}', values: "0.002x40"}
+      - {series: 'balsa_raft_sustained_delay_seconds{job="b", instance="n1", cause="disk"}', values: "0.05x40"}
+      - {series: 'balsa_raft_sustained_delay_seconds{job="b", instance="n1", cause="cpu"}', values: "0x40"}
+      - {series: 'balsa_raft_sustained_delay_seconds{job="b", instance="n2", cause="disk"}', values: "0.04x40"}
+      - {series: 'balsa_proposals_commit_seconds_sum{job="a", instance="n1"}', values: "0+5x40"}
+      - {series: 'balsa_proposals_commit_seconds_count{job="a", instance="n1"}', values: "0+10x40"}
+    alert_rule_test:
+      - eval_time: 8m
+        alertname: BalsaServerSlow
+        exp_alerts:
+          - exp_labels: {severity: warning, job: a, instance: n1, cause: disk}
+            exp_annotations: {summary: "n1: slow disk delays its work by 50ms"}
+      - eval_time: 8m
+        alertname: BalsaSlowWrites
+        exp_alerts:
+          - exp_labels: {severity: warning, job: a}
+            exp_annotations: {summary: "a: a write takes 500ms on average"}

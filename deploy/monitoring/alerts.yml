@@ -24,6 +24,34 @@ groups:
         for: 1m
         labels: {severity: warning}
         annotations: {summary: "{{ $labels.job }}: {{ $labels.peer }} is not responding to the leader"}
+      - alert: BalsaServerStuck
+        expr: balsa_raft_stalled_seconds > 0
+        for: 15s
+        labels: {severity: warning}
+        annotations: {summary: "{{ $labels.instance }}: the server is running but stuck, probably on its disk"}
+      - alert: BalsaServerSlow
+        # Like the finding member-slow: very slow, or clearly slower than another server of the cluster.
+        expr: >-
+          balsa_raft_sustained_delay_seconds >= 0.1
+          or (balsa_raft_sustained_delay_seconds >= 0.025)
+          >= on (job) group_left () 4 * min by (job) (max by (job, instance) (balsa_raft_sustained_delay_seconds))
+        for: 1m
+        labels: {severity: warning}
+        annotations: {summary: "{{ $labels.instance }}: slow {{ $labels.cause }} delays its work by {{ $value | humanizeDuration }}"}
+      - alert: BalsaServerCutOff
+        expr: >-
+          (balsa_raft_has_leader == 0 unless balsa_raft_stalled_seconds > 0)
+          and on (job) max by (job) (balsa_raft_is_leader) == 1
+        for: 1m
+        labels: {severity: warning}
+        annotations: {summary: "{{ $labels.instance }}: the server is running, but has no contact with the leader"}
+      - alert: BalsaSlowWrites
+        expr: >-
+          sum by (job) (rate(balsa_proposals_commit_seconds_sum[5m]))
+          / sum by (job) (rate(balsa_proposals_commit_seconds_count[5m])) > 0.25
+        for: 5m
+        labels: {severity: warning}
+        annotations: {summary: "{{ $labels.job }}: a write takes {{ $value | humanizeDuration }} on average"}
       - alert: BalsaServerBehind
         expr: max by (job, peer) (balsa_raft_peer_lag_entries) > 10000
         for: 5m
