@@ -272,4 +272,21 @@ final class ForwardingNodeTest {
         }
         assertThat(leader.writes).isEmpty();
     }
+
+    @Test
+    void stalledFollowerRejectsUnsentWritesAndEndsSentOnesAtTheirDeadline() {
+        write(1, SMALL);
+        node.write(SMALL, PATIENT, results::add);
+        long now = System.nanoTime();
+        while (!guard.rejectsRequests()) {
+            now += TimeUnit.MILLISECONDS.toNanos(StallGuard.CHECK_MILLIS);
+            guard.check(now, follower.status());
+        }
+        assertThat(results).containsExactly(new WriteResult.NotApplied(Refusal.NO_LEADER, null, 7));
+        guard.check(now + TimeUnit.MILLISECONDS.toNanos(PATIENT), follower.status());
+        leader.writes.get(0).reply().accept(APPLIED);
+        ticks(2);
+        assertThat(results).hasSize(2).endsWith(new WriteResult.Unknown(Uncertainty.COMMIT_TIMEOUT, null, 7));
+        assertThat(leader.writes).hasSize(1);
+    }
 }

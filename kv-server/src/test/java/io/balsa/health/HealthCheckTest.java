@@ -20,6 +20,7 @@ class HealthCheckTest {
     private final Map<String, Map<String, Object>> statuses = new HashMap<>();
     private final Map<String, JsonObject> followers = new HashMap<>();
     private final Map<String, String> failures = new HashMap<>();
+    private final Map<String, Long> stalledMillis = new HashMap<>();
 
     HealthCheckTest() {
         for (int i = 1; i <= 5; i++) {
@@ -52,7 +53,8 @@ class HealthCheckTest {
         statuses.forEach((id, status) -> reports.put(
                 id, new Report(new JsonObject(status), id.equals("n1") ? List.copyOf(followers.values()) : List.of())));
         return HealthCheck.of(
-                new Observations("n2", members, reports, failures), Instant.parse("2030-01-10T00:00:00Z"));
+                new Observations("n2", members, reports, failures, stalledMillis, List.of()),
+                Instant.parse("2030-01-10T00:00:00Z"));
     }
 
     private String check() {
@@ -180,5 +182,75 @@ class HealthCheckTest {
     void clusterHealthIsDegradedWhenAServerIsOutOfStorageSpace() {
         status("n3").put("writable", "false");
         assertThat(check()).isEqualTo("degraded 2 [out-of-room n3]");
+    }
+
+    private void delay(String id, long flushMillis, long pauseMillis) {
+        status(id)
+                .putAll(Map.of(
+                        "flushMillis",
+                        "" + flushMillis,
+                        "pauseMillis",
+                        "" + pauseMillis,
+                        "sustainedDelayMillis",
+                        "" + Math.max(flushMillis, pauseMillis)));
+    }
+
+    @Test
+    void slowServerIsNamedWithItsCauseAndCountsOnlyWhileItCanHelpCommit() {
+        statuses.keySet().forEach(id -> delay(id, 2, 0));
+        delay("n1", 52, 0);
+        delay("n3", 10, 80);
+        assertThat(check()).isEqualTo("degraded 2 [member-slow n1, member-slow n3]");
+        assertThat(health().findings())
+                .extracting(Finding::what)
+                .containsExactly("its disk takes 52 ms per log flush", "its process keeps pausing for 80 ms");
+        delay("n3", 900, 0);
+        assertThat(check()).startsWith("degraded 1 ");
+    }
+
+    @Test
+    void equallySlowDisksAreReportedOnlyIfTheyAreVerySlow() {
+        statuses.keySet().forEach(id -> delay(id, 40, 0));
+        assertThat(check()).isEqualTo("healthy 2 []");
+        statuses.keySet().forEach(id -> delay(id, 150, 0));
+        assertThat(health().findings())
+                .hasSize(5)
+                .noneMatch(finding -> finding.mend().contains("transfer"));
+    }
+
+    @Test
+    void serverThatAnotherMemberReachesOrThatSaysItIsStuckIsNotDown() {
+        stop("n5");
+        progress("n5", 0, 9_000);
+        status("n3").put("reachable", List.of("n1", "n5"));
+        assertThat(check()).isEqualTo("degraded 1 [member-cut-off n5]");
+        stalledMillis.put("n5", 9_000L);
+        assertThat(check()).isEqualTo("degraded 1 [member-stuck n5]");
+    }
+
+    @Test
+    void stuckServerBlamesOnlyItself() {
+        List.of("n1", "n3", "n4", "n5").forEach(this::stop);
+        status("n2").remove("leader");
+        status("n2").put("stalledMillis", "2000");
+        assertThat(check()).isEqualTo("unknown 0 [member-stuck n2]");
+    }
+
+    @Test
+    void followerThatAloneHasLostTheLeaderIsCutOff() {
+        stop("n1");
+        status("n2").remove("leader");
+        status("n2").put("leaderContactMillis", "9000");
+        assertThat(check()).contains("member-cut-off n2").doesNotContain("member-down");
+    }
+
+    @Test
+    void serverThatRespondedToTheClientIsNotDown() {
+        stop("n5");
+        progress("n5", 0, 9_000);
+        ClusterHealth corrected = DirectResponses.correct(health(), new JsonObject(Map.of("id", "n5")));
+        assertThat(corrected.stateOf("n5")).isEqualTo(ClusterHealth.MemberState.CUT_OFF);
+        assertThat(corrected.summary()).startsWith("n5 is cut off.");
+        assertThat(corrected.findings()).extracting(Finding::name).containsExactly("member-cut-off");
     }
 }

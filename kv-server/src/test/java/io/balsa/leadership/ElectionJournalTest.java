@@ -8,6 +8,7 @@ import io.balsa.raft.NodeId;
 import io.balsa.raft.Transition;
 import io.balsa.raft.Vote;
 import io.balsa.raft.Vote.Verdict;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -334,5 +335,39 @@ class ElectionJournalTest {
         }
         assertThatThrownBy(() -> ElectionCodec.decode(Arrays.copyOf(bytes, bytes.length + 1)))
                 .isInstanceOf(IllegalArgumentException.class);
+    }
+
+    @Test
+    void handoverIsExplainedWithItsFiguresAlsoAfterEncoding() {
+        calm();
+        n1.journal.handingOver(new Handover(N2, Handover.Reason.SLOW_DISK, 152, 3));
+        n1.commits.add(nowMillis * 1_000_000, 300_000_000);
+        n1.follows(N2, 8);
+        List<Election> decoded = ElectionCodec.decode(ElectionCodec.encode(List.of(n1.last())));
+        assertThat(decoded).containsExactly(n1.last());
+        assertThat(ElectionSummary.of(decoded).sentence())
+                .contains("n1 transferred leadership because its log flushes took 152 ms, against 3 ms on n2");
+    }
+
+    @Test
+    void failedHandoverDoesNotExplainALaterElection() {
+        calm();
+        n1.journal.handingOver(new Handover(N2, Handover.Reason.PRIORITY, 0, 1));
+        pass(10_000);
+        n1.follows(N2, 8);
+        assertThat(n1.last().handover()).isNull();
+    }
+
+    @Test
+    void voterWithANewDiskOrALeaseGrantDoesNotBlameTheCandidatesLog() {
+        calm();
+        n2.journal.vote(new Vote(8, N1, N2, false, Verdict.DISK_REPLACED));
+        n3.journal.vote(new Vote(8, N1, N3, false, Verdict.LEASE_GRANTED));
+        byte[] encoded = ElectionCodec.encode(List.of(n2.last(), n3.last()));
+        assertThat(new String(encoded, StandardCharsets.ISO_8859_1))
+                .as("names that older releases reject")
+                .doesNotContain("DISK_REPLACED", "LEASE_GRANTED");
+        assertThat(ElectionSummary.of(ElectionCodec.decode(encoded)).sentence())
+                .contains("n2 rejected n1 because n2 has a new data directory", "n3 had granted a read lease");
     }
 }

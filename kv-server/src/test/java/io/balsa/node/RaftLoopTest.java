@@ -18,10 +18,13 @@ import io.balsa.raft.LogEntry;
 import io.balsa.raft.Membership;
 import io.balsa.raft.Message;
 import io.balsa.raft.NodeId;
+import io.balsa.raft.Raft;
+import io.balsa.raft.Vote;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.SplittableRandom;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
@@ -268,5 +271,68 @@ final class RaftLoopTest {
         turn(follower, loop -> loop.write(PUT.duplicate(), 1_000, results::add));
         follower.stop();
         assertThat(results).containsExactly(new WriteResult.NotApplied(Refusal.STOPPING, null, 0));
+    }
+
+    @Test
+    void missedTicksEndRequestsButStartNoElection() {
+        RaftLoop follower = loop(SELF, LEADER, new NodeId(3));
+        List<ReadResult> results = new ArrayList<>();
+        turn(
+                follower,
+                appended(1, 0),
+                loop -> loop.read(new Query.Get(Key.of("key")), Consistency.LINEARIZABLE, 100, results::add));
+        turn(follower, loop -> loop.missedTicks(90), RaftLoop::tick);
+        assertThat(results).isEmpty();
+        turn(follower, loop -> loop.missedTicks(10), RaftLoop::tick);
+        assertThat(results).containsExactly(new ReadResult.Refused(Refusal.TIMEOUT, LEADER, 1));
+    }
+
+    @Test
+    void blockedLeaderReportsTrueAgesAndStepsDownAfterListeningInVain() {
+        NodeId peer = new NodeId(2);
+        RaftLoop leader = loop(SELF, peer);
+        while (leader.status().role().equals("follower")) {
+            turn(leader, RaftLoop::tick);
+        }
+        turn(leader, loop -> loop.receive(List.of(new Envelope(peer, SELF, new Message.PreVoteReply(1, true)))));
+        turn(leader, loop -> loop.receive(List.of(new Envelope(peer, SELF, new Message.RequestVoteReply(1, true)))));
+        for (int flushes = 1; flushes < 10; flushes++) {
+            turn(leader, loop -> loop.missedTicks(39), RaftLoop::tick);
+            assertThat(leader.status().members().get(1).sinceContactMillis()).isEqualTo(400L * flushes);
+        }
+        turn(leader, RaftLoop::tick);
+        assertThat(leader.status().isLeader()).isFalse();
+    }
+
+    @Test
+    void slowFollowerRequestsAReadIndexBeforeItFlushes() {
+        Transport transport = sent ->
+                sent.forEach(envelope -> done.add(envelope.message().getClass().getSimpleName()));
+        RaftLoop follower = TestLoop.of(stateMachine, log, transport, Observer.NONE, SELF, LEADER);
+        turn(follower, appended(1, 0));
+        assertThat(turn(
+                        follower,
+                        loop -> loop.missedTicks(40),
+                        appended(2, 0),
+                        loop -> loop.read(new Query.Get(Key.of("key")), Consistency.LINEARIZABLE, 100, result -> {})))
+                .containsExactly("ReadIndex", "written to 2, applied to 0", "AppendEntriesReply");
+    }
+
+    @Test
+    void serverWhoseDiskIsNotInTheMembershipGivesThatAsItsReasonForRejectingVotes() {
+        List<Vote.Verdict> verdicts = new ArrayList<>();
+        Raft wiped = new Raft(
+                SELF,
+                "new",
+                Membership.of(SELF, LEADER),
+                Timeouts.LAN.toConfig(),
+                new SplittableRandom(1),
+                HardState.INITIAL,
+                log,
+                0);
+        wiped.step(new Envelope(LEADER, SELF, new Message.PreVote(2, new EntryId(9, 1))));
+        wiped.step(new Envelope(LEADER, SELF, new Message.RequestVote(2, new EntryId(9, 1), false)));
+        wiped.takeReady(0).votes().forEach(vote -> verdicts.add(vote.verdict()));
+        assertThat(verdicts).containsExactly(Vote.Verdict.DISK_REPLACED, Vote.Verdict.DISK_REPLACED);
     }
 }
