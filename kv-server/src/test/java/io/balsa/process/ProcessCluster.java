@@ -18,6 +18,7 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Assumptions;
 
 /**
  * Servers n1, n2, … as processes of their own on 127.0.0.1. Their logs stay in {@code target/process-logs/NAME}; their data
@@ -179,7 +180,18 @@ final class ProcessCluster implements AutoCloseable {
 
     private static ProcessCluster start(String name, int size, String preset, boolean withProxies, List<String> more)
             throws IOException {
-        ProcessCluster cluster = new ProcessCluster(name, size, preset, withProxies, more);
+        return started(new ProcessCluster(name, size, preset, withProxies, more));
+    }
+
+    /** Starts servers that each have a healthy {@link ServerProcess#disk}. Skips the test where that is unsupported. */
+    static ProcessCluster startWithSlowDisks(String name, int size, String preset, String... more) throws IOException {
+        SlowDisk.unavailable().ifPresent(Assumptions::abort);
+        ProcessCluster cluster = new ProcessCluster(name, size, preset, false, List.of(more));
+        cluster.servers.forEach((id, server) -> server.useDisk(new SlowDisk(cluster.data.resolve(id + ".delay"))));
+        return started(cluster);
+    }
+
+    private static ProcessCluster started(ProcessCluster cluster) throws IOException {
         try {
             cluster.startAll();
         } catch (IOException | RuntimeException | Error failure) {

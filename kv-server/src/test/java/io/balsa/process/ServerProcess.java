@@ -21,6 +21,7 @@ public final class ServerProcess {
     private final List<String> command;
     private final File log;
     private @Nullable Process process;
+    private @Nullable SlowDisk disk;
 
     /** @param arguments of {@code balsa server} */
     ServerProcess(String id, int httpPort, List<String> arguments, Path log) {
@@ -88,11 +89,21 @@ public final class ServerProcess {
         return http;
     }
 
+    /** Runs the server on this disk from its next start on. */
+    public void useDisk(SlowDisk disk) {
+        this.disk = disk;
+    }
+
+    /** Returns the disk that was passed to {@link #useDisk}. */
+    public SlowDisk disk() {
+        return Objects.requireNonNull(disk, id + " has no slow disk");
+    }
+
     public void start() throws IOException {
         if (isAlive()) {
             throw new IllegalStateException(id + " is running already");
         }
-        process = new ProcessBuilder(command)
+        process = new ProcessBuilder(disk == null ? command : disk.wrap(command))
                 .redirectErrorStream(true)
                 .redirectOutput(ProcessBuilder.Redirect.appendTo(log))
                 .start();
