@@ -325,4 +325,23 @@ class ConnectionMigrationTest {
         awaitNoConnection();
         connectionsOnTheRaftEventLoopAreLimitedAndSlotsAreReused();
     }
+
+    @Test
+    void connectionsOnAStalledLoopAreEndedWithoutItAndNoOthersMoveThere() throws IOException {
+        CountDownLatch disk = new CountDownLatch(1);
+        try (Wire moved = wire();
+                Wire later = wire()) {
+            assertThat(moved.send(put("a", "1")).answer()).startsWith("HTTP/1.1 201 ");
+            assertThat(isAtRaft(moved)).isTrue();
+            raftWaitsFor(disk);
+            moved.send(put("a", "2"));
+            server.api.raftSlots().setOpen(false);
+            server.api.raftSlots().disconnectAll();
+            assertThat(moved.isClosedByServer()).isTrue();
+            assertThat(later.send(put("b", "1")).answer()).startsWith("HTTP/1.1 201 ");
+            assertThat(isAtRaft(later)).isFalse();
+        } finally {
+            disk.countDown();
+        }
+    }
 }

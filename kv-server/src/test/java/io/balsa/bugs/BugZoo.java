@@ -38,6 +38,7 @@ public final class BugZoo {
         bugs.addAll(UpgradeBugs.all());
         bugs.addAll(HistoryBugs.all());
         bugs.addAll(ClientBugs.all());
+        bugs.addAll(SlowServerBugs.all());
         bugs.addAll(histories());
         return List.copyOf(bugs);
     }

@@ -109,6 +109,11 @@ public final class ServerProcess {
                 .start();
     }
 
+    /** Adds arguments for later starts. */
+    void addArguments(String... more) {
+        command.addAll(List.of(more));
+    }
+
     public boolean isAlive() {
         return process != null && process.isAlive();
     }

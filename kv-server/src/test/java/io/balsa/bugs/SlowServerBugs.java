@@ -1,0 +1,41 @@
+package io.balsa.bugs;
+
+import static io.balsa.bugs.Bug.tested;
+
+import java.util.List;
+
+/** Bugs in the handling of slow and stalled servers: a part of {@link BugZoo}. */
+final class SlowServerBugs {
+    private static final String CATEGORY = "slow servers";
+    private static final String RESPONSE_TEST =
+            "node.BlockedLoopTest.eachResponseLeavesTheEventLoopBeforeTheNextFlushBegins";
+    private static final String STALL_TEST =
+            "node.BlockedLoopTest.stalledLeaderStopsClaimingToLeadAndEndsEachRequestWithItsTrueOutcome";
+    private static final String POLICY = "handover/HandoverPolicy.java";
+    private static final String POLICY_TEST = "handover.HandoverPolicyTest.";
+
+    private SlowServerBugs() {}
+
+    static List<Bug> all() {
+        return List.of(
+                tested("flushes follow each other without a poll", CATEGORY, RESPONSE_TEST)
+                        .by("node/RaftThread.java", "hasMoreWork || flushes || inbox.needsTurn()", "hasMoreWork"),
+                tested("responses wait for the next flush", CATEGORY, RESPONSE_TEST)
+                        .by(
+                                "node/RaftThread.java",
+                                "turn.hasResponses() || lastFlushNanos >= SLOW_FLUSH_NANOS",
+                                "false"),
+                tested("a stalled server reports a logged write as not applied", CATEGORY, STALL_TEST)
+                        .by("node/QueuedRequest.java", " && start()", ""),
+                tested(
+                                "a leader trusts reports from before it became slow",
+                                CATEGORY,
+                                POLICY_TEST + "reportsFromBeforeACommonSlowdownCauseNoHandover")
+                        .by(POLICY, "peer.requestedAtMillis() > lastFastMillis", "true"),
+                tested(
+                                "handovers have no cooldown",
+                                CATEGORY,
+                                POLICY_TEST + "slownessThatFollowsLeadershipCausesEverFewerHandovers")
+                        .by(POLICY, "slowHandovers.start(nowMillis);", ""));
+    }
+}
