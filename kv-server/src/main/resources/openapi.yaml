@@ -2311,6 +2311,7 @@ components:
     Raft-Term: {description: The Raft term of the responding server., required: true, schema: {type: string, pattern: '^[0-9]+$'}}
     Raft-Term-Optional: {description: The Raft term of the responding server., schema: {type: string, pattern: '^[0-9]+$'}}
     Raft-Leader: {description: "The ID of the current leader, if known.", schema: {type: string, pattern: '^n[0-9]+$'}}
+    Raft-Slow: {description: "Sent by a follower that is clearly slower than the leader, so that clients can prefer another server.", schema: {type: string}}
     Raft-Leader-Url: {description: The leader's advertised URL. A follower sends it if the request asked for forwarding., schema: {type: string}}
     Raft-Node: {description: The ID of the responding server., required: true, schema: {type: string, pattern: '^n[0-9]+$'}}
     Raft-Consistency: {description: The consistency level used for the read., required: true, schema: {type: string, enum: [linearizable, lease, stale]}}
@@ -2338,6 +2339,7 @@ components:
         Raft-Term: {$ref: '#/components/headers/Raft-Term'}
         Raft-Leader: {$ref: '#/components/headers/Raft-Leader'}
         Raft-Leader-Url: {$ref: '#/components/headers/Raft-Leader-Url'}
+        Raft-Slow: {$ref: '#/components/headers/Raft-Slow'}
         Kv-Revision: {$ref: '#/components/headers/Kv-Revision'}
         Raft-Consistency: {$ref: '#/components/headers/Raft-Consistency'}
       content:
@@ -2351,6 +2353,7 @@ components:
         Raft-Term: {$ref: '#/components/headers/Raft-Term'}
         Raft-Leader: {$ref: '#/components/headers/Raft-Leader'}
         Raft-Leader-Url: {$ref: '#/components/headers/Raft-Leader-Url'}
+        Raft-Slow: {$ref: '#/components/headers/Raft-Slow'}
         Kv-Revision: {$ref: '#/components/headers/Kv-Revision'}
         Raft-Consistency: {$ref: '#/components/headers/Raft-Consistency'}
       content:
@@ -2364,6 +2367,7 @@ components:
         Raft-Term: {$ref: '#/components/headers/Raft-Term'}
         Raft-Leader: {$ref: '#/components/headers/Raft-Leader'}
         Raft-Leader-Url: {$ref: '#/components/headers/Raft-Leader-Url'}
+        Raft-Slow: {$ref: '#/components/headers/Raft-Slow'}
         Kv-Revision: {$ref: '#/components/headers/Kv-Revision'}
         Raft-Consistency: {$ref: '#/components/headers/Raft-Consistency'}
         ETag: {$ref: '#/components/headers/ETag-Read'}
@@ -2381,6 +2385,7 @@ components:
         Raft-Term: {$ref: '#/components/headers/Raft-Term'}
         Raft-Leader: {$ref: '#/components/headers/Raft-Leader'}
         Raft-Leader-Url: {$ref: '#/components/headers/Raft-Leader-Url'}
+        Raft-Slow: {$ref: '#/components/headers/Raft-Slow'}
         Kv-Revision: {$ref: '#/components/headers/Kv-Revision'}
         Raft-Consistency: {$ref: '#/components/headers/Raft-Consistency'}
         ETag: {$ref: '#/components/headers/ETag-Read'}
@@ -2393,6 +2398,7 @@ components:
         Raft-Term: {$ref: '#/components/headers/Raft-Term'}
         Raft-Leader: {$ref: '#/components/headers/Raft-Leader'}
         Raft-Leader-Url: {$ref: '#/components/headers/Raft-Leader-Url'}
+        Raft-Slow: {$ref: '#/components/headers/Raft-Slow'}
         Kv-Revision: {$ref: '#/components/headers/Kv-Revision'}
         Raft-Consistency: {$ref: '#/components/headers/Raft-Consistency'}
         ETag: {$ref: '#/components/headers/ETag-Optional'}
@@ -2410,6 +2416,7 @@ components:
         Raft-Term: {$ref: '#/components/headers/Raft-Term'}
         Raft-Leader: {$ref: '#/components/headers/Raft-Leader'}
         Raft-Leader-Url: {$ref: '#/components/headers/Raft-Leader-Url'}
+        Raft-Slow: {$ref: '#/components/headers/Raft-Slow'}
         Kv-Revision: {$ref: '#/components/headers/Kv-Revision'}
         Raft-Consistency: {$ref: '#/components/headers/Raft-Consistency'}
       content:
@@ -2423,6 +2430,7 @@ components:
         Raft-Term: {$ref: '#/components/headers/Raft-Term'}
         Raft-Leader: {$ref: '#/components/headers/Raft-Leader'}
         Raft-Leader-Url: {$ref: '#/components/headers/Raft-Leader-Url'}
+        Raft-Slow: {$ref: '#/components/headers/Raft-Slow'}
         Kv-Revision: {$ref: '#/components/headers/Kv-Revision'}
         Raft-Consistency: {$ref: '#/components/headers/Raft-Consistency'}
       content:
@@ -2436,6 +2444,7 @@ components:
         Raft-Term: {$ref: '#/components/headers/Raft-Term'}
         Raft-Leader: {$ref: '#/components/headers/Raft-Leader'}
         Raft-Leader-Url: {$ref: '#/components/headers/Raft-Leader-Url'}
+        Raft-Slow: {$ref: '#/components/headers/Raft-Slow'}
         Kv-Revision: {$ref: '#/components/headers/Kv-Revision'}
         Raft-Consistency: {$ref: '#/components/headers/Raft-Consistency'}
       content:
@@ -2448,6 +2457,7 @@ components:
         Raft-Term: {$ref: '#/components/headers/Raft-Term'}
         Raft-Leader: {$ref: '#/components/headers/Raft-Leader'}
         Raft-Leader-Url: {$ref: '#/components/headers/Raft-Leader-Url'}
+        Raft-Slow: {$ref: '#/components/headers/Raft-Slow'}
         Kv-Revision: {$ref: '#/components/headers/Kv-Revision'}
       content:
         application/json:
@@ -2459,6 +2469,7 @@ components:
         Raft-Term: {$ref: '#/components/headers/Raft-Term'}
         Raft-Leader: {$ref: '#/components/headers/Raft-Leader'}
         Raft-Leader-Url: {$ref: '#/components/headers/Raft-Leader-Url'}
+        Raft-Slow: {$ref: '#/components/headers/Raft-Slow'}
         Kv-Revision: {$ref: '#/components/headers/Kv-Revision'}
         ETag: {$ref: '#/components/headers/ETag'}
       content:
@@ -2471,6 +2482,7 @@ components:
         Raft-Term: {$ref: '#/components/headers/Raft-Term'}
         Raft-Leader: {$ref: '#/components/headers/Raft-Leader'}
         Raft-Leader-Url: {$ref: '#/components/headers/Raft-Leader-Url'}
+        Raft-Slow: {$ref: '#/components/headers/Raft-Slow'}
         Kv-Revision: {$ref: '#/components/headers/Kv-Revision'}
       content:
         application/json:
@@ -2483,6 +2495,7 @@ components:
         Raft-Term: {$ref: '#/components/headers/Raft-Term'}
         Raft-Leader: {$ref: '#/components/headers/Raft-Leader'}
         Raft-Leader-Url: {$ref: '#/components/headers/Raft-Leader-Url'}
+        Raft-Slow: {$ref: '#/components/headers/Raft-Slow'}
         Kv-Revision: {$ref: '#/components/headers/Kv-Revision'}
         Raft-Consistency: {$ref: '#/components/headers/Raft-Consistency'}
       content:
@@ -2495,6 +2508,7 @@ components:
         Raft-Term: {$ref: '#/components/headers/Raft-Term'}
         Raft-Leader: {$ref: '#/components/headers/Raft-Leader'}
         Raft-Leader-Url: {$ref: '#/components/headers/Raft-Leader-Url'}
+        Raft-Slow: {$ref: '#/components/headers/Raft-Slow'}
         Kv-Revision: {$ref: '#/components/headers/Kv-Revision'}
       content:
         application/json:
@@ -2506,6 +2520,7 @@ components:
         Raft-Term: {$ref: '#/components/headers/Raft-Term'}
         Raft-Leader: {$ref: '#/components/headers/Raft-Leader'}
         Raft-Leader-Url: {$ref: '#/components/headers/Raft-Leader-Url'}
+        Raft-Slow: {$ref: '#/components/headers/Raft-Slow'}
         Kv-Revision: {$ref: '#/components/headers/Kv-Revision'}
       content:
         application/json:
@@ -2518,6 +2533,7 @@ components:
         Raft-Term: {$ref: '#/components/headers/Raft-Term'}
         Raft-Leader: {$ref: '#/components/headers/Raft-Leader'}
         Raft-Leader-Url: {$ref: '#/components/headers/Raft-Leader-Url'}
+        Raft-Slow: {$ref: '#/components/headers/Raft-Slow'}
         Kv-Revision: {$ref: '#/components/headers/Kv-Revision'}
         Raft-Consistency: {$ref: '#/components/headers/Raft-Consistency'}
       content:
@@ -2531,6 +2547,7 @@ components:
         Raft-Term: {$ref: '#/components/headers/Raft-Term'}
         Raft-Leader: {$ref: '#/components/headers/Raft-Leader'}
         Raft-Leader-Url: {$ref: '#/components/headers/Raft-Leader-Url'}
+        Raft-Slow: {$ref: '#/components/headers/Raft-Slow'}
         Kv-Revision: {$ref: '#/components/headers/Kv-Revision'}
         Raft-Consistency: {$ref: '#/components/headers/Raft-Consistency'}
       content:
@@ -2543,6 +2560,7 @@ components:
         Raft-Term: {$ref: '#/components/headers/Raft-Term'}
         Raft-Leader: {$ref: '#/components/headers/Raft-Leader'}
         Raft-Leader-Url: {$ref: '#/components/headers/Raft-Leader-Url'}
+        Raft-Slow: {$ref: '#/components/headers/Raft-Slow'}
         Kv-Revision: {$ref: '#/components/headers/Kv-Revision'}
       content:
         application/json:
@@ -2554,6 +2572,7 @@ components:
         Raft-Term: {$ref: '#/components/headers/Raft-Term'}
         Raft-Leader: {$ref: '#/components/headers/Raft-Leader'}
         Raft-Leader-Url: {$ref: '#/components/headers/Raft-Leader-Url'}
+        Raft-Slow: {$ref: '#/components/headers/Raft-Slow'}
         Kv-Revision: {$ref: '#/components/headers/Kv-Revision'}
         ETag: {$ref: '#/components/headers/ETag'}
         Location: {$ref: '#/components/headers/Location-Of-Key'}
@@ -2568,6 +2587,7 @@ components:
         Raft-Term: {$ref: '#/components/headers/Raft-Term'}
         Raft-Leader: {$ref: '#/components/headers/Raft-Leader'}
         Raft-Leader-Url: {$ref: '#/components/headers/Raft-Leader-Url'}
+        Raft-Slow: {$ref: '#/components/headers/Raft-Slow'}
         Kv-Revision: {$ref: '#/components/headers/Kv-Revision'}
       content:
         application/json:
@@ -2585,6 +2605,7 @@ components:
         Raft-Term: {$ref: '#/components/headers/Raft-Term'}
         Raft-Leader: {$ref: '#/components/headers/Raft-Leader'}
         Raft-Leader-Url: {$ref: '#/components/headers/Raft-Leader-Url'}
+        Raft-Slow: {$ref: '#/components/headers/Raft-Slow'}
         Kv-Revision: {$ref: '#/components/headers/Kv-Revision-Optional'}
         Raft-Consistency: {$ref: '#/components/headers/Raft-Consistency-Optional'}
       content:
@@ -2599,6 +2620,7 @@ components:
         Raft-Term: {$ref: '#/components/headers/Raft-Term'}
         Raft-Leader: {$ref: '#/components/headers/Raft-Leader'}
         Raft-Leader-Url: {$ref: '#/components/headers/Raft-Leader-Url'}
+        Raft-Slow: {$ref: '#/components/headers/Raft-Slow'}
       content:
         application/json:
           schema: {$ref: '#/components/schemas/Cluster'}
@@ -2610,6 +2632,7 @@ components:
         Raft-Term: {$ref: '#/components/headers/Raft-Term'}
         Raft-Leader: {$ref: '#/components/headers/Raft-Leader'}
         Raft-Leader-Url: {$ref: '#/components/headers/Raft-Leader-Url'}
+        Raft-Slow: {$ref: '#/components/headers/Raft-Slow'}
         Vary: {$ref: '#/components/headers/Vary'}
       content:
         application/json:
@@ -2623,6 +2646,7 @@ components:
         Raft-Term: {$ref: '#/components/headers/Raft-Term'}
         Raft-Leader: {$ref: '#/components/headers/Raft-Leader'}
         Raft-Leader-Url: {$ref: '#/components/headers/Raft-Leader-Url'}
+        Raft-Slow: {$ref: '#/components/headers/Raft-Slow'}
         Vary: {$ref: '#/components/headers/Vary'}
       content:
         application/json:
@@ -2635,6 +2659,7 @@ components:
         Raft-Term: {$ref: '#/components/headers/Raft-Term'}
         Raft-Leader: {$ref: '#/components/headers/Raft-Leader'}
         Raft-Leader-Url: {$ref: '#/components/headers/Raft-Leader-Url'}
+        Raft-Slow: {$ref: '#/components/headers/Raft-Slow'}
       content:
         application/json:
           schema: {$ref: '#/components/schemas/Transferred'}
@@ -2654,6 +2679,7 @@ components:
         Raft-Term: {$ref: '#/components/headers/Raft-Term'}
         Raft-Leader: {$ref: '#/components/headers/Raft-Leader'}
         Raft-Leader-Url: {$ref: '#/components/headers/Raft-Leader-Url'}
+        Raft-Slow: {$ref: '#/components/headers/Raft-Slow'}
         Kv-Revision: {$ref: '#/components/headers/Kv-Revision'}
       content:
         application/json:
@@ -2725,6 +2751,7 @@ components:
         Raft-Term: {$ref: '#/components/headers/Raft-Term'}
         Raft-Leader: {$ref: '#/components/headers/Raft-Leader'}
         Raft-Leader-Url: {$ref: '#/components/headers/Raft-Leader-Url'}
+        Raft-Slow: {$ref: '#/components/headers/Raft-Slow'}
       content:
         application/json:
           schema: {$ref: '#/components/schemas/Servers'}
@@ -2757,6 +2784,7 @@ components:
         Raft-Term: {$ref: '#/components/headers/Raft-Term-Optional'}
         Raft-Leader: {$ref: '#/components/headers/Raft-Leader'}
         Raft-Leader-Url: {$ref: '#/components/headers/Raft-Leader-Url'}
+        Raft-Slow: {$ref: '#/components/headers/Raft-Slow'}
         Kv-Revision: {$ref: '#/components/headers/Kv-Revision-Optional'}
         Raft-Consistency: {$ref: '#/components/headers/Raft-Consistency-Optional'}
         Location: {$ref: '#/components/headers/Location'}
@@ -2771,6 +2799,7 @@ components:
         Raft-Term: {$ref: '#/components/headers/Raft-Term-Optional'}
         Raft-Leader: {$ref: '#/components/headers/Raft-Leader'}
         Raft-Leader-Url: {$ref: '#/components/headers/Raft-Leader-Url'}
+        Raft-Slow: {$ref: '#/components/headers/Raft-Slow'}
         Kv-Revision: {$ref: '#/components/headers/Kv-Revision-Optional'}
         Raft-Consistency: {$ref: '#/components/headers/Raft-Consistency-Optional'}
         Retry-After: {$ref: '#/components/headers/Retry-After'}
@@ -2785,6 +2814,7 @@ components:
         Raft-Term: {$ref: '#/components/headers/Raft-Term-Optional'}
         Raft-Leader: {$ref: '#/components/headers/Raft-Leader'}
         Raft-Leader-Url: {$ref: '#/components/headers/Raft-Leader-Url'}
+        Raft-Slow: {$ref: '#/components/headers/Raft-Slow'}
         Kv-Revision: {$ref: '#/components/headers/Kv-Revision-Optional'}
         Raft-Consistency: {$ref: '#/components/headers/Raft-Consistency-Optional'}
         Retry-After: {$ref: '#/components/headers/Retry-After-Optional'}
@@ -2799,6 +2829,7 @@ components:
         Raft-Term: {$ref: '#/components/headers/Raft-Term-Optional'}
         Raft-Leader: {$ref: '#/components/headers/Raft-Leader'}
         Raft-Leader-Url: {$ref: '#/components/headers/Raft-Leader-Url'}
+        Raft-Slow: {$ref: '#/components/headers/Raft-Slow'}
         Kv-Revision: {$ref: '#/components/headers/Kv-Revision-Optional'}
         Raft-Consistency: {$ref: '#/components/headers/Raft-Consistency-Optional'}
       content:
@@ -2820,6 +2851,7 @@ components:
         Raft-Term: {$ref: '#/components/headers/Raft-Term-Optional'}
         Raft-Leader: {$ref: '#/components/headers/Raft-Leader'}
         Raft-Leader-Url: {$ref: '#/components/headers/Raft-Leader-Url'}
+        Raft-Slow: {$ref: '#/components/headers/Raft-Slow'}
         Kv-Revision: {$ref: '#/components/headers/Kv-Revision-Optional'}
         Raft-Consistency: {$ref: '#/components/headers/Raft-Consistency-Optional'}
       content:
@@ -2833,6 +2865,7 @@ components:
         Raft-Term: {$ref: '#/components/headers/Raft-Term-Optional'}
         Raft-Leader: {$ref: '#/components/headers/Raft-Leader'}
         Raft-Leader-Url: {$ref: '#/components/headers/Raft-Leader-Url'}
+        Raft-Slow: {$ref: '#/components/headers/Raft-Slow'}
         Kv-Revision: {$ref: '#/components/headers/Kv-Revision-Optional'}
         Raft-Consistency: {$ref: '#/components/headers/Raft-Consistency-Optional'}
       content:
@@ -2846,6 +2879,7 @@ components:
         Raft-Term: {$ref: '#/components/headers/Raft-Term-Optional'}
         Raft-Leader: {$ref: '#/components/headers/Raft-Leader'}
         Raft-Leader-Url: {$ref: '#/components/headers/Raft-Leader-Url'}
+        Raft-Slow: {$ref: '#/components/headers/Raft-Slow'}
         Kv-Revision: {$ref: '#/components/headers/Kv-Revision-Optional'}
         Raft-Consistency: {$ref: '#/components/headers/Raft-Consistency-Optional'}
       content:
@@ -2859,6 +2893,7 @@ components:
         Raft-Term: {$ref: '#/components/headers/Raft-Term-Optional'}
         Raft-Leader: {$ref: '#/components/headers/Raft-Leader'}
         Raft-Leader-Url: {$ref: '#/components/headers/Raft-Leader-Url'}
+        Raft-Slow: {$ref: '#/components/headers/Raft-Slow'}
         Kv-Revision: {$ref: '#/components/headers/Kv-Revision-Optional'}
         Raft-Consistency: {$ref: '#/components/headers/Raft-Consistency-Optional'}
       content:
@@ -2872,6 +2907,7 @@ components:
         Raft-Term: {$ref: '#/components/headers/Raft-Term-Optional'}
         Raft-Leader: {$ref: '#/components/headers/Raft-Leader'}
         Raft-Leader-Url: {$ref: '#/components/headers/Raft-Leader-Url'}
+        Raft-Slow: {$ref: '#/components/headers/Raft-Slow'}
         Kv-Revision: {$ref: '#/components/headers/Kv-Revision-Optional'}
         Raft-Consistency: {$ref: '#/components/headers/Raft-Consistency-Optional'}
       content:
@@ -2885,6 +2921,7 @@ components:
         Raft-Term: {$ref: '#/components/headers/Raft-Term-Optional'}
         Raft-Leader: {$ref: '#/components/headers/Raft-Leader'}
         Raft-Leader-Url: {$ref: '#/components/headers/Raft-Leader-Url'}
+        Raft-Slow: {$ref: '#/components/headers/Raft-Slow'}
         Kv-Revision: {$ref: '#/components/headers/Kv-Revision-Optional'}
         Raft-Consistency: {$ref: '#/components/headers/Raft-Consistency-Optional'}
       content:
@@ -2898,6 +2935,7 @@ components:
         Raft-Term: {$ref: '#/components/headers/Raft-Term-Optional'}
         Raft-Leader: {$ref: '#/components/headers/Raft-Leader'}
         Raft-Leader-Url: {$ref: '#/components/headers/Raft-Leader-Url'}
+        Raft-Slow: {$ref: '#/components/headers/Raft-Slow'}
         Kv-Revision: {$ref: '#/components/headers/Kv-Revision-Optional'}
         Raft-Consistency: {$ref: '#/components/headers/Raft-Consistency-Optional'}
       content:
@@ -2911,6 +2949,7 @@ components:
         Raft-Term: {$ref: '#/components/headers/Raft-Term-Optional'}
         Raft-Leader: {$ref: '#/components/headers/Raft-Leader'}
         Raft-Leader-Url: {$ref: '#/components/headers/Raft-Leader-Url'}
+        Raft-Slow: {$ref: '#/components/headers/Raft-Slow'}
         Kv-Revision: {$ref: '#/components/headers/Kv-Revision-Optional'}
         Raft-Consistency: {$ref: '#/components/headers/Raft-Consistency-Optional'}
       content:
@@ -2925,6 +2964,7 @@ components:
         Raft-Term: {$ref: '#/components/headers/Raft-Term-Optional'}
         Raft-Leader: {$ref: '#/components/headers/Raft-Leader'}
         Raft-Leader-Url: {$ref: '#/components/headers/Raft-Leader-Url'}
+        Raft-Slow: {$ref: '#/components/headers/Raft-Slow'}
         Kv-Revision: {$ref: '#/components/headers/Kv-Revision-Optional'}
         Raft-Consistency: {$ref: '#/components/headers/Raft-Consistency-Optional'}
         ETag: {$ref: '#/components/headers/ETag-Optional'}
@@ -3161,6 +3201,7 @@ components:
         name: {type: string, minLength: 1}
         fence: {description: "The holder's fencing token, or 0 if the lock is free.", type: integer, format: int64, minimum: 0}
         oldest: {description: The oldest revision that a watch can start from., type: integer, format: int64, minimum: 1}
+        slow: {description: Present and true if this server is clearly slower than the leader., type: boolean}
       if: {type: object}
       then:
         properties: {more: {const: true}}
@@ -3179,7 +3220,7 @@ components:
             properties: {type: {const: lock}}
           - title: All changes up to this revision were delivered
             required: [type, revision]
-            propertyNames: {enum: [type, revision]}
+            propertyNames: {enum: [type, revision, slow]}
             properties: {type: {const: progress}}
           - title: The watch missed changes that are no longer available
             required: [type, oldest]
@@ -3686,8 +3727,8 @@ components:
         failureTolerance: {description: The number of voter failures that the cluster can tolerate when all voters are up., type: integer, format: int64, minimum: 0}
         currentFailureTolerance:
           description: |
-            The number of additional voter failures that the cluster can currently tolerate. Only members that are `up` are
-            counted. The value is 0 if there is no leader.
+            The number of additional voter failures that the cluster can currently tolerate. Only members that are `up`, or
+            `slow` by less than 500 ms, are counted. The value is 0 if there is no leader.
           type: integer
           format: int64
           minimum: 0
@@ -3695,7 +3736,7 @@ components:
           description: |
             The overall health of the cluster.
 
-            * `degraded` means that there is a leader, but a member is down, partitioned or lagging, the store is full, or a
+            * `degraded` means that there is a leader, but a member is slow, stuck, down, partitioned or lagging, the store is full, or a
               certificate has expired.
             * `unavailable` means that there is no leader.
             * `unknown` means that a check could not be completed.
@@ -3977,6 +4018,13 @@ components:
           enum: ['on', 'off', turned_off]
         certificateExpiresAt: {description: The earliest expiry time of this server's TLS certificates., type: [string, 'null'], format: date-time}
         raftAddress: {description: The address at which other servers reach this server., type: [string, 'null']}
+        flushMillis: {description: "The mean duration of the recent log flushes.", type: integer, format: int64, minimum: 0}
+        pauseMillis: {description: "The mean process pause that a recent request met.", type: integer, format: int64, minimum: 0}
+        sustainedDelayMillis: {description: "The delay by flushes or pauses that this server has had throughout the last few seconds.", type: integer, format: int64, minimum: 0}
+        stalledMillis: {description: "For how long the Raft thread has been blocked, or 0 if this server is not stuck.", type: integer, format: int64, minimum: 0}
+        leaderContactMillis: {description: "The time since the last message from a leader, or 0 on the leader.", type: integer, format: int64, minimum: 0}
+        leaderPriority: {description: "The value of `--leader-priority`, or 0 for some time after this server has lost leadership.", type: integer, format: int64, minimum: 0}
+        reachable: {description: The other servers that have responded to this one in the last few seconds., type: array, items: {type: string}}
         sharedSettings:
           description: |
             The settings that must be equal on all members, by option name. `/v1/cluster` reports a difference as the
