@@ -101,7 +101,7 @@ final class LeaderMonitor {
                 searchingFor.remove(unresponsive);
                 Endpoint leader = found.server();
                 if (leader != null && found.leads() && !leader.equals(unresponsive)) {
-                    moveFrom(unresponsive, leader, found.term(), graceEndNanos);
+                    moveFrom(unresponsive, leader, found, graceEndNanos);
                 } else if (leader != null
                         && found.forwards()
                         && (!endpoints.isUsable(unresponsive)
@@ -138,14 +138,15 @@ final class LeaderMonitor {
         inFlight.forEach(call -> call.failOver(endpoints, unresponsive, leader, false));
     }
 
-    private void moveFrom(Endpoint unresponsive, Endpoint leader, long term, long graceEndNanos) {
+    private void moveFrom(Endpoint unresponsive, Endpoint leader, LeaderSearch.Found found, long graceEndNanos) {
         boolean led = unresponsive.equals(endpoints.leader());
         redirect(unresponsive, leader);
-        if (led) {
+        // A server that has transferred leadership is running, and will report the outcome of its writes.
+        if (led && !found.isTransfer()) {
             timer.arm(Duration.ofNanos(Math.max(0, graceEndNanos - timer.nanoTime())), () -> {
                 // An old leader that knows the new term forwards its pending writes to the new leader and reports their
                 // outcome. So abandon those writes only if it is still in an older term.
-                if (term > endpoints.termAt(unresponsive)) {
+                if (found.term() > endpoints.termAt(unresponsive)) {
                     inFlight.forEach(call -> call.failOver(endpoints, unresponsive, leader, true));
                 }
             });

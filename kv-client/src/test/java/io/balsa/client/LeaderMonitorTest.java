@@ -115,6 +115,27 @@ final class LeaderMonitorTest {
     }
 
     @Test
+    void nonIdempotentWriteKeepsWaitingForAServerThatTransferredLeadership() throws Exception {
+        ManualClock clock = new ManualClock();
+        client = clock.client(first.url(), second.url())
+                .callbackExecutor(Runnable::run)
+                .build();
+        opened.add(0, client);
+        client.put("k", "v");
+        stop();
+        Answer successor = Answer.json(200, status("leader").body().replace("{", "{\"transferTerm\":2,"));
+        second.script(request -> request.target().equals("/v1/status") ? successor : Answer.written(58));
+        var sent = client.putAsync("sent", "v", PATIENT);
+        Await.until(() -> first.seen().stream().anyMatch(seen -> seen.target().contains("sent")));
+        var queued = client.putAsync("queued", "v", PATIENT);
+        clock.advance(Duration.ofMillis(200)); // Starts a leader search.
+        assertThat(queued.get().modRevision()).isEqualTo(58);
+        clock.advance(Duration.ofSeconds(3));
+        resumed.countDown();
+        assertThat(sent.get().modRevision()).isEqualTo(57);
+    }
+
+    @Test
     void retryableCallsMoveToTheNewLeader() throws Exception {
         stop();
         var idempotent = client.putAsync("k", "v", PATIENT, CallOption.exactlyOnce());

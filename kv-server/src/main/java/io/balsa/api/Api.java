@@ -77,7 +77,7 @@ public record Api(
     }
 
     private ServerJson own() {
-        return new ServerJson(cluster, local, store, metrics, version);
+        return new ServerJson(cluster, local, store, journals, metrics, version);
     }
 
     @Override

@@ -109,6 +109,7 @@ public final class ElectionJournal {
     private long leaderContactNanos;
     private @Nullable Handover handover;
     private long handoverNanos;
+    private long transferTerm;
     /** The reason why there is no leader, or null while there is one. */
     private Election.@Nullable Trigger cause;
 
@@ -170,6 +171,11 @@ public final class ElectionJournal {
     /** Returns the time since the last message from a leader, or since this server became the leader or started. */
     public synchronized long leaderContactMillis() {
         return millis(nanoClock.getAsLong() - leaderContactNanos);
+    }
+
+    /** Returns the last term in which this server campaigned because the leader asked it to, or 0. */
+    public synchronized long transferTerm() {
+        return transferTerm;
     }
 
     /** Records why this leader is about to transfer leadership. Any thread may call it. */
@@ -238,6 +244,7 @@ public final class ElectionJournal {
             case FORMED, ELECTION_TIMEOUT -> open(term + 1, Election.Trigger.TIMEOUT);
             case CONNECTION_CLOSED -> open(term + 1, Election.Trigger.CONNECTION_CLOSED);
             case LEADER_TRANSFER -> {
+                transferTerm = term;
                 cause = null; // The transfer overrides any earlier cause.
                 becameCandidate(term, Election.Trigger.TRANSFER);
             }

@@ -11,6 +11,11 @@ public interface ElectionJournals {
     /** Returns the elections that this server has recorded, oldest first. */
     List<Election> localElections();
 
+    /** Returns the last term in which leadership was transferred to this server, or 0. */
+    default long transferTerm() {
+        return 0;
+    }
+
     /** Queries another server's journal. Calls {@code reply} once, on any thread. */
     void queryPeer(NodeId peer, JournalQuery query, Consumer<Result> reply);
 

@@ -19,13 +19,21 @@ public final class ServerJson {
     private final ClusterView cluster;
     private final LocalSettings local;
     private final StoreView store;
+    private final ElectionJournals journals;
     private final Metrics metrics;
     private final String version;
 
-    public ServerJson(ClusterView cluster, LocalSettings local, StoreView store, Metrics metrics, String version) {
+    public ServerJson(
+            ClusterView cluster,
+            LocalSettings local,
+            StoreView store,
+            ElectionJournals journals,
+            Metrics metrics,
+            String version) {
         this.cluster = cluster;
         this.local = local;
         this.store = store;
+        this.journals = journals;
         this.metrics = metrics;
         this.version = version;
     }
@@ -55,6 +63,7 @@ public final class ServerJson {
         json.field("readsPending", status.pending().reads());
         json.field("unappliedBytes", status.pending().unappliedBytes());
         json.field("leaderChanges", status.leadership().changes());
+        json.field("transferTerm", journals.transferTerm());
         json.field("readLeases", status.readLease().enabled());
         json.field("holdsLease", status.readLease().held());
         json.field("comparedIndex", status.comparisons().equalIndex());

@@ -33,6 +33,11 @@ public final class TransportJournals implements ElectionJournals {
     }
 
     @Override
+    public long transferTerm() {
+        return journal.transferTerm();
+    }
+
+    @Override
     public void queryPeer(NodeId peer, JournalQuery request, Consumer<Result> reply) {
         transport
                 .sendRequest(peer, request.encode(), TIMEOUT_MILLIS)

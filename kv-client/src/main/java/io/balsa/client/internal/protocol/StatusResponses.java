@@ -29,15 +29,15 @@ public final class StatusResponses {
                 status.version);
     }
 
-    /** Returns the time since the server last heard from a leader, or 0 if its release does not report that. */
-    public static long leaderContactMillis(HttpTransport.Reply reply) {
+    /** Returns a field of {@code /v1/status} that only routing needs, or 0 if the server does not report it. */
+    public static long number(HttpTransport.Reply reply, String field) {
         StatusReader status = new StatusReader();
         try {
             Responses.object(reply, status);
         } catch (IOException notAStatus) {
             return 0;
         }
-        return status.numbers.orElse("leaderContactMillis", 0);
+        return status.numbers.orElse(field, 0);
     }
 
     public static ClusterStatus cluster(HttpTransport.Reply reply) throws IOException {

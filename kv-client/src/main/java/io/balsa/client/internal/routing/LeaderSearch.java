@@ -65,8 +65,9 @@ public final class LeaderSearch {
      *
      * @param server the leader if {@code leads} is true; otherwise any server that responded, or null if none did
      * @param forwards whether {@code server} is a follower that is in contact with the leader
+     * @param isTransfer whether the previous leader has transferred leadership to {@code server}
      */
-    public record Found(@Nullable Endpoint server, boolean leads, boolean forwards, long term) {}
+    public record Found(@Nullable Endpoint server, boolean leads, boolean forwards, boolean isTransfer, long term) {}
 
     public LeaderSearch(Endpoints endpoints, HttpTransport transport, Scheduler timer) {
         this.endpoints = endpoints;
@@ -202,6 +203,7 @@ public final class LeaderSearch {
                     status == null || status.leaderUrl() == null ? null : Endpoint.ofLocation(status.leaderUrl());
             boolean shouldQueryNamed = named != null && endpoints.isWorthTrying(named);
             long term = status == null ? -1 : status.term();
+            boolean isTransfer = leads && reply != null && StatusResponses.number(reply, "transferTerm") == term;
             boolean isNew;
             Found result;
             synchronized (this) {
@@ -213,7 +215,7 @@ public final class LeaderSearch {
                         status != null ? "not the leader" : reply != null ? Outcome.text(reply) : reason(failure));
                 isNew = shouldQueryNamed && responses.putIfAbsent(named, NO_RESPONSE) == null && pending.add(named);
                 result = leads
-                        ? new Found(server, true, false, term)
+                        ? new Found(server, true, false, isTransfer, term)
                         : pending.isEmpty() || isDenied ? withoutLeader(term) : null;
             }
             if (result != null) {
@@ -238,7 +240,7 @@ public final class LeaderSearch {
             return status.role().equals("follower")
                     && status.leader() != null
                     && !endpoints.isOutdated(status.term())
-                    && StatusResponses.leaderContactMillis(reply) <= LEADER_CONTACT_MILLIS_MAX;
+                    && StatusResponses.number(reply, "leaderContactMillis") <= LEADER_CONTACT_MILLIS_MAX;
         }
 
         private synchronized boolean hasForwarder() {
@@ -246,7 +248,7 @@ public final class LeaderSearch {
         }
 
         private synchronized Found withoutLeader(long term) {
-            return new Found(forwarder == null ? alive : forwarder, false, forwarder != null, term);
+            return new Found(forwarder == null ? alive : forwarder, false, forwarder != null, false, term);
         }
 
         synchronized void report(BiConsumer<Endpoint, String> to) {
