@@ -7,8 +7,8 @@
  * A seccomp filter passes the system calls to a supervisor process, which lets them continue when they are due and
  * exits with the command. Unlike LD_PRELOAD, this also works for Go programs. It needs Linux 5.19, but no privileges.
  *
- * A flush is fsync, fdatasync, or a positional write to a file opened with O_DSYNC or O_SYNC, as LMDB uses for its meta
- * page. write and writev are not intercepted, because that would slow down every socket.
+ * A flush is fsync, fdatasync, or a pwrite of less than 4 KiB to a file opened with O_DSYNC or O_SYNC, which is how LMDB
+ * updates its meta page. A filter cannot see a file's flags, and intercepting all writes would slow down a healthy server.
  */
 #define _GNU_SOURCE
 #include <err.h>
@@ -29,7 +29,7 @@
 #include <time.h>
 #include <unistd.h>
 
-enum { WAITING_MAX = 1024, REREAD_MILLIS = 10, EXIT_SETUP = 125, EXIT_EXEC = 127 };
+enum { PAGE_BYTES = 4096, WAITING_MAX = 1024, REREAD_MILLIS = 10, EXIT_SETUP = 125, EXIT_EXEC = 127 };
 
 static long checked(long result, const char *call) {
     if (result < 0) {
@@ -112,9 +112,10 @@ static int install_filter(void) {
         BPF_STMT(BPF_LD | BPF_W | BPF_ABS, offsetof(struct seccomp_data, nr)),
         INTERCEPT(SYS_fsync),
         INTERCEPT(SYS_fdatasync),
-        INTERCEPT(SYS_pwrite64),
-        INTERCEPT(SYS_pwritev),
-        INTERCEPT(SYS_pwritev2),
+        BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, SYS_pwrite64, 0, 3),
+        BPF_STMT(BPF_LD | BPF_W | BPF_ABS, offsetof(struct seccomp_data, args[2])), /* The length, if little-endian. */
+        BPF_JUMP(BPF_JMP | BPF_JGE | BPF_K, PAGE_BYTES, 1, 0),
+        BPF_STMT(BPF_RET | BPF_K, SECCOMP_RET_USER_NOTIF),
         BPF_STMT(BPF_RET | BPF_K, SECCOMP_RET_ALLOW),
     };
     struct sock_fprog program = {.len = sizeof filter / sizeof filter[0], .filter = filter};
