@@ -1,6 +1,7 @@
 package io.balsa.handover;
 
 import io.balsa.health.Speed;
+import io.balsa.health.SpeedMeter;
 import io.balsa.leadership.Handover;
 import io.balsa.node.NodeStatus;
 import io.balsa.raft.NodeId;
@@ -78,7 +79,8 @@ public final class HandoverPolicy {
             return null;
         }
         trackVoters(nowMillis, status);
-        if (!own.isClearlySlowerThan(Speed.FAST) || (isBusy && own.isDueToPauses())) {
+        boolean isSlow = own.isClearlySlowerThan(Speed.FAST) && !(isBusy && own.isDueToPauses());
+        if (!isSlow) {
             lastFastMillis = nowMillis;
         }
         if (attempted != null && nowMillis - attemptedAtMillis < ATTEMPT_MILLIS) {
@@ -88,7 +90,7 @@ public final class HandoverPolicy {
                 .filter(peer -> caughtUpSinceMillis.containsKey(peer.id()))
                 .filter(peer -> nowMillis - peer.requestedAtMillis() <= REPORT_AGE_MILLIS_MAX)
                 .toList();
-        Handover handover = slowAttempts.isActive(nowMillis) || slowHandovers.isActive(nowMillis)
+        Handover handover = !isSlow || slowAttempts.isActive(nowMillis) || slowHandovers.isActive(nowMillis)
                 ? null
                 : toFaster(own, voters, status.membership().majority());
         if (handover == null && !priorityAttempts.isActive(nowMillis)) {
@@ -141,12 +143,13 @@ public final class HandoverPolicy {
     }
 
     /**
-     * Only reports from after the leader became slow count, because all servers may have slowed down together. A voter
-     * of unknown speed cannot be the target, but counts towards the majority, because it keeps up with this leader.
+     * Only reports from about the time that the leader was found slow count, or later ones, because all servers may have
+     * slowed down together. A voter of unknown speed cannot be the target, but counts towards the majority, because it
+     * keeps up with this leader.
      */
     private @Nullable Handover toFaster(Speed own, List<Peer> voters, int majority) {
         List<Peer> faster = voters.stream()
-                .filter(peer -> peer.requestedAtMillis() > lastFastMillis)
+                .filter(peer -> peer.requestedAtMillis() > lastFastMillis - SpeedMeter.PERIOD_MILLIS)
                 .filter(peer -> peer.speed() == null || own.isClearlySlowerThan(peer.speed()))
                 .toList();
         Target target = faster.size() >= majority ? best(faster) : null;

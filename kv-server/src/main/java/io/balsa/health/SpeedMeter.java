@@ -6,8 +6,10 @@ import java.util.concurrent.TimeUnit;
 
 /** Measures a server's {@link Speed} over its last few periods with samples. It reads no clock. Thread-safe. */
 public final class SpeedMeter {
+    public static final long PERIOD_MILLIS = 400;
+
     private static final int PERIODS = 4;
-    private static final long PERIOD_NANOS = TimeUnit.MILLISECONDS.toNanos(400);
+    private static final long PERIOD_NANOS = TimeUnit.MILLISECONDS.toNanos(PERIOD_MILLIS);
 
     /** An idle server flushes nothing, and must not be called slow forever. */
     private static final long AGE_NANOS_MAX = TimeUnit.SECONDS.toNanos(30);

@@ -31,7 +31,7 @@ final class SlowServerBugs {
                                 "a leader trusts reports from before it became slow",
                                 CATEGORY,
                                 POLICY_TEST + "reportsFromBeforeACommonSlowdownCauseNoHandover")
-                        .by(POLICY, "peer.requestedAtMillis() > lastFastMillis", "true"),
+                        .by(POLICY, "peer.requestedAtMillis() > lastFastMillis - SpeedMeter.PERIOD_MILLIS", "true"),
                 tested(
                                 "handovers have no cooldown",
                                 CATEGORY,

@@ -18,7 +18,6 @@ import org.jspecify.annotations.Nullable;
 
 /** Polls the status reports of the other members, and keeps the latest ones for a few seconds. Thread-safe. */
 public final class PeerReports {
-    static final long POLL_MILLIS = 500;
 
     /** Between two servers with slow disks, a request and its response wait for up to four flushes. */
     private static final long AGE_MILLIS_MAX = 3_000;

@@ -23,6 +23,11 @@ public final class VitalsMonitor {
     /** A leader with more requests per second is busy, so that its pauses say nothing about its machine. */
     private static final long BUSY_REQUESTS_PER_SECOND = 1_000;
 
+    private static final long POLL_MILLIS = 500;
+
+    /** A leader that may have to hand over needs more recent reports. */
+    private static final long SLOW_POLL_MILLIS = 150;
+
     private final Node node;
     private final StallGuard guard;
     private final SpeedMeter meter;
@@ -31,7 +36,8 @@ public final class VitalsMonitor {
     private final ElectionJournal journal;
     private volatile Vitals vitals = Vitals.INITIAL;
     private long lastPollMillis = PeerReports.nowMillis();
-    private long requestsAtLastPoll;
+    private long lastCountMillis = lastPollMillis;
+    private long countedRequests;
     private boolean isBusy;
 
     public VitalsMonitor(
@@ -81,11 +87,13 @@ public final class VitalsMonitor {
                 status.isLeader() ? 0 : journal.leaderContactMillis(),
                 policy.offeredPriority(nowMillis),
                 reports.reachable());
-        // The polls are sent by the Raft thread, and would pile up during a stall.
-        if (nowMillis - lastPollMillis >= PeerReports.POLL_MILLIS && guard.stalledMillis() == 0) {
-            isBusy = (guard.requests() - requestsAtLastPoll) * 1_000 / (nowMillis - lastPollMillis)
+        if (nowMillis - lastCountMillis >= 1_000) {
+            isBusy = (guard.requests() - countedRequests) * 1_000 / (nowMillis - lastCountMillis)
                     > BUSY_REQUESTS_PER_SECOND;
-            requestsAtLastPoll = guard.requests();
+            countedRequests = guard.requests();
+            lastCountMillis = nowMillis;
+        }
+        if (nowMillis - lastPollMillis >= (status.isLeader() && !speed.isFast() ? SLOW_POLL_MILLIS : POLL_MILLIS)) {
             lastPollMillis = nowMillis;
             reports.poll(status);
         }
