@@ -10,7 +10,7 @@ import java.util.Map;
  * Draws curves as an SVG image with logarithmic axes, since throughput and latency span orders of magnitude. A point's
  * range is a vertical bar. The image needs no scripts or embedded fonts, and is readable on light and dark backgrounds.
  */
-final class Plot {
+public final class Plot {
     private static final int WIDTH = 760;
     private static final int HEIGHT = 420;
     private static final int LEFT = 80;
@@ -24,19 +24,30 @@ final class Plot {
     private final String title;
     private final String xLabel;
     private final String yLabel;
+    private final boolean linearX;
     private final Map<String, List<Point>> curves = new LinkedHashMap<>();
 
     Plot(String title, String xLabel, String yLabel) {
+        this(title, xLabel, yLabel, false);
+    }
+
+    private Plot(String title, String xLabel, String yLabel, boolean linearX) {
         this.title = title;
         this.xLabel = xLabel;
         this.yLabel = yLabel;
+        this.linearX = linearX;
+    }
+
+    /** Creates a plot with a linear horizontal axis. */
+    public static Plot overTime(String title, String xLabel, String yLabel) {
+        return new Plot(title, xLabel, yLabel, true);
     }
 
     private record Point(double x, Spread y) {}
 
     /** Adds a point, unless a logarithmic axis cannot show it. */
-    void add(String curve, double x, Spread y) {
-        if (x > 0 && y.median() > 0 && y.least() > 0) {
+    public void add(String curve, double x, Spread y) {
+        if ((linearX || x > 0) && y.median() > 0 && y.least() > 0) {
             curves.computeIfAbsent(curve, key -> new ArrayList<>()).add(new Point(x, y));
         }
     }
@@ -46,9 +57,9 @@ final class Plot {
         return curves.values().stream().anyMatch(points -> points.size() > 1);
     }
 
-    String svg() {
-        Axis x = axis(point -> new double[] {point.x()}, LEFT, WIDTH - RIGHT);
-        Axis y = axis(point -> new double[] {point.y().least(), point.y().greatest()}, HEIGHT - BOTTOM, TOP);
+    public String svg() {
+        Axis x = axis(point -> new double[] {point.x()}, LEFT, WIDTH - RIGHT, linearX);
+        Axis y = axis(point -> new double[] {point.y().least(), point.y().greatest()}, HEIGHT - BOTTOM, TOP, false);
         StringBuilder svg = new StringBuilder();
         svg.append(text(
                 "<svg xmlns=\"http://www.w3.org/2000/svg\" viewBox=\"0 0 %d %d\" font-family=\"sans-serif\""
@@ -71,7 +82,7 @@ final class Plot {
         double[] of(Point point);
     }
 
-    private Axis axis(Values values, double from, double to) {
+    private Axis axis(Values values, double from, double to, boolean linear) {
         double least = Double.MAX_VALUE;
         double greatest = 0;
         for (List<Point> points : curves.values()) {
@@ -82,16 +93,34 @@ final class Plot {
                 }
             }
         }
-        return new Axis(least / 1.2, greatest * 1.2, from, to);
+        double margin = linear ? 1 : 1.2;
+        return new Axis(least / margin, greatest * margin, from, to, linear);
     }
 
-    private record Axis(double least, double greatest, double from, double to) {
+    private record Axis(double least, double greatest, double from, double to, boolean linear) {
         double at(double value) {
+            if (linear) {
+                return from + (to - from) * (value - least) / (greatest - least);
+            }
             return from + (to - from) * Math.log(value / least) / Math.log(greatest / least);
         }
 
-        /** Returns 1, 2 and 5 times each power of ten, or only the powers if the range is wide. */
         List<Double> ticks() {
+            return linear ? linearTicks() : logarithmicTicks();
+        }
+
+        /** Returns 2 to 20 consecutive multiples of a power of ten. */
+        private List<Double> linearTicks() {
+            List<Double> ticks = new ArrayList<>();
+            double step = Math.pow(10, Math.floor(Math.log10((greatest - least) / 2)));
+            for (int i = (int) Math.ceil(least / step); step > 0 && i * step <= greatest; i++) {
+                ticks.add(i * step);
+            }
+            return ticks;
+        }
+
+        /** Returns 1, 2 and 5 times each power of ten, or only the powers if the range is wide. */
+        private List<Double> logarithmicTicks() {
             List<Double> ticks = new ArrayList<>();
             boolean crowded = greatest / least > 10_000;
             for (double power = Math.pow(10, Math.floor(Math.log10(least))); power <= greatest; power *= 10) {
@@ -143,7 +172,7 @@ final class Plot {
     }
 
     private static String tickText(double tick) {
-        return tick >= 1 ? text("%,.0f", tick) : text("%.3g", tick);
+        return tick == Math.rint(tick) || tick >= 1 ? text("%,.0f", tick) : text("%.3g", tick);
     }
 
     private static String escape(String plain) {

@@ -1,0 +1,82 @@
+package io.balsa.benchmarks.slow;
+
+import io.balsa.benchmarks.cluster.Address;
+import io.balsa.client.BalsaClient;
+import io.balsa.client.CachedPrefix;
+import io.balsa.client.ElectionInfo;
+import io.balsa.client.Held;
+import io.balsa.client.KeyValue;
+import io.balsa.client.NotAppliedException;
+import io.balsa.client.PutResult;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/** Uses Balsa's Java client with its default settings. */
+final class BalsaStoreClient implements StoreClient {
+    private static final int ELECTIONS_MAX = 1000;
+
+    private final BalsaClient client;
+    private final String name;
+    private final Duration lockTtl;
+    private CachedPrefix cache = CachedPrefix.of(List.of());
+    private @Nullable Held lock;
+
+    BalsaStoreClient(List<Address> servers, String name, Duration lockTtl) {
+        this.client = BalsaClient.builder()
+                .endpoints(servers.stream().map(Address::clientUrl).toList())
+                .build();
+        this.name = name;
+        this.lockTtl = lockTtl;
+    }
+
+    @Override
+    public void start() {
+        cache = client.cached(PREFIX);
+        lock = client.lock(name).ttl(lockTtl).acquire(TIMEOUT);
+    }
+
+    @Override
+    public CompletableFuture<Long> put() {
+        return client.putAsync(PREFIX + "/" + name, VALUE).thenApply(PutResult::modRevision);
+    }
+
+    @Override
+    public CompletableFuture<?> get() {
+        return client.getAsync(PREFIX + "/" + name);
+    }
+
+    @Override
+    public boolean isNotApplied(Throwable failure) {
+        return failure instanceof NotAppliedException;
+    }
+
+    @Override
+    public long cachedRevision() {
+        return cache.snapshot().values().stream()
+                .mapToLong(KeyValue::modRevision)
+                .max()
+                .orElse(0);
+    }
+
+    @Override
+    public boolean holdsLock() {
+        return lock != null && lock.isAlive();
+    }
+
+    @Override
+    public Leadership leadership() {
+        List<ElectionInfo> elections = client.elections(ELECTIONS_MAX).elections();
+        return new Leadership(
+                elections.stream().filter(election -> election.leader() != null).count(),
+                elections.stream()
+                        .filter(election -> election.trigger().equals("transfer"))
+                        .count());
+    }
+
+    @Override
+    public void close() {
+        client.close();
+    }
+}

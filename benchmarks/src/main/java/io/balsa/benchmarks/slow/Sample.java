@@ -1,0 +1,31 @@
+package io.balsa.benchmarks.slow;
+
+/**
+ * One call, or one inspection of a cache.
+ *
+ * @param seconds its scheduled start; in a {@link Trial}, relative to the start of the fault
+ * @param millis the call's latency, or the cache's staleness
+ */
+record Sample(Series series, int client, double seconds, double millis, Outcome outcome) {
+    enum Series {
+        PUT,
+        GET,
+        CACHE
+    }
+
+    enum Outcome {
+        OK,
+        FAILED,
+        /** A put that may have been applied. */
+        UNKNOWN
+    }
+
+    /** Returns the latency, or the timeout for an unsuccessful call, so that failing quickly is no advantage. */
+    double effectiveMillis() {
+        return outcome == Outcome.OK ? millis : (double) StoreClient.TIMEOUT.toMillis();
+    }
+
+    Sample relativeTo(double originSeconds) {
+        return new Sample(series, client, seconds - originSeconds, millis, outcome);
+    }
+}

@@ -1,0 +1,65 @@
+package io.balsa.benchmarks.slow;
+
+import io.balsa.benchmarks.report.Spread;
+import io.balsa.benchmarks.slow.Sample.Series;
+import java.util.List;
+
+/** One of Balsa's goals under a fault, and whether a trial met it. */
+record Target(String name, Verdict verdict) {
+    private static final double RECOVERY_SECONDS = 5;
+    /** With a higher healthy latency, the smallest fault might not double it, so a recovery would prove nothing. */
+    private static final double HEALTHY_MILLIS_MAX = 25;
+
+    enum Verdict {
+        MET,
+        MISSED,
+        NOT_MEASURED
+    }
+
+    /** Checks a trial. The reference values are the medians of etcd's trials with the same fault in {@code all}. */
+    static List<Target> check(Trial trial, List<Trial> all) {
+        Analysis analysis = new Analysis(trial);
+        Target puts = recovery("puts recover in 5 s", Series.PUT, analysis);
+        Target gets = recovery("gets recover in 5 s", Series.GET, analysis);
+        Target noTransfer = of("no transfer", trial.counts().transfers() == 0);
+        return switch (trial.fault().scope) {
+            case LEADER ->
+                List.of(puts, gets, of("no 5 s lock lost", trial.counts().shortLocksLost() == 0));
+            case FOLLOWER ->
+                List.of(puts, gets, of("caches current in 5 s", analysis.cacheRecoverySeconds() <= RECOVERY_SECONDS));
+            case ALL ->
+                List.of(
+                        compareWithEtcd("puts no slower than etcd's", Series.PUT, trial, all),
+                        compareWithEtcd("gets no slower than etcd's", Series.GET, trial, all),
+                        of("no 15 s lock lost", trial.counts().longLocksLost() == 0),
+                        noTransfer);
+            case NONE -> List.of(noTransfer);
+        };
+    }
+
+    private static Target recovery(String name, Series series, Analysis analysis) {
+        boolean met = analysis.recoverySeconds(series) <= RECOVERY_SECONDS;
+        return met && analysis.healthyMedian(series) > HEALTHY_MILLIS_MAX
+                ? new Target(name, Verdict.NOT_MEASURED)
+                : of(name, met);
+    }
+
+    private static Target compareWithEtcd(String name, Series series, Trial trial, List<Trial> all) {
+        List<Double> etcd = all.stream()
+                .filter(other -> other.system().equals("etcd") && other.fault() == trial.fault())
+                .map(other -> new Analysis(other).faultMedian(series))
+                .toList();
+        if (etcd.isEmpty()) {
+            return new Target(name, Verdict.NOT_MEASURED);
+        }
+        return of(
+                name,
+                trial.system().equals("etcd")
+                        || new Analysis(trial).faultMedian(series)
+                                <= Spread.of(etcd).median());
+    }
+
+    private static Target of(String name, boolean met) {
+        return new Target(name, met ? Verdict.MET : Verdict.MISSED);
+    }
+}

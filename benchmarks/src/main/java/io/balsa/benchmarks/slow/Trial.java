@@ -1,0 +1,19 @@
+package io.balsa.benchmarks.slow;
+
+import java.util.List;
+
+/**
+ * The raw result of injecting one fault into one fresh cluster.
+ *
+ * @param setup one line that describes the servers and the machine
+ * @param seconds the duration of the fault
+ * @param fullLoadPuts the number of successful puts that {@link Fault#FULL_LOAD} added
+ */
+record Trial(
+        String system,
+        String setup,
+        Fault fault,
+        int seconds,
+        Counts counts,
+        long fullLoadPuts,
+        List<Sample> samples) {}
