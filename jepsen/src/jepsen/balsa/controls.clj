@@ -105,9 +105,9 @@
     (linearizable/wrong-already? (history/calls history) (history/complete-until history))))
 
 (defn caught?
-  "Whether the results are invalid, and for one of these anomalies if any are given."
-  [anomalies {:keys [valid? workload]}]
-  (and (false? valid?)
+  "Whether the workload's results are invalid, and for one of these anomalies if any are given."
+  [anomalies {:keys [workload]}]
+  (and (false? (:valid? workload))
        (or (empty? anomalies)
            (boolean (some #(some % (vals workload)) anomalies)))))
 

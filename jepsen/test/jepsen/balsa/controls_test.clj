@@ -23,6 +23,7 @@
     (is (controls/caught? nil results))
     (is (controls/caught? [:blocked :hangs] results))
     (is (not (controls/caught? [:never-back] results)))
+    (is (not (controls/caught? nil {:valid? false, :workload {:valid? true}, :liveness {:valid? false}})))
     (is (not (controls/caught? nil {:valid? :unknown})))))
 
 (deftest each-recipe-has-a-control-on-each-route
