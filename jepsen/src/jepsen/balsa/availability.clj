@@ -9,13 +9,17 @@
 
 (def ^:private patience-ms 500)
 
+(def ^:private patient-timeout-ms
+  "The timeout of a :patient? probe, which distinguishes a slow cluster from an unavailable one."
+  5000)
+
 (defrecord Prober [server]
   client/Client
   (open! [client test node]
     (assoc client :server (db/probe-server test node)))
 
-  (invoke! [_ _test {:keys [value] :as op}]
-    (binding [kv/*timeout-ms* patience-ms]
+  (invoke! [_ _test {:keys [patient? value] :as op}]
+    (binding [kv/*timeout-ms* (if patient? patient-timeout-ms patience-ms)]
       (kv/put! server "probe" (str value)))
     (assoc op :type :ok)))
 

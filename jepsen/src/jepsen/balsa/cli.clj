@@ -38,6 +38,7 @@
     :default [:kill :partition] :default-desc "kill,partition"
     :parse-fn parse-nemesis
     :validate [#(every? nemesis/faults %) (str "must be none or a comma-separated list of " (names nemesis/faults))]]
+   [nil "--lasting" "Let every second fault of each kind last 16 s, as disk faults always do"]
    (number "--time-limit SECONDS" "Duration of the workload and fault injection" 30 86400)
    (number "--rate OPS" "Total operations per second across all clients" 200 100000)
    (number "--concurrency N" "Number of clients" 10 1000)
@@ -48,6 +49,8 @@
     :default "direct" :validate [#{"direct" "proxy"} "must be direct or proxy"]]
    [nil "--etcd PROGRAM" "Run a jetcd workload against this etcd executable instead of Balsa (requires --net netns)"
     :validate [#(.canExecute (io/file %)) "must be the absolute path of an executable"]]
+   [nil "--jar FILE" "Run the servers from this jar instead of the current build"
+    :validate [#(and (.isAbsolute (io/file %)) (.isFile (io/file %))) "must be the absolute path of a file"]]
    [nil "--seed N" "Seed for generating operations and faults (default: random)"
     :parse-fn parse-long :validate [some? "must be an integer"]]
    [nil "--only TEXTS" "Run only the controls whose name contains one of these comma-separated strings"
@@ -83,6 +86,7 @@
   [test {:keys [valid?] :as results} full?]
   (when (or full? (not (true? valid?)))
     (pprint/pprint results))
+  (println (progress/judged results))
   (println (progress/verdict test results))
   (run! println (progress/files test))
   valid?)

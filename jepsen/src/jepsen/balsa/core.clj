@@ -7,9 +7,14 @@
             [jepsen.balsa.client :as client]
             [jepsen.balsa.db :as db]
             [jepsen.balsa.disk :as disk]
+            [jepsen.balsa.flushes :as flushes]
+            [jepsen.balsa.health.attribution :as attribution]
+            [jepsen.balsa.health.liveness :as liveness]
+            [jepsen.balsa.health.observer :as observer]
             [jepsen.balsa.history :as history]
             [jepsen.balsa.kv :as kv]
             [jepsen.balsa.nemesis :as nemesis]
+            [jepsen.balsa.nemesis.disks]
             [jepsen.balsa.nemesis.lag]
             [jepsen.balsa.nemesis.members]
             [jepsen.balsa.nemesis.snapshot]
@@ -18,6 +23,7 @@
             [jepsen.balsa.perf :as perf]
             [jepsen.balsa.progress :as progress]
             [jepsen.balsa.random :as random]
+            [jepsen.balsa.schedule :as schedule]
             [jepsen.balsa.timeline :as timeline])
   (:import (clojure.lang ExceptionInfo)))
 
@@ -64,6 +70,20 @@
         (Thread/sleep 50)
         (recur (invoke! test client process {:f :probe, :value n}) (inc n))))))
 
+(defn- probe-steadily!
+  "Sends patient probes to the servers in turn, at a fixed rate. Clients that wait for their responses would relieve a slow
+  server, and so hide that it collapses under a steady load."
+  [{:keys [faults nodes threads] :as test} running?]
+  (let [clients (mapv #(client/open! (availability/->Prober nil) test %) nodes)
+        interval-ms (if (some flushes/faults (keys faults)) 40 500)]
+    (loop [n 1, pending []]
+      (if (running?)
+        (let [client (clients (mod n (count clients)))
+              probe (future (invoke! test client (dec (* n threads)) {:f :probe, :value (- n), :patient? true}))]
+          (Thread/sleep (long interval-ms))
+          (recur (inc n) (conj pending probe)))
+        (run! deref pending)))))
+
 (defn- finish!
   "One thread's part of the last operations. Nothing is broken any more, so each may take its time."
   [{:keys [concurrency] :as test} ops client thread process]
@@ -73,7 +93,8 @@
 (defn- shows-enough?
   "Whether there is enough in the history for a verdict."
   [{:keys [enough] :as test} history]
-  (not= :unknown (:valid? ((checker/compose (cond-> {:stats checker/stats, :faults checker/faults}
+  (not= :unknown (:valid? ((checker/compose (cond-> {:stats checker/stats, :faults checker/faults
+                                                     :liveness liveness/checker, :attribution attribution/checker}
                                               enough (assoc :workload enough)))
                            test history))))
 
@@ -109,12 +130,14 @@
   "Breaks things while the clients work; returns the process that each thread ended with."
   [{:keys [faults seed nodes] :as test} clients]
   (let [running? (running test)
+        observing (observer/start! test running?)
         breaking (mapv (fn [i [fault _]]
-                         (future (random/with-seed (- seed i 1) (nemesis/run-fault! test fault running?))))
+                         (future (random/with-seed (- seed i 1) (schedule/run-fault! test fault running?))))
                        (range) faults)
         probing (mapv #(future (probe! test % running?)) (range (count nodes)))
+        steady (future (probe-steadily! test running?))
         processes (in-threads (fn [[thread client]] (work! test client thread running?)) (map-indexed vector clients))]
-    (run! deref (concat breaking probing))
+    (run! deref (concat breaking probing [steady] observing))
     processes))
 
 (defn- run-all!
@@ -153,6 +176,8 @@
                      :stats checker/stats
                      :errors checker/errors
                      :availability availability/checker
+                     :liveness liveness/checker
+                     :attribution attribution/checker
                      :faults checker/faults})
    test history))
 
@@ -173,7 +198,7 @@
         test (assoc test
                     :db (db/cluster test network)
                     :history (history/recorder)
-                    :threads (+ (:concurrency test) (count nodes)))
+                    :threads (+ (:concurrency test) (count nodes) 1))
         teardown (Thread. #(db/teardown! test))]
     (.addShutdownHook (Runtime/getRuntime) teardown)
     (try
@@ -188,7 +213,7 @@
           (spit (io/file dir "perf.svg") (perf/svg test history))
           (spit (io/file dir "timeline.html") (timeline/html test history)))
         (store! test "test.edn" (select-keys test [:workload :faults :nodes :net :time-limit :rate :concurrency :threads
-                                                   :via :etcd :seed :cut-short :ended-by-themselves]))
+                                                   :via :etcd :jar :lasting :seed :cut-short :ended-by-themselves]))
         (let [results (analyze test history)]
           (store! test "results.edn" results)
           results))

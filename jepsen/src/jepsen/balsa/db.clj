@@ -6,6 +6,7 @@
             [clojure.string :as str]
             [jepsen.balsa.clock :as clock]
             [jepsen.balsa.disk :as disk]
+            [jepsen.balsa.flushes :as flushes]
             [jepsen.balsa.kv :as kv]
             [jepsen.balsa.launch :as launch]
             [jepsen.balsa.net :as net]
@@ -27,6 +28,8 @@
      :down (atom #{})
      :away (atom {})
      :counted (atom {})
+     :impaired-disks (atom {})
+     :removal-in-doubt? (atom false)
      :room (Semaphore. 2 true)
      :processes (atom (into {} (map (fn [node] [node (server test net node)])) nodes))}))
 
@@ -154,7 +157,9 @@
 (defn remove-member!
   "Has the cluster let the node go; nil when it refuses."
   [test node]
-  (ask! test "DELETE" (str "/v1/cluster/members/" node) nil))
+  (let [response (ask! test "DELETE" (str "/v1/cluster/members/" node) nil)]
+    (reset! (get-in test [:db :removal-in-doubt?]) (nil? response)) ; A request that timed out may still take effect.
+    response))
 
 (defn add-member!
   "Has the cluster take the node in, which was started by join!."
@@ -201,6 +206,7 @@
   [test node]
   (swap! (get-in test [:db :down]) conj node)
   (signals/resume! (process test node))
+  (flushes/heal! test node) ; A server cannot shut down on a hung disk.
   (.terminate (process test node)))
 
 (defn teardown!

@@ -30,9 +30,14 @@
       op)))
 
 (defn client-ops
-  "The history without what the nemesis did."
+  "The history without what the nemesis and the observer did."
   [history]
-  (remove #(= :nemesis (:process %)) history))
+  (remove (comp #{:nemesis :observer} :process) history))
+
+(defn observations
+  "Returns the records of jepsen.balsa.health.observer."
+  [history]
+  (filter #(= :observer (:process %)) history))
 
 (defn nemesis-ops
   "What the nemesis did."

@@ -4,6 +4,7 @@
             [clojure.string :as str]
             [jepsen.balsa.clock :as clock]
             [jepsen.balsa.disk :as disk]
+            [jepsen.balsa.flushes :as flushes]
             [jepsen.balsa.jvm :as jvm]
             [jepsen.balsa.kv :as kv]
             [jepsen.balsa.net :as net])
@@ -40,9 +41,12 @@
                           (when (:snapshot faults) ["--compact-entries" "60" "--compact-tail" "10"])
                           (when etcd-ports ["--etcd-port" (str (etcd-ports node))])
                           arguments
-                          server-args)]
-    (ServerProcess. node http (net/command net node java) arguments
-                    (.toPath (io/file dir (str node ".log"))))))
+                          server-args)
+        process (ServerProcess. node http (net/command net node java) arguments
+                                (.toPath (io/file dir (str node ".log"))))]
+    (when (some flushes/faults (keys faults))
+      (.useDisk process (flushes/disk test node)))
+    process))
 
 (defn- own-address
   "Where a node says that it is. Behind proxies nobody listens there: others would find a way round a proxy. One that joins

@@ -8,14 +8,11 @@
             [jepsen.balsa.clock :as clock]
             [jepsen.balsa.db :as db]
             [jepsen.balsa.disk :as disk]
-            [jepsen.balsa.history :as history]
             [jepsen.balsa.net :as net]
-            [jepsen.balsa.progress :as progress]
             [jepsen.balsa.random :as random]
             [jepsen.balsa.signals :as signals])
   (:import (java.io IOException)
-           (java.nio.file Files Path)
-           (java.util.concurrent Semaphore)))
+           (java.nio.file Files Path)))
 
 (def faults
   "By name, the operations that begin and end a fault. Some are in the namespaces below jepsen.balsa.nemesis."
@@ -25,6 +22,8 @@
    :pause [:pause :resume]
    :partition [:start-partition :stop-partition]
    :slow [:slow-links :fast-links]
+   :slow-disk [:slow-down-disks :speed-up-disks]
+   :hung-disk [:hang-disks :release-disks]
    :restart [:rolling-restart]
    :transfer [:transfer-leadership]
    :clock [:turn-clocks :correct-clocks]
@@ -34,7 +33,7 @@
    :member [:remove-member :add-member]
    :wipe [:wipe-disk :refill-disk]})
 
-(defn- targets
+(defn targets
   "The nodes that a fault is aimed at: the leader, a minority, a majority, or any one. Only such as run."
   [{:keys [nodes] :as test}]
   (let [majority (inc (quot (count nodes) 2))
@@ -171,63 +170,3 @@
     (run! #(db/kill! test %) nodes)
     (disk/restore-power! (:disks test))
     (assoc op :value nodes :proof (zipmap dark (repeat :nothing-written)))))
-
-(defn- attempt
-  "What (f op) returns; where it failed, the operation with the :error."
-  [op f]
-  (try
-    (f op)
-    (catch Throwable failure
-      (assoc op :error (str failure)))))
-
-(defn- apply!
-  "Records a step of a fault, does it, and records what it did. Steps are done one at a time; where one has an :await, a
-  function that waits for its proof, others go on meanwhile."
-  [{:keys [db history] :as test} fault f]
-  (let [op (history/record! history {:process :nemesis, :type :info, :fault fault, :f f, :value nil})
-        {:keys [await] :as done} (locking db (attempt op #(invoke! test %)))
-        _ (progress/log! test (progress/fault done))
-        done (cond-> (dissoc done :await)
-               await (attempt #(assoc % :proof (await))))]
-    (history/record! history (assoc done :done? true))))
-
-(def ^:private served-between-faults
-  "Operations; with fewer, a run on a slow machine would say little."
-  30)
-
-(defn- await-service
-  "Waits until clients were served for a while, or (running?) is false."
-  [{:keys [history] :as test} running?]
-  (while (and (running?) (not (db/leader test)))
-    (Thread/sleep 50))
-  (let [start (count @history)
-        served #(count (filter (fn [{:keys [type f]}] (and (= :ok type) (not= :probe f))) (subvec @history start)))]
-    (while (and (running?) (< (served) served-between-faults))
-      (Thread/sleep 50))))
-
-(defn run-fault!
-  "Begins and ends one kind of fault, again and again, until (running?) is false. Two kinds at most are on at a time, and
-  neither makes room for a third one before clients are served."
-  [{:keys [db] :as test} fault running?]
-  (let [[begin end] (faults fault)
-        ^Semaphore room (:room db)
-        wait! (fn [low high]
-                (let [until (+ (System/currentTimeMillis) (random/between low high))]
-                  (while (and (running?) (< (System/currentTimeMillis) until))
-                    (Thread/sleep 20))))]
-    (wait! 500 2000)
-    (while (running?)
-      (.acquire room)
-      (let [refused? (try
-                       (when (running?)
-                         (let [refused? (= :refused (:value (apply! test fault begin)))]
-                           (when end
-                             (when-not refused?
-                               (wait! 1500 5000))
-                             (apply! test fault end))
-                           (await-service test running?)
-                           refused?))
-                       (finally (.release room)))]
-        (if refused?
-          (wait! 200 500)
-          (wait! 1500 4000))))))

@@ -3,7 +3,8 @@
   (:require [clojure.java.io :as io]
             [clojure.java.shell :as shell]
             [clojure.string :as str]
-            [jepsen.balsa.clock :as clock]))
+            [jepsen.balsa.clock :as clock]
+            [jepsen.balsa.flushes :as flushes]))
 
 (defn- root?
   "Whether this process may do everything."
@@ -39,4 +40,7 @@
       "clocks are turned by libfaketime (Debian: faketime)"
 
       (and (fault? :power) (not (and (root?) (commands? "losetup" "mkfs.ext4" "perl") (loop-devices?))))
-      "the power of disks fails for root only, with losetup, mkfs.ext4, perl and a free loop device")))
+      "the power of disks fails for root only, with losetup, mkfs.ext4, perl and a free loop device"
+
+      (some flushes/faults nemesis)
+      (if etcd "slow and hung disks are available only for Balsa" (flushes/unavailable)))))

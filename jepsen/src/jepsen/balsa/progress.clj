@@ -37,6 +37,11 @@
            (str "Unknown: " subject " leaves these checks inconclusive: " checks))
          " (--seed " seed ").")))
 
+(defn judged
+  "Returns a sentence that states how many periods the liveness and attribution checkers judged."
+  [{:keys [liveness attribution]}]
+  (str "Periods judged: " (:judged liveness) " for liveness, " (:judged attribution) " for attribution."))
+
 (defn files
   "Returns a line for each report that a run has left."
   [{:keys [dir]}]

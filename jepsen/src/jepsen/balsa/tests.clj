@@ -109,7 +109,7 @@
   "A test out of the options: its workload, its nodes and a directory of its own."
   [{:keys [workload nemesis nodes seed via] :as opts}]
   (let [opts (assoc opts
-                    :jar jar
+                    :jar (:jar opts jar)
                     :nodes (mapv #(str "n" (inc %)) (range nodes))
                     :seed (or seed (rand-int Integer/MAX_VALUE))
                     :faults (into (sorted-map) (select-keys nemesis/faults nemesis)))

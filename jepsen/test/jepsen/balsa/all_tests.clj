@@ -12,6 +12,7 @@
             [jepsen.balsa.counterexample-test]
             [jepsen.balsa.etcd-test]
             [jepsen.balsa.expiry-test]
+            [jepsen.balsa.health-test]
             [jepsen.balsa.idempotency-test]
             [jepsen.balsa.jetcd-test]
             [jepsen.balsa.kv-test]

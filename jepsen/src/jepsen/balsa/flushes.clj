@@ -1,0 +1,62 @@
+(ns jepsen.balsa.flushes
+  "Delays or blocks a server's flushes with io.balsa.process.SlowDisk. Only runs with disk faults use it, because it needs
+  a C compiler."
+  (:require [clojure.java.io :as io]
+            [clojure.string :as str])
+  (:import (io.balsa.process SlowDisk)
+           (java.io IOException)
+           (java.nio.file Files)
+           (java.time Duration)))
+
+(def faults
+  "The faults that affect flushes."
+  #{:slow-disk :hung-disk})
+
+(defn unavailable
+  "Returns why this machine cannot delay flushes, or nil."
+  []
+  (.orElse (SlowDisk/unavailable) nil))
+
+(defn disk
+  "Returns the handle of a node's disk."
+  ^SlowDisk [{:keys [dir]} node]
+  (SlowDisk. (.toPath (doto (io/file dir "data" (str node ".delay")) io/make-parents))))
+
+(defn impaired
+  "Returns a map from each node with an impaired disk to its fault."
+  [test]
+  @(get-in test [:db :impaired-disks]))
+
+(defn delay!
+  "Adds a delay to each of the node's flushes."
+  [test node millis]
+  (.delay (disk test node) (Duration/ofMillis millis))
+  (swap! (get-in test [:db :impaired-disks]) assoc node :slow-disk))
+
+(defn hang!
+  "Blocks the node's flushes."
+  [test node]
+  (.hang (disk test node))
+  (swap! (get-in test [:db :impaired-disks]) assoc node :hung-disk))
+
+(defn heal!
+  "Ends the node's disk fault, if it has one."
+  [test node]
+  (when (get (impaired test) node)
+    (.heal (disk test node))
+    (swap! (get-in test [:db :impaired-disks]) dissoc node)))
+
+(defn- waiting-threads
+  "Returns the threads of a process that, according to the kernel, are waiting for the injector."
+  [pid]
+  (set (filter #(try
+                  (str/includes? (Files/readString (.toPath (io/file % "wchan"))) "seccomp")
+                  (catch IOException _exited false))
+               (.listFiles (io/file "/proc" (str pid) "task")))))
+
+(defn blocked?
+  "Returns whether a thread of the process is waiting in a flush both now and 50 ms later."
+  [pid]
+  (let [before (waiting-threads pid)]
+    (Thread/sleep 50)
+    (boolean (some before (waiting-threads pid)))))

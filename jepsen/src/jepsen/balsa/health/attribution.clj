@@ -1,0 +1,79 @@
+(ns jepsen.balsa.health.attribution
+  "Checks that the servers of a healthy majority attribute a lasting fault to the right server and cause."
+  (:require [jepsen.balsa.checker :as checker]
+            [jepsen.balsa.health.periods :as periods]
+            [jepsen.balsa.history :as history]))
+
+(def ^:private detection-time
+  "Counts from a period's first successful write, because only writes reveal a disk fault."
+  (* 5 periods/second-nanos))
+
+(def ^:private wrong-time-max (* 5 periods/second-nanos))
+(def ^:private reports-min 4)
+
+(def ^:private health-by-fault
+  {:kill #{"down"}
+   :pause #{"down"}
+   :partition #{"down" "cut-off"}
+   :slow-disk #{"slow" "behind"}
+   :hung-disk #{"stuck"}})
+
+(def ^:private health-without-fault
+  "On an overloaded machine, any server can be slow, lag, or miss the deadline of a health check."
+  #{"up" "slow" "behind" "unknown"})
+
+(defn- expectations
+  "Returns the acceptable health of each node as seen by the observers. Returns nil if that is not certain: while a server
+  starts, or in a partial partition, where it depends on which server leads."
+  [{:keys [cuts faults]} observers]
+  (let [isolated (set (filter (fn [node] (every? #(and (cuts [node %]) (cuts [% node])) observers)) (keys faults)))
+        complete (set (for [a isolated, b (remove isolated (keys faults)), cut [[a b] [b a]]] cut))]
+    (when (and (= cuts complete) (not-any? :starting (vals faults)))
+      (into {} (for [[node own] faults
+                     :let [causes (cond-> own (isolated node) (conj :partition))]]
+                 [node (if (seq causes) (set (mapcat health-by-fault causes)) health-without-fault)])))))
+
+(defn- lasting?
+  "Returns whether these consecutive reports would be a violation if they were all wrong."
+  [reports]
+  (and (<= reports-min (count reports))
+       (<= wrong-time-max (- (:time (last reports)) (:time (first reports))))))
+
+(defn- with-evidence
+  "Adds the :expected health and each observer's :series of reports to a period. Returns nil if it cannot be judged."
+  [writes reports {:keys [start end] :as period}]
+  (let [observers (into #{} cat (periods/healthy-majorities period))
+        expected (when (seq observers) (expectations period observers))
+        written (for [{:keys [time invoked]} writes :when (< start (:time invoked) time end)] time)]
+    (when (and expected (seq written))
+      (let [from (+ (first written) detection-time)
+            to (last written)
+            due (filter #(and (observers (:node %)) (<= from (:time %) to)) reports)]
+        (when-let [series (seq (filter lasting? (vals (group-by :node due))))]
+          (assoc period :expected expected :series series))))))
+
+(defn- misattributions
+  "Returns each lasting sequence of wrong reports by one observer about one server."
+  [{:keys [expected faults series]}]
+  (for [reports series
+        [node acceptable] expected
+        :let [health #(get-in % [:value node])
+              wrong? #(not (acceptable (health %)))]
+        run (partition-by wrong? reports)
+        :when (and (wrong? (first run)) (lasting? run))]
+    (assoc (periods/describe (:time (first run)) (:time (last run)))
+           :observer (:node (first run)) :server node :faults (faults node)
+           :expected acceptable :reported (frequencies (map health run)))))
+
+(defn checker
+  "Fails if a server's reported health stayed wrong for too long. Is unknown if a disk fault was never judged."
+  [test history]
+  (let [writes (filter #(= :ok (:type %)) (periods/probes history))
+        reports (filter #(= :health (:f %)) (history/observations history))
+        judged (->> (periods/periods test history)
+                    (filter #(< (+ detection-time wrong-time-max) (- (:end %) (:start %))))
+                    (keep #(with-evidence writes reports %)))
+        coverage (periods/coverage test judged)]
+    (checker/verdict (not (:not-judged coverage))
+                     (assoc coverage :judged (count judged))
+                     {:misattributions (mapcat misattributions judged)})))

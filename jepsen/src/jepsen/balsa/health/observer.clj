@@ -1,0 +1,84 @@
+(ns jepsen.balsa.health.observer
+  "Records the evidence for the liveness and attribution checkers: the true state of the servers, the health that they
+  report, and stalls of the machine."
+  (:require [clojure.data.json :as json]
+            [clojure.java.io :as io]
+            [jepsen.balsa.db :as db]
+            [jepsen.balsa.flushes :as flushes]
+            [jepsen.balsa.history :as history]
+            [jepsen.balsa.nemesis :as nemesis])
+  (:import (java.io FileOutputStream IOException)
+           (java.net URI)
+           (java.net.http HttpClient HttpClient$Version HttpRequest HttpResponse$BodyHandlers)
+           (java.time Duration)))
+
+(def ^:private report-interval-ms 700)
+(def ^:private flush-interval-ms 250)
+(def ^:private stall-ms 1000)
+
+(def ^:private ^HttpClient http
+  "A dedicated client, because a connection that has carried writes can block on the disk."
+  (-> (HttpClient/newBuilder) (.version HttpClient$Version/HTTP_1_1) .build))
+
+(defn- servers
+  "Returns each node's :pid and the :faults of its process and disk, or nil if the membership is in doubt."
+  [{:keys [db nodes] :as test}]
+  (when-not (or (seq @(:away db)) @(:removal-in-doubt? db))
+    (into {} (for [node nodes
+                   :let [pid (.pid (db/process test node))
+                         disk-fault (get (flushes/impaired test) node)]]
+               [node {:pid pid
+                      :faults (cond-> #{}
+                                (not (db/alive? test node)) (conj :kill)
+                                (nemesis/stopped? pid) (conj :pause)
+                                disk-fault (conj disk-fault))}]))))
+
+(defn record-with-servers!
+  "Records an operation with the state of the :servers. The lock prevents a fault from beginning in between."
+  [{:keys [history] :as test} op]
+  (locking history
+    (history/record! history (assoc op :servers (servers test)))))
+
+(defn- reported-health
+  "Returns the health of each member according to a node, or nil if the request fails or is denied."
+  [test node]
+  (try
+    (let [request (-> (HttpRequest/newBuilder (URI/create (str (db/url test node) "/v1/cluster")))
+                      (.timeout (Duration/ofSeconds 3))
+                      .build)
+          response (.send http request (HttpResponse$BodyHandlers/ofString))]
+      (when (= 200 (.statusCode response))
+        (into {} (map (juxt :id :health)) (:members (json/read-str (.body response) :key-fn keyword)))))
+    (catch IOException _ nil)))
+
+(def ^:private observation {:process :observer, :type :info})
+
+(defn- poll!
+  "Records a node's health reports until the run ends."
+  [{:keys [history] :as test} node running?]
+  (while (running?)
+    (let [pid (when (db/alive? test node) (.pid (db/process test node)))]
+      (when-let [health (and pid (reported-health test node))]
+        (history/record! history (assoc observation :f :health :node node :pid pid :value health))))
+    (Thread/sleep (long report-interval-ms))))
+
+(defn- detect-stalls!
+  "Sleeps and flushes a file in turn, and records when that takes too long. The servers share this CPU and disk."
+  [{:keys [dir history]} running?]
+  (with-open [out (FileOutputStream. (io/file dir "data" "stall-detector"))]
+    (loop [since (history/now)]
+      (when (running?)
+        (Thread/sleep (long flush-interval-ms))
+        (.write out 0)
+        (.sync (.getFD out))
+        (let [now (history/now)]
+          (when (< (* 1000000 (+ flush-interval-ms stall-ms)) (- now since))
+            (history/record! history (assoc observation :f :machine-stall :since since)))
+          (recur now))))))
+
+(defn start!
+  "Records the initial state, and returns futures that observe the cluster until (running?) is false."
+  [{:keys [nodes] :as test} running?]
+  (record-with-servers! test (assoc observation :f :initial-state))
+  (conj (mapv #(future (poll! test % running?)) nodes)
+        (future (detect-stalls! test running?))))

@@ -1,0 +1,96 @@
+(ns jepsen.balsa.health.periods
+  "Finds the periods of a history in which the state of the cluster is certain and constant. A period has:
+
+    :start, :end  times in nanoseconds
+    :faults       a set for each node, of :kill, :pause, :slow-disk, :hung-disk and :starting
+    :cuts         the links that are cut
+    :epoch        equal for consecutive periods if the servers that are healthy in both were also healthy in between"
+  (:require [jepsen.balsa.flushes :as flushes]
+            [jepsen.balsa.history :as history]))
+
+(def second-nanos 1000000000)
+
+(def ^:private simple-steps
+  "The steps whose entire effect shows in the state after them. A rolling restart, for example, is not one."
+  #{:kill :start :pause :resume :start-partition :stop-partition :turn-clocks :correct-clocks :transfer-leadership
+    :slow-down-disks :speed-up-disks :hang-disks :release-disks})
+
+(defn- after-step
+  "Returns the state after the record that begins or completes a step of a fault."
+  [state {:keys [f done? error proof servers value]}]
+  (if done?
+    (cond-> (-> state (update :steps dec) (assoc :servers servers))
+      (= :start-partition f) (assoc :cuts (set (second value)))
+      (= :stop-partition f) (assoc :cuts #{})
+      (#{:slow-links :fast-links} f) (assoc :slow-links? (= :slow-links f))
+      (or error (and (= :pause f) (not= (count value) (count proof)))) (assoc :failed? true))
+    (cond-> (update state :steps inc)
+      (or (pos? (:steps state)) (not (simple-steps f))) (update :epoch inc))))
+
+(defn- advance
+  "Returns the state after an event."
+  [state {:keys [f pid servers] :as event}]
+  (case f
+    :initial-state (assoc state :servers servers)
+    :health (update state :responded conj pid)
+    :stall-begins (-> state (update :stalls inc) (update :epoch inc))
+    :machine-stall (update state :stalls dec)
+    (after-step state event)))
+
+(defn- events
+  "Returns the records that change the state, in order of time."
+  [history]
+  (let [{:keys [health initial-state machine-stall]} (group-by :f (history/observations history))]
+    (sort-by :time (concat initial-state
+                           (history/nemesis-ops history)
+                           (map first (vals (group-by :pid health)))
+                           (for [{:keys [since]} machine-stall] {:f :stall-begins, :time since})
+                           machine-stall))))
+
+(defn- certain?
+  "Returns whether a state can be judged. Cuts are unreliable if servers rejoin, because those bypass the proxies."
+  [{:keys [ended-by-themselves faults net]} {:keys [cuts failed? servers slow-links? stalls steps]}]
+  (and servers (zero? steps) (zero? stalls) (not failed?) (not slow-links?) (empty? ended-by-themselves)
+       (not (and (seq cuts) (= "proxies" net) (some #{:member :wipe} (keys faults))))))
+
+(defn probes
+  "Returns the completed writes of the probers."
+  [history]
+  (remove #(= :never-ended (:error %)) (history/completions (filter #(= :probe (:f %)) history))))
+
+(defn periods
+  "Returns the periods, up to the start of the last probe."
+  [test history]
+  (let [last-probe (reduce max 0 (for [{:keys [f type time]} history :when (and (= :probe f) (= :invoke type))] time))
+        changes (take-while #(< (:time %) last-probe) (events history))
+        states (rest (reductions advance {:steps 0, :stalls 0, :epoch 0, :cuts #{}, :responded #{}} changes))
+        spans (partition 2 1 (concat (map :time changes) [last-probe]))]
+    (for [[{:keys [cuts epoch responded servers] :as state} [start end]] (map vector states spans)
+          :when (certain? test state)]
+      {:start start, :end end, :epoch epoch, :cuts cuts
+       :faults (update-vals servers (fn [{:keys [faults pid]}]
+                                      (cond-> faults (not (responded pid)) (conj :starting))))})))
+
+(defn healthy-majorities
+  "Returns the set of all majorities whose servers have no fault and can all reach each other."
+  [{:keys [cuts faults]}]
+  (->> (filter (comp empty? faults) (keys faults))
+       (reduce (fn [groups node] (into groups (map #(conj % node)) groups)) [#{}])
+       (filter #(< (count faults) (* 2 (count %))))
+       (remove (fn [group] (some #(every? group %) cuts)))
+       set))
+
+(defn coverage
+  "Counts the judged periods :by-fault, and lists the test's disk faults that are in none of them as :not-judged."
+  [test judged]
+  (let [by-fault (frequencies (mapcat (fn [{:keys [cuts faults]}]
+                                        (into (if (seq cuts) #{:partition} #{}) cat (vals faults)))
+                                      judged))
+        missing (remove #(contains? by-fault %) (filter flushes/faults (keys (:faults test))))]
+    (cond-> {:by-fault by-fault}
+      (seq missing) (assoc :not-judged (vec missing)))))
+
+(defn describe
+  "Returns a time span in milliseconds, for the results."
+  [start end]
+  {:from-ms (quot start 1000000), :for-ms (quot (- end start) 1000000)})

@@ -1,0 +1,51 @@
+(ns jepsen.balsa.nemesis.disks
+  "Slow and hung disks."
+  (:require [jepsen.balsa.db :as db]
+            [jepsen.balsa.flushes :as flushes]
+            [jepsen.balsa.nemesis :as nemesis]
+            [jepsen.balsa.random :as random]))
+
+(def ^:private delays-ms
+  "All exceed 100 ms, from which a server must be reported as slow whatever the speed of the others."
+  [400 250 150])
+
+(def ^:private proof-attempts 40)
+
+(defn- targets
+  "Returns the nodes to impair. A lasting fault affects one: the leader first, then a follower, and so on."
+  [{:keys [nodes] :as test} {:keys [lasting]}]
+  (if lasting
+    (let [leader (or (db/leader-soon test) (first nodes))
+          followers (seq (remove #{leader} nodes))]
+      [(if (and followers (odd? lasting)) (random/one-of followers) leader)])
+    (random/one-of [nodes (nemesis/targets test)])))
+
+(defn- await-blocked-flush
+  "Returns the proof that one of the nodes is waiting in a flush, or nil if none does within a few seconds."
+  [test nodes]
+  (some #(when (flushes/blocked? (.pid (db/process test %))) {% :flush-blocked})
+        (take proof-attempts (cycle nodes))))
+
+(defn- heal!
+  "Heals the disks that have the operation's fault."
+  [test op]
+  (doseq [[node fault] (flushes/impaired test) :when (= fault (:fault op))]
+    (flushes/heal! test node))
+  op)
+
+(defmethod nemesis/invoke! :slow-down-disks [test {:keys [lasting] :as op}]
+  (let [nodes (targets test op)
+        millis (if lasting (nth (cycle delays-ms) lasting) (random/one-of delays-ms))]
+    (run! #(flushes/delay! test % millis) nodes)
+    (assoc op :value [(str millis " ms") nodes] :await #(await-blocked-flush test nodes))))
+
+(defmethod nemesis/invoke! :hang-disks [test op]
+  (let [nodes (targets test op)]
+    (run! #(flushes/hang! test %) nodes)
+    (assoc op :value nodes :await #(await-blocked-flush test nodes))))
+
+(defmethod nemesis/invoke! :speed-up-disks [test op]
+  (heal! test op))
+
+(defmethod nemesis/invoke! :release-disks [test op]
+  (heal! test op))

@@ -1,0 +1,83 @@
+(ns jepsen.balsa.schedule
+  "Decides when faults begin and end, and records their steps."
+  (:require [jepsen.balsa.db :as db]
+            [jepsen.balsa.flushes :as flushes]
+            [jepsen.balsa.health.observer :as observer]
+            [jepsen.balsa.history :as history]
+            [jepsen.balsa.nemesis :as nemesis]
+            [jepsen.balsa.progress :as progress]
+            [jepsen.balsa.random :as random])
+  (:import (java.util.concurrent Semaphore)))
+
+(defn- attempt
+  "What (f op) returns; where it failed, the operation with the :error."
+  [op f]
+  (try
+    (f op)
+    (catch Throwable failure
+      (assoc op :error (str failure)))))
+
+(defn- apply!
+  "Records a step of a fault, does it, and records what it did. Steps are done one at a time; where one has an :await, a
+  function that waits for its proof, others go on meanwhile."
+  [{:keys [db history] :as test} fault step]
+  (let [op (history/record! history (merge {:process :nemesis, :type :info, :fault fault, :value nil} step))
+        {:keys [await] :as done} (locking db (attempt op #(nemesis/invoke! test %)))
+        _ (progress/log! test (progress/fault done))
+        done (cond-> (dissoc done :await)
+               await (attempt #(assoc % :proof (await))))]
+    (observer/record-with-servers! test (assoc done :done? true))))
+
+(def ^:private served-between-faults
+  "Operations; with fewer, a run on a slow machine would say little."
+  30)
+
+(defn- await-service
+  "Waits until clients were served for a while, or (running?) is false."
+  [{:keys [history] :as test} running?]
+  (while (and (running?) (not (db/leader test)))
+    (Thread/sleep 50))
+  (let [start (count @history)
+        served #(count (filter (fn [{:keys [type f]}] (and (= :ok type) (not= :probe f))) (subvec @history start)))]
+    (while (and (running?) (< (served) served-between-faults))
+      (Thread/sleep 50))))
+
+(def ^:private lasting-ms
+  "Long enough for the liveness and attribution checkers to judge the fault."
+  16000)
+
+(defn- lasting-number
+  "Returns how many lasting rounds of the fault precede this one, or nil if it is a short one. A lasting fault runs alone."
+  [{:keys [lasting]} fault round]
+  (when (and (even? round) (or lasting (flushes/faults fault)))
+    (quot round 2)))
+
+(defn run-fault!
+  "Begins and ends one kind of fault, again and again, until (running?) is false. Two kinds at most are on at a time, and
+  neither makes room for a third one before clients are served."
+  [{:keys [db] :as test} fault running?]
+  (let [[begin end] (nemesis/faults fault)
+        ^Semaphore room (:room db)
+        wait! (fn [low high]
+                (let [until (+ (System/currentTimeMillis) (random/between low high))]
+                  (while (and (running?) (< (System/currentTimeMillis) until))
+                    (Thread/sleep 20))))]
+    (wait! 500 2000)
+    (doseq [round (range) :while (running?)
+            :let [lasting (when end (lasting-number test fault round))
+                  permits (int (if lasting 2 1))]]
+      (.acquire room permits)
+      (let [refused? (try
+                       (when (running?)
+                         (let [step (cond-> {:f begin} lasting (assoc :lasting lasting))
+                               refused? (= :refused (:value (apply! test fault step)))]
+                           (when end
+                             (when-not refused?
+                               (if lasting (wait! lasting-ms lasting-ms) (wait! 1500 5000)))
+                             (apply! test fault {:f end}))
+                           (await-service test running?)
+                           refused?))
+                       (finally (.release room permits)))]
+        (if refused?
+          (wait! 200 500)
+          (wait! 1500 4000))))))
