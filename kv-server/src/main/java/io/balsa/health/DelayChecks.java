@@ -1,6 +1,6 @@
 package io.balsa.health;
 
-import java.util.Collection;
+import java.util.List;
 import java.util.Optional;
 
 /** Finds the servers that run, but are slow or stuck. */
@@ -17,22 +17,24 @@ final class DelayChecks {
         return new Finding(
                 "member-stuck",
                 server,
-                "the server is running, but its Raft thread has been blocked for " + stalledMillis / 1_000
-                        + " s, probably by the disk",
+                "the server is running, but its Raft thread has been stuck for " + stalledMillis / 1_000
+                        + " s, probably on the disk",
                 "Check its disk and the kernel log. It resumes automatically when the disk responds. Otherwise restart it, or replace the disk.");
     }
 
-    static Optional<Finding> slow(JsonObject status, Collection<Observations.Report> reports) {
+    static Optional<Finding> slow(JsonObject status, List<JsonObject> voters) {
         Speed speed = Speed.read(status);
         if (speed == null) {
             return Optional.empty();
         }
-        boolean isOutpaced = reports.stream()
-                .map(Observations.Report::status)
-                .filter(other -> other.has("leader"))
-                .map(Speed::read)
-                .anyMatch(other -> other != null && speed.isClearlySlowerThan(other));
-        if (!isOutpaced && speed.sustainedMillis() < SLOW_MILLIS) {
+        Optional<String> faster = voters.stream()
+                .filter(voter -> {
+                    Speed other = Speed.read(voter);
+                    return voter.has("leader") && other != null && speed.isClearlySlowerThan(other);
+                })
+                .map(voter -> voter.text("id"))
+                .findFirst();
+        if (faster.isEmpty() && speed.sustainedMillis() < SLOW_MILLIS) {
             return Optional.empty();
         }
         String remedy = speed.isDueToPauses()
@@ -44,8 +46,8 @@ final class DelayChecks {
                 speed.isDueToPauses()
                         ? "its process keeps pausing for " + speed.pauseMillis() + " ms"
                         : "its disk takes " + speed.flushMillis() + " ms per log flush",
-                isOutpaced && status.text("role").equals("leader")
-                        ? remedy + " If it remains the leader, run: balsa leader transfer"
+                faster.isPresent() && status.text("role").equals("leader")
+                        ? remedy + " If it remains the leader, run: balsa leader transfer " + faster.get()
                         : remedy));
     }
 

@@ -11,6 +11,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -109,9 +110,13 @@ public final class HealthCheck {
     private ClusterHealth withStuckObserver(String observer) {
         findings.add(DelayChecks.stuck(observer, stalledMillis(observer)));
         states.put(observer, MemberState.STUCK);
-        return leader != null && voters().size() == 1
-                ? result(Verdict.UNAVAILABLE, 0, "The only voter, " + observer + ", is stuck.")
-                : result(Verdict.UNKNOWN, 0, observer + " is stuck, and cannot check the other servers.");
+        return result(
+                Verdict.UNAVAILABLE,
+                0,
+                observer + " is stuck."
+                        + (observations.members().size() == 1
+                                ? ""
+                                : " Query another server for the state of the cluster."));
     }
 
     private long stalledMillis(String server) {
@@ -130,8 +135,7 @@ public final class HealthCheck {
             return withoutReport(member);
         }
         MemberState state = withReport(member, report.status());
-        Optional<Finding> slow =
-                DelayChecks.slow(report.status(), observations.reports().values());
+        Optional<Finding> slow = DelayChecks.slow(report.status(), voterStatuses());
         slow.ifPresent(findings::add);
         return state == MemberState.UP && slow.isPresent() ? MemberState.SLOW : state;
     }
@@ -209,6 +213,14 @@ public final class HealthCheck {
 
     private List<Member> voters() {
         return observations.members().stream().filter(Member::isVoter).toList();
+    }
+
+    private List<JsonObject> voterStatuses() {
+        return voters().stream()
+                .map(voter -> observations.reports().get(voter.id()))
+                .filter(Objects::nonNull)
+                .map(Report::status)
+                .toList();
     }
 
     private MemberState withReport(Member member, JsonObject status) {

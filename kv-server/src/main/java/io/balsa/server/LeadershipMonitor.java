@@ -12,6 +12,7 @@ import io.balsa.metrics.Metrics;
 import io.balsa.server.config.ServerConfig;
 import io.balsa.storage.LmdbJournal;
 import io.balsa.storage.Store;
+import io.balsa.watch.Watches;
 import java.util.List;
 
 /** Records leader changes and their causes in the election journal, the metrics and the log. */
@@ -57,9 +58,9 @@ final class LeadershipMonitor implements AutoCloseable {
         return journal;
     }
 
-    /** Returns the history in which slow log flushes are recorded. */
-    PauseHistory commits() {
-        return commits;
+    /** Creates the observer of the Raft loop, which feeds this monitor. */
+    RaftTelemetry telemetry(ServerConfig config, Watches watches) {
+        return new RaftTelemetry(config.id(), metrics, journal, commits, speed, config.slowCommitMillis(), watches);
     }
 
     private void onElectionEnded(Election election, boolean amended) {

@@ -139,14 +139,7 @@ public final class Server implements AutoCloseable {
                 config.watchBytes(),
                 config.timeouts().electionMillisMax(),
                 () -> TimeUnit.NANOSECONDS.toMillis(System.nanoTime()));
-        telemetry = new RaftTelemetry(
-                config.id(),
-                metrics,
-                leadership.journal(),
-                leadership.commits(),
-                leadership.speed(),
-                config.slowCommitMillis(),
-                watches);
+        telemetry = leadership.telemetry(config, watches);
         Snapshots snapshots = store.openSnapshots(this::raftThread, this::halt, telemetry);
         vertx = openVertx(EVENT_LOOPS);
         listeners = closeStack.closeLater(new Listeners(config));

@@ -8,11 +8,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.advice.Operator.Printed;
 import io.balsa.advice.Operator.Seen;
+import io.balsa.process.KvHttp;
+import io.balsa.process.Ports;
+import io.balsa.process.ServerProcess;
+import io.balsa.process.SlowDisk;
 import io.balsa.testkit.LocalNode;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
+import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -191,5 +197,38 @@ final class MembershipAdviceTest {
         clone.start();
         assertThat(balsa("get greeting --output=json", endpoints(clone))).contains("hello");
         duplicate.awaitGone();
+    }
+
+    /** One faster voter of two is no majority, so the leader does not hand over by itself. */
+    @Test
+    @Follows("DelayChecks: balsa leader transfer")
+    void slowLeaderThatStaysIsMovedByHand() throws Exception {
+        SlowDisk.unavailable().ifPresent(Assumptions::abort);
+        int port = Ports.free();
+        List<String> arguments = List.of(
+                "--id=n1",
+                "--data-dir=" + directory.resolve("n1"),
+                "--http=127.0.0.1:" + port,
+                "--raft=127.0.0.1:" + Ports.free(),
+                STEADY);
+        ServerProcess n1 = new ServerProcess("n1", port, ServerProcess.java(), arguments, directory.resolve("n1.log"));
+        String endpoint = "--endpoints=" + n1.http();
+        n1.useDisk(new SlowDisk(directory.resolve("delay")));
+        n1.start();
+        try {
+            LocalNode n2 = operator.node(directory, "n2");
+            n2.start(STEADY, "--join");
+            Operator.balsa("put key value", endpoint);
+            Operator.balsa("member add n2=" + n2.raft, endpoint);
+            n2.awaitVoters(2);
+            n1.disk().delay(Duration.ofMillis(400));
+            for (int i = 0; i < 6; i++) {
+                Operator.balsa("put key value", endpoint);
+            }
+            operator.follow(sees("member-slow", "transfer", endpoint).command("balsa leader transfer"), endpoint);
+            assertThat(new KvHttp().status(n1.http())).containsEntry("leader", "n2");
+        } finally {
+            n1.kill();
+        }
     }
 }

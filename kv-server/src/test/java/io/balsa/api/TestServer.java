@@ -9,6 +9,7 @@ import io.balsa.api.cluster.StartupReplay;
 import io.balsa.api.support.ClusterView;
 import io.balsa.api.support.LocalSettings;
 import io.balsa.audit.AuditLog;
+import io.balsa.health.Vitals;
 import io.balsa.http.HttpConfig;
 import io.balsa.http.HttpServer;
 import io.balsa.http.Route;
@@ -61,6 +62,7 @@ public final class TestServer implements AutoCloseable, AfterEachCallback, After
     public final Metrics metrics = new Metrics();
     public final OpenApiDocument document = new OpenApiDocument();
     public final AtomicLong turnAgeMillis = new AtomicLong();
+    public volatile Vitals vitals = Vitals.INITIAL;
     /** Stands for the event loop of Raft's turns; null: connections stay where they are. */
     final @Nullable Context raft;
 
@@ -126,10 +128,11 @@ public final class TestServer implements AutoCloseable, AfterEachCallback, After
         metrics.raft().node(node::status);
         Api service = new Api(
                 new ClusterView(
-                        "4f1d",
+                        () -> "4f1d",
                         new SpaceGuard(node, () -> shortage, Observer.NONE),
                         id -> id.equals(InProcessNode.OTHER) ? otherUrl : null,
-                        () -> removedBy),
+                        () -> removedBy,
+                        () -> vitals),
                 new LocalSettings("d1", false, () -> null),
                 new StoreView(() -> new StoreSizes(4096, 8192, 1, 2048, 1 << 30, 4096), () -> shortage)
                         .withQuotaBytes(4L << 30)

@@ -233,7 +233,7 @@ class HealthCheckTest {
         List.of("n1", "n3", "n4", "n5").forEach(this::stop);
         status("n2").remove("leader");
         status("n2").put("stalledMillis", "2000");
-        assertThat(check()).isEqualTo("unknown 0 [member-stuck n2]");
+        assertThat(check()).isEqualTo("unavailable 0 [member-stuck n2]");
     }
 
     @Test

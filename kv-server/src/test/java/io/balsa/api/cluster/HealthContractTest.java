@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.balsa.api.InProcessNode;
 import io.balsa.api.TestServer;
+import io.balsa.health.Speed;
+import io.balsa.health.Vitals;
 import io.balsa.node.Refusal;
 import io.balsa.raft.Member;
 import io.balsa.raft.Membership;
@@ -35,10 +37,14 @@ class HealthContractTest {
 
     @Test
     void leaderWithAStuckRaftLoopReportsTheClusterAsUnavailable() {
-        server.turnAgeMillis.set(60_000);
-        JsonNode cluster = server.get("/v1/cluster").json();
-        assertThat(cluster.path("health").asText()).isEqualTo("unavailable");
-        assertThat(cluster.at("/findings/0/what").asText()).contains("stuck for 60 s");
+        server.vitals = new Vitals(Speed.FAST, 60_000, false, 0, 0, List.of());
+        try {
+            JsonNode cluster = server.get("/v1/cluster").json();
+            assertThat(cluster.path("health").asText()).isEqualTo("unavailable");
+            assertThat(cluster.at("/findings/0/what").asText()).contains("stuck for 60 s");
+        } finally {
+            server.vitals = Vitals.INITIAL;
+        }
     }
 
     @Test
