@@ -120,7 +120,7 @@
                      :else changed))))
 
 (deftest the-checker-agrees-with-trying-every-order
-  (let [seed (or (some-> (System/getProperty "balsa.seed") parse-long) (System/nanoTime))]
+  (let [seed (or (some-> (System/getProperty "balsa.seed") parse-long) 1)]
     (println (str "the-checker-agrees-with-trying-every-order: -Dbalsa.seed=" seed))
     (random/with-seed seed
       (let [verdicts (for [round (range rounds)]

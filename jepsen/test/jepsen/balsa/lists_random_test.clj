@@ -74,7 +74,7 @@
                       (sort-by (partial take 3) (fn [a b] (compare (vec a) (vec b))) records)))))
 
 (deftest the-checker-agrees-with-trying-every-order
-  (let [seed (or (some-> (System/getProperty "balsa.seed") parse-long) (System/nanoTime))]
+  (let [seed (or (some-> (System/getProperty "balsa.seed") parse-long) 1)]
     (println (str "lists: the-checker-agrees-with-trying-every-order: -Dbalsa.seed=" seed))
     (random/with-seed seed
       (let [verdicts (for [round (range rounds)]

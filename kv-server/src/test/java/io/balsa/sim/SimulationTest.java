@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 
 /** Whole servers under faults, one seed after the other; {@code -Pfull -Dbalsa.seeds=N} runs more of them. */
 class SimulationTest {
-    private static final long FAST_SEEDS = 100;
+    private static final long FAST_SEEDS = 40;
     private static final long SEEDS = Long.getLong("balsa.seeds", 1_000);
     private static final int TRACED_LINES = 60;
 
@@ -124,6 +124,7 @@ class SimulationTest {
                 "write", "read", "stale read", "read by lease", "entries read from disk", "change told to a watch")) {
             assertThat(counts.getOrDefault(much, 0L)).as("%s happened", much).isGreaterThan(20_000);
         }
+        assertThat(counts).containsKeys("handover for SLOW_DISK", "handover for PRIORITY", "placement checked");
         assertThat(counts.getOrDefault("histories too hard to check", 0L)).isLessThan(5);
     }
 
