@@ -323,7 +323,7 @@ public final class TcpTransport implements Transport {
                     new IOException("the server runs an older version that does not support this request"));
         }
         if (local.isStalled()) {
-            return Future.failedFuture(new IOException("not queried, because " + config.self() + " is stuck"));
+            return Future.failedFuture(new IOException(config.self() + " is stuck; use another server"));
         }
         Promise<byte[]> response = Promise.promise();
         context.runOnContext(ignored -> {

@@ -112,6 +112,22 @@ final class SlowServersTest {
         }
     }
 
+    @Test
+    void singleServerWithAHungDiskNamesTheCauseAndFailsTheStatusCommand() throws Exception {
+        try (ProcessCluster cluster = ProcessCluster.startWithSlowDisks("hung-single", 1, "standard")) {
+            ServerProcess hung = cluster.awaitLeader();
+            hung.disk().hang();
+            assertThat(kv.put(hung.http(), "key", "value")).isNotEqualTo(KvHttp.Outcome.APPLIED);
+            await().atMost(LONG).until(() -> findings(hung).contains("member-stuck n1"));
+            assertThat(kv.read(hung.http(), "/v1/kv/key?timeout=100ms").body()).contains("this server is stuck");
+            ServerProcess.Run status = ServerProcess.balsa(
+                    "status", List.of("--endpoints", hung.http().toString(), "--timeout", "60s"));
+            assertThat(status.output()).contains("unavailable: n1 is stuck.");
+            assertThat(status.exit()).isEqualTo(4);
+            hung.disk().heal();
+        }
+    }
+
     private static URI etcdUrl(ServerProcess server) {
         Pattern logged = Pattern.compile("etcd.* (127\\.0\\.0\\.1:\\d+)");
         Matcher address = await().atMost(LONG).until(() -> logged.matcher(server.logged()), Matcher::find);

@@ -153,7 +153,8 @@ public final class Responses {
     }
 
     public Problem problem(Refusal reason, @Nullable NodeId leaderId) {
-        if (reason == Refusal.NO_LEADER && cluster.vitals().get().stalledMillis() > 0) {
+        boolean mayBeDueToStall = reason == Refusal.NO_LEADER || reason == Refusal.BUSY || reason == Refusal.TIMEOUT;
+        if (mayBeDueToStall && cluster.vitals().get().stalledMillis() > 0) {
             return Problems.stuck();
         }
         NodeId remover = reason == Refusal.NO_LEADER ? cluster.removedBy().get() : null;

@@ -88,7 +88,7 @@ public final class StatusCommand implements Callable<Integer> {
             HealthOutput.print(out, health);
             warn(out, rows.stream().map(row -> row.server().url()).toList());
         }
-        boolean hasLeader = survey.servers().stream().anyMatch(Survey.Server::isLeader)
+        boolean hasLeader = survey.servers().stream().anyMatch(server -> server.isLeader() && !server.isStuck())
                 || health.stateOf(survey.cluster().text("leader")).isServing();
         return hasLeader && !survey.hasConflicts() ? ExitCodes.OK : ExitCodes.NOT_APPLIED;
     }
