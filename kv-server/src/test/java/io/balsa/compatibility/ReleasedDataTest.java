@@ -17,7 +17,6 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Data directories that released servers wrote, stopped and killed, open with everything in them: each has a file with what the
@@ -41,10 +40,15 @@ final class ReleasedDataTest {
         backupFromAnEarlierReleaseIsRestored(Releases.NEWEST);
     }
 
-    @ParameterizedTest
-    @ValueSource(strings = {"stopped", "killed"})
-    void dataDirectoryFromTheNewestReleaseOpensWithAllItsData(String name) throws Exception {
-        dataDirectoryFromAnEarlierReleaseOpensWithAllItsData(Releases.NEWEST, name);
+    @Test
+    void killedDirectoryFromTheNewestReleaseOpensWithAllItsData() throws Exception {
+        dataDirectoryFromAnEarlierReleaseOpensWithAllItsData(Releases.NEWEST, "killed");
+    }
+
+    @Test
+    @Tag("slow")
+    void stoppedDirectoryFromTheNewestReleaseOpensWithAllItsData() throws Exception {
+        dataDirectoryFromAnEarlierReleaseOpensWithAllItsData(Releases.NEWEST, "stopped");
     }
 
     @ParameterizedTest

@@ -5,10 +5,12 @@ import static io.balsa.benchmarks.elections.Worlds.assertMedianAtLeast;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.Collections;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
+@Tag("slow")
 class StoreRecipesTest {
     private static final long SECOND = World.SECOND;
 
