@@ -180,10 +180,15 @@ final class WatchTest {
         }
     }
 
+    /** Leaves a server after a failed write, because each write at a cut-off server first waits for a leader. */
     private static void write(ProcessCluster cluster, AtomicBoolean done) {
-        for (int i = 0; !done.get(); i++) {
-            List<ServerProcess> servers = cluster.servers();
-            cluster.kv().put(servers.get(i / 50 % servers.size()).http(), "w/" + i % KEYS, "value " + i);
+        List<ServerProcess> servers = cluster.servers();
+        int turn = 0;
+        for (int i = 1; !done.get(); i++) {
+            URI server = servers.get(turn % servers.size()).http();
+            if (cluster.kv().put(server, "w/" + i % KEYS, "value " + i) != KvHttp.Outcome.APPLIED || i % 50 == 0) {
+                turn++;
+            }
         }
     }
 
