@@ -79,13 +79,10 @@ class LocalChecksTest {
 
     @Test
     void reportsFilesOwnedByAnotherUser() throws IOException {
+        assumeTrue(System.getProperty("user.name").equals("root"), "only root can change the owner of a file");
         Path file = Files.createFile(directory.resolve("identity"));
-        try {
-            Files.setOwner(
-                    file, file.getFileSystem().getUserPrincipalLookupService().lookupPrincipalByName("nobody"));
-        } catch (IOException notRoot) {
-            assumeTrue(false, "only root gives files away");
-        }
+        Files.setOwner(
+                file, file.getFileSystem().getUserPrincipalLookupService().lookupPrincipalByName("nobody"));
         disk(directory, 0);
         assertThat(namesBesidesSlowness()).containsExactly("mixed-owners");
     }
