@@ -41,6 +41,7 @@ import io.balsa.server.vitals.PeerReports;
 import io.balsa.server.vitals.StallAlarm;
 import io.balsa.server.vitals.VitalsMonitor;
 import io.balsa.storage.Store;
+import io.balsa.storage.lmdb.DirectBuffers;
 import io.balsa.tls.TlsPort;
 import io.balsa.transport.TcpTransport;
 import io.balsa.watch.Watches;
@@ -138,12 +139,13 @@ public final class Server implements AutoCloseable {
         watches = new Watches(
                 config.watchBytes(),
                 config.timeouts().electionMillisMax(),
-                () -> TimeUnit.NANOSECONDS.toMillis(System.nanoTime()));
+                () -> TimeUnit.NANOSECONDS.toMillis(System.nanoTime()),
+                DirectBuffers::free);
         telemetry = leadership.telemetry(config, watches);
         Snapshots snapshots = store.openSnapshots(this::raftThread, this::halt, telemetry);
         vertx = openVertx(EVENT_LOOPS);
         listeners = closeStack.closeLater(new Listeners(config));
-        ConsensusCore core = new ConsensusCore(config, store, watches.log());
+        ConsensusCore core = new ConsensusCore(config, store, closeStack.closeLater(watches.log()));
         peers = new Peers(
                 config,
                 store,

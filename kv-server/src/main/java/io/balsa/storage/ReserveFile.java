@@ -40,7 +40,7 @@ final class ReserveFile {
     private void fill() throws IOException {
         try (FileChannel channel = FileChannel.open(
                 file, StandardOpenOption.CREATE, StandardOpenOption.TRUNCATE_EXISTING, StandardOpenOption.WRITE)) {
-            ByteBuffer zeros = ByteBuffer.allocateDirect(CHUNK_BYTES);
+            ByteBuffer zeros = ByteBuffer.allocate(CHUNK_BYTES);
             for (long written = 0; written < BYTES; written += CHUNK_BYTES) {
                 zeros.clear();
                 while (zeros.hasRemaining()) {

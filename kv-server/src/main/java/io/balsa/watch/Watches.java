@@ -2,11 +2,13 @@ package io.balsa.watch;
 
 import io.balsa.kv.machine.ChangeLog;
 import io.balsa.node.Node;
+import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 
 /** All watches of a server, and the change log that they read. Thread-safe. */
@@ -30,15 +32,22 @@ public final class Watches {
 
     private volatile long watchedMillis;
 
+    /** Creates a change log that leaves its surplus memory to the garbage collector, which is not suitable for a server. */
+    public Watches(long logBytesMax, long leaderlessMillis, LongSupplier clockMillis) {
+        this(logBytesMax, leaderlessMillis, clockMillis, buffer -> {});
+    }
+
     /**
      * Creates the change log, initially small.
      *
      * @param logBytesMax the size limit of the change log while there are watches
      * @param leaderlessMillis the time after which watches are notified of a missing leader
      * @param clockMillis a monotonic clock
+     * @param deallocator frees a direct buffer immediately
      */
-    public Watches(long logBytesMax, long leaderlessMillis, LongSupplier clockMillis) {
-        this.log = new ChangeLog(Math.min(logBytesMax, UNWATCHED_BYTES));
+    public Watches(
+            long logBytesMax, long leaderlessMillis, LongSupplier clockMillis, Consumer<ByteBuffer> deallocator) {
+        this.log = new ChangeLog(Math.min(logBytesMax, UNWATCHED_BYTES), deallocator);
         this.logBytesMax = logBytesMax;
         this.leaderlessMillis = leaderlessMillis;
         this.clockMillis = clockMillis;

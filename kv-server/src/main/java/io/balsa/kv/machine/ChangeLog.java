@@ -3,15 +3,17 @@ package io.balsa.kv.machine;
 import io.balsa.kv.ChangeListener;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteBuffer;
+import java.util.ArrayDeque;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
  * An in-memory ring buffer of recent changes, from which watches are served. Its blocks are reused to avoid allocation.
  * It is neither replicated nor stored on disk.
  *
- * <p>The state machine's thread writes, and calls {@link #publish} between log entries. Any thread may read without
- * locking, through its own {@link ChangeReader}: a reader copies the bytes and then checks that they were not evicted
- * meanwhile. Readers therefore never slow down the writer.
+ * <p>The state machine's thread writes, and calls {@link #publish} between log entries. Any thread may read through
+ * its own {@link ChangeReader}: a reader copies the bytes and then checks that they were not evicted meanwhile. The
+ * writer waits for a reader only to free a block that is being copied.
  *
  * <pre>
  *   change    length of key and record:4 | length of key:2 | kind:1 | revision:8 | key | stored record
@@ -20,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  *             plus 4: previousLength:4 | previous record (empty for a new key) come between key and record
  * </pre>
  */
-public final class ChangeLog implements ChangeListener {
+public final class ChangeLog implements ChangeListener, AutoCloseable {
     private static final int BLOCK_BYTES_MAX = 256 << 10;
     /**
      * The initial number of slots in the ring buffer of blocks. The block size is chosen so that at least this many
@@ -46,8 +48,23 @@ public final class ChangeLog implements ChangeListener {
         /** The revision of the last change that is at least partly in this block. */
         long lastRevision;
 
+        private boolean isFreed;
+
         Block(int length) {
             bytes = ByteBuffer.allocateDirect(length);
+        }
+
+        /** Copies bytes and returns true, unless the block was freed. Reading freed memory could crash the process. */
+        synchronized boolean copy(int offset, byte[] into, int at, int length) {
+            if (!isFreed) {
+                bytes.get(offset, into, at, length);
+            }
+            return !isFreed;
+        }
+
+        synchronized void free(Consumer<ByteBuffer> deallocator) {
+            isFreed = true;
+            deallocator.accept(bytes);
         }
     }
 
@@ -56,6 +73,10 @@ public final class ChangeLog implements ChangeListener {
     private final int blockShift;
 
     private final ByteBuffer header = ByteBuffer.allocate(HEADER_BYTES);
+    private final Consumer<ByteBuffer> deallocator;
+
+    /** Evicted blocks that await reuse. They count toward the size limit. */
+    private final ArrayDeque<Block> spareBlocks = new ArrayDeque<>();
 
     /** The write position. A position is the total number of bytes written before it, and never wraps. */
     private long written;
@@ -75,8 +96,18 @@ public final class ChangeLog implements ChangeListener {
     private volatile long end;
     private volatile long revision;
 
-    /** Creates an empty log that retains about {@code bytesMax} bytes; see {@link #setBytesMax}. */
+    /** Creates a log that leaves its surplus blocks to the garbage collector, which is not suitable for a server. */
     public ChangeLog(long bytesMax) {
+        this(bytesMax, buffer -> {});
+    }
+
+    /**
+     * Creates an empty log that retains about {@code bytesMax} bytes; see {@link #setBytesMax}.
+     *
+     * @param deallocator frees a direct buffer immediately
+     */
+    public ChangeLog(long bytesMax, Consumer<ByteBuffer> deallocator) {
+        this.deallocator = deallocator;
         this.bytesMax = bytesMax;
         this.blockBytes = (int) Long.highestOneBit(Math.max(BLOCKS, Math.min(BLOCK_BYTES_MAX, bytesMax / BLOCKS)));
         this.blockShift = Integer.numberOfTrailingZeros(blockBytes);
@@ -210,11 +241,8 @@ public final class ChangeLog implements ChangeListener {
         lastRevision = storeRevision;
         // Skips to a new block, so that even a reader that is fully caught up notices the gap.
         written = ((written >> blockShift) + 1) << blockShift;
-        long before = oldestBlock;
         advanceStart(storeRevision, written);
-        for (long number = before; number <= newestBlock; number++) {
-            blocks[slot(number)] = null;
-        }
+        recycleBefore(newestBlock + 1);
         oldestBlock = written >> blockShift;
         newestBlock = oldestBlock - 1;
         end = written;
@@ -247,19 +275,20 @@ public final class ChangeLog implements ChangeListener {
     }
 
     private Block startBlock(long number) {
-        Block free = evictOldBlocks(number);
+        evictOldBlocks(number);
         if (number - oldestBlock == blocks.length) {
             grow();
         }
-        Block block = free == null ? new Block(blockBytes) : free;
+        Block block = spareBlocks.isEmpty() ? new Block(blockBytes) : spareBlocks.pop();
+        freeSpareBlocks((bytesMax >> blockShift) - (number - oldestBlock + 1));
         block.firstChangePosition = NONE;
         blocks[slot(number)] = block;
         newestBlock = number;
         return block;
     }
 
-    /** Evicts the oldest blocks to stay within the limit. Returns one for reuse, or null if none was evicted. */
-    private @Nullable Block evictOldBlocks(long number) {
+    /** Evicts the oldest blocks to stay within the limit. */
+    private void evictOldBlocks(long number) {
         long kept = oldestBlock;
         long evictedThrough = 0;
         while (kept < number && ((number - kept + 1) << blockShift) > bytesMax) {
@@ -271,18 +300,34 @@ public final class ChangeLog implements ChangeListener {
             kept++;
         }
         if (kept == oldestBlock) {
-            return null;
+            return;
         }
         while (kept < number && requireBlock(kept).firstChangePosition == NONE) {
             kept++; // This block holds only the remainder of an evicted change.
         }
         advanceStart(evictedThrough, kept < number ? requireBlock(kept).firstChangePosition : written);
-        Block free = requireBlock(oldestBlock);
-        for (long dropped = oldestBlock; dropped < kept; dropped++) {
-            blocks[slot(dropped)] = null;
+        recycleBefore(kept);
+    }
+
+    private void recycleBefore(long number) {
+        for (; oldestBlock < number; oldestBlock++) {
+            spareBlocks.push(requireBlock(oldestBlock));
+            blocks[slot(oldestBlock)] = null;
         }
-        oldestBlock = kept;
-        return free;
+    }
+
+    private void freeSpareBlocks(long keptMax) {
+        while (spareBlocks.size() > Math.max(0, keptMax)) {
+            spareBlocks.pop().free(deallocator);
+        }
+    }
+
+    /** Evicts all changes and frees their memory. The writer must have stopped; readers need not have. */
+    @Override
+    public void close() {
+        advanceStart(lastRevision, end);
+        recycleBefore(newestBlock + 1);
+        freeSpareBlocks(0);
     }
 
     /** Advances the start of the log. Call before overwriting data, so that readers can detect an invalid copy. */
@@ -317,12 +362,11 @@ public final class ChangeLog implements ChangeListener {
         while (done < length) {
             long at = position + done;
             Block block = all[(int) (at >> blockShift & (all.length - 1))];
-            if (block == null) {
-                return false;
-            }
             int offset = (int) (at & (blockBytes - 1));
             int piece = Math.min(length - done, blockBytes - offset);
-            block.bytes.get(offset, into, done, piece);
+            if (block == null || !block.copy(offset, into, done, piece)) {
+                return false;
+            }
             done += piece;
         }
         VarHandle.acquireFence(); // Completes the copy before validating it.

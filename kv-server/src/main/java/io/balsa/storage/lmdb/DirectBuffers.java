@@ -74,6 +74,13 @@ public final class DirectBuffers extends BufferProxy<ByteBuffer> {
         }
     }
 
+    /** Returns a new, empty buffer of the given size, and {@linkplain #free frees} the old one. */
+    public static ByteBuffer replace(ByteBuffer old, int bytes) {
+        ByteBuffer replacement = ByteBuffer.allocateDirect(bytes);
+        free(old);
+        return replacement;
+    }
+
     @Override
     protected ByteBuffer allocate() {
         return EMPTY.duplicate();

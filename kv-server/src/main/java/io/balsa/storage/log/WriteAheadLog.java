@@ -5,6 +5,7 @@ import io.balsa.node.StorageException;
 import io.balsa.raft.LogEntry;
 import io.balsa.storage.datadir.Directories;
 import io.balsa.storage.lmdb.Corruption;
+import io.balsa.storage.lmdb.DirectBuffers;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
@@ -237,7 +238,7 @@ public final class WriteAheadLog implements AutoCloseable {
     int append(List<LogEntry> more, EntryCodec.Seal seal) {
         int bytes = (int) EntryCodec.sizeOf(more);
         if (block.capacity() < bytes) {
-            block = ByteBuffer.allocateDirect(roundUpToPages(bytes));
+            block = DirectBuffers.replace(block, roundUpToPages(bytes));
         }
         ByteBuffer target = block.slice(0, bytes);
         codec.writeBlock(target, more, 0, more.size(), seal);
@@ -273,6 +274,7 @@ public final class WriteAheadLog implements AutoCloseable {
 
     @Override
     public void close() {
+        block = DirectBuffers.replace(block, 0);
         try {
             file.close();
         } catch (IOException failure) {

@@ -1,5 +1,6 @@
 package io.balsa.storage.state;
 
+import io.balsa.storage.lmdb.DirectBuffers;
 import java.io.File;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -184,7 +185,7 @@ final class CheckpointWriter {
         ByteBuffer stored = segments.get(txn, number);
         int bytes = stored.remaining();
         if (oldBytes.capacity() < bytes) {
-            oldBytes = ByteBuffer.allocateDirect(bytes);
+            oldBytes = DirectBuffers.replace(oldBytes, bytes);
         }
         old.open(number, oldBytes.clear().put(stored).flip()); // Copy it, because writes may move LMDB's pages.
         return bytes;
@@ -314,5 +315,11 @@ final class CheckpointWriter {
     /** Returns whether so much garbage remains that another checkpoint should run even without new changes. */
     boolean needsCleaning() {
         return hasTooMuchGarbage(extent.usedBytes() - tableBytes - deferredBytesMax);
+    }
+
+    /** Frees the buffers, after the last checkpoint has ended. */
+    void free() {
+        DirectBuffers.free(buffer);
+        DirectBuffers.free(oldBytes);
     }
 }

@@ -2,6 +2,7 @@ package io.balsa.storage.state;
 
 import io.balsa.node.StorageException;
 import io.balsa.raft.Check;
+import io.balsa.storage.lmdb.DirectBuffers;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.ArrayList;
@@ -67,6 +68,12 @@ final class KeyIndex {
     KeyIndex(long hashMask) {
         this.hashMask = hashMask;
         newBucket(0);
+    }
+
+    /** Frees the index's memory. No other thread may be reading it, and it is unusable afterwards. */
+    void free() {
+        slabs.forEach(DirectBuffers::free);
+        slabs.clear();
     }
 
     long keys() {

@@ -21,6 +21,7 @@ import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -78,7 +79,7 @@ public final class LmdbSnapshots implements Snapshots, AutoCloseable {
     private @Nullable SnapshotWriter writer;
 
     /** The last completely received snapshot, until it is installed. */
-    private volatile @Nullable SnapshotWriter received;
+    private final AtomicReference<@Nullable SnapshotWriter> received = new AtomicReference<>();
 
     /**
      * @param mapBytes the size of the state's memory map
@@ -282,7 +283,7 @@ public final class LmdbSnapshots implements Snapshots, AutoCloseable {
             current.add(chunk);
             observer.chunkStored(transfer, chunk.data().remaining());
             if (chunk.done()) {
-                received = current;
+                received.set(current);
                 writer = null;
                 long nanos = System.nanoTime() - current.openedNanos();
                 observer.allStored(transfer, current.lastIncluded().index(), current.records(), current.bytes(), nanos);
@@ -304,7 +305,7 @@ public final class LmdbSnapshots implements Snapshots, AutoCloseable {
             throws IOException, SnapshotDecoder.RefusedException {
         if (chunk.offset() == 0) {
             discard();
-            received = null;
+            discardReceived();
             writer = new SnapshotWriter(chunk, incoming, mapBytes, System.nanoTime());
         }
         SnapshotWriter current = writer;
@@ -321,9 +322,17 @@ public final class LmdbSnapshots implements Snapshots, AutoCloseable {
         }
     }
 
+    /** Frees the key index of a complete snapshot that was never installed. */
+    private void discardReceived() {
+        SnapshotWriter complete = received.getAndSet(null);
+        if (complete != null) {
+            complete.contents().index().free();
+        }
+    }
+
     @Override
     public void install(SnapshotTransferId transfer, EntryId lastIncluded) {
-        SnapshotWriter complete = received;
+        SnapshotWriter complete = received.getAndSet(null);
         Check.that(
                 complete != null
                         && complete.transfer().equals(transfer)
@@ -331,7 +340,6 @@ public final class LmdbSnapshots implements Snapshots, AutoCloseable {
                 "%s is incomplete",
                 transfer);
         Segments.Contents contents = Objects.requireNonNull(complete).contents();
-        received = null;
         synchronized (readers) {
             activeTransfers.clear();
             if (backup != null) {
@@ -349,6 +357,7 @@ public final class LmdbSnapshots implements Snapshots, AutoCloseable {
         sender.shutdownNow();
         receiver.shutdownNow();
         if (ended(sender) && ended(receiver)) {
+            discardReceived();
             discard();
             synchronized (readers) {
                 if (backup != null) {

@@ -1,5 +1,6 @@
 package io.balsa.storage.state;
 
+import io.balsa.storage.lmdb.DirectBuffers;
 import io.balsa.storage.lmdb.Environments;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
@@ -84,7 +85,14 @@ final class SegmentWriter {
         if (segment.position() > Segment.HEADER_BYTES) {
             segment.flip();
             Segment.writeHeader(segment, number, crc);
-            dbi.put(txn, layout.segmentKey(number), segment, PutFlags.MDB_APPEND);
+            try {
+                dbi.put(txn, layout.segmentKey(number), segment, PutFlags.MDB_APPEND);
+            } finally {
+                if (segment.capacity() > defaultBuffer.capacity()) {
+                    DirectBuffers.free(segment);
+                }
+                segment = reset(defaultBuffer);
+            }
             number++;
         }
     }

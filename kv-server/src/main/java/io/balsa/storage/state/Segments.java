@@ -43,6 +43,15 @@ final class Segments {
      */
     Contents read(Txn<ByteBuffer> txn, long hashMask) {
         KeyIndex index = new KeyIndex(hashMask);
+        try {
+            return readInto(index, txn);
+        } catch (RuntimeException failure) {
+            index.free();
+            throw failure;
+        }
+    }
+
+    private Contents readInto(KeyIndex index, Txn<ByteBuffer> txn) {
         int pageBytes = dbi.stat(txn).pageSize;
         MappedSegments mapped = new MappedSegments(number -> MappedSegments.retain(get(txn, number), pageBytes));
         RecordFinder finder = new RecordFinder(layout.file(), index, mapped);

@@ -47,6 +47,7 @@ public final class StoredState {
     private final KeyIndex index;
     private final MappedSegments mapped;
     private final RecordFinder records;
+    private final CheckpointWriter writer;
     private final Checkpointer checkpointer;
     private final EntryId installed;
     private int readers;
@@ -71,8 +72,7 @@ public final class StoredState {
         this.mapped = new MappedSegments(number -> segment(segments, number));
         mapped.ensureCapacity(contents.next() - contents.first());
         this.records = new RecordFinder(layout.file(), index, mapped);
-        CheckpointWriter writer =
-                new CheckpointWriter(dbi, new StateLayout(layout.file()), contents, options.tableBytes());
+        this.writer = new CheckpointWriter(dbi, new StateLayout(layout.file()), contents, options.tableBytes());
         this.checkpointer = new Checkpointer(env, dbi, writer, layout.file(), checkpointed, options);
     }
 
@@ -238,6 +238,8 @@ public final class StoredState {
         if (!checkpointer.stop(timeoutMillis)) {
             return false;
         }
+        writer.free();
+        index.free();
         readTxn.close();
         env.close();
         return true;

@@ -7,6 +7,7 @@ import io.balsa.fuzz.Randomized;
 import io.balsa.kv.Change;
 import io.balsa.kv.Key;
 import io.balsa.kv.RandomCommands;
+import io.balsa.storage.lmdb.DirectBuffers;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -163,8 +164,8 @@ class ChangeLogTest {
 
     /** A reader on another thread sees whole changes, in order, or is told that it was too slow. */
     @Test
-    void concurrentReaderSeesCompleteChangesInOrderWithoutLocking() throws InterruptedException {
-        ChangeLog log = new ChangeLog(64 << 10);
+    void concurrentReaderSeesCompleteChangesInOrderWhileBlocksAreFreed() throws InterruptedException {
+        ChangeLog log = new ChangeLog(64 << 10, DirectBuffers::free);
         AtomicBoolean done = new AtomicBoolean();
         AtomicLong read = new AtomicLong();
         AtomicReference<String> wrong = new AtomicReference<>("it threw");
@@ -173,6 +174,7 @@ class ChangeLogTest {
         byte[] value = new byte[3_000];
         // A busy machine may begin with the reader only after that.
         for (int revision = 1; revision <= 400_000 || (read.get() == 0 && revision < 100_000_000); revision++) {
+            log.setBytesMax(revision % 2_000 < 1_000 ? 64 << 10 : 16 << 10);
             int length = revision % 50 == 0 ? value.length : 8 + revision % 40;
             byte[] record = Tables.keyValueRecord(1, revision, 1, 0, ByteBuffer.wrap(value, 0, length));
             for (int i = VALUE_AT; i < record.length; i++) {
@@ -214,5 +216,25 @@ class ChangeLogTest {
             }
         }
         return "";
+    }
+
+    @Test
+    void blocksAreReusedWithinTheLimitAndFreedBeyondIt() {
+        long[] freedBytes = {0};
+        ChangeLog log = new ChangeLog(BYTES_MAX, buffer -> freedBytes[0] += buffer.capacity());
+        for (int revision = 1; revision <= 200; revision++) {
+            put(log, revision, "spans several blocks", new byte[600]);
+        }
+        log.replaced(300);
+        assertThat(freedBytes[0]).isZero();
+
+        log.setBytesMax(BYTES_MAX / 4);
+        put(log, 301, "small", new byte[1]);
+        log.publish(301);
+        assertThat(freedBytes[0]).isEqualTo(BYTES_MAX / 4 * 3);
+
+        log.close();
+        assertThat(freedBytes[0]).isEqualTo(BYTES_MAX);
+        assertThat(new ChangeReader(log).moveAfter(300)).isFalse();
     }
 }
