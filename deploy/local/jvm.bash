@@ -84,11 +84,15 @@ TRIM_NATIVE_HEAP=(-XX:+IgnoreUnrecognizedVMOptions -XX:TrimNativeHeapInterval=20
 # and only for methods that are called thousands of times.
 COMMAND_JVM_OPTS=(-XX:TieredStopAtLevel=1 -XX:CompileThresholdScaling=10 ${COLLECTOR:+"$COLLECTOR"} -XX:-UsePerfData)
 
+check_heap() {
+  local size='^([1-9][0-9]{2,}[mM]|[1-9][0-9]*[gG])$'
+  [[ $BALSA_HEAP =~ $size ]] || die 2 "BALSA_HEAP must be a size of at least 100m, such as 512m or 2g, not '$BALSA_HEAP'"
+}
+
 # Sets FLAGS to all JVM flags of a server.
 server_flags() {
-  local size='^([1-9][0-9]{2,}[mM]|[1-9][0-9]*[gG])$'
   if [[ -n ${BALSA_HEAP:-} ]]; then
-    [[ $BALSA_HEAP =~ $size ]] || die 2 "BALSA_HEAP must be a size of at least 100m, such as 512m or 2g, not '$BALSA_HEAP'"
+    check_heap
     [[ -z ${BALSA_JAVA_OPTS:-} ]] || die 2 "BALSA_JAVA_OPTS replaces all JVM flags: put -Xmx there, and unset BALSA_HEAP"
   fi
   read -ra FLAGS <<<"${SERVER_JVM_OPTS//$'\n'/ }"
@@ -102,9 +106,23 @@ command_flags() {
   common_flags command
 }
 
+# Sets FLAGS to those of restore and recover. They open a store in place of a server, so they may use as much memory as one.
+store_flags() {
+  command_flags
+  FLAGS+=(-Xms44m -Xmn28m -XX:MaxRAMPercentage=50 -XX:MaxDirectMemorySize=4g)
+  if [[ -n ${BALSA_HEAP:-} ]]; then
+    check_heap
+    FLAGS+=("-Xmx$BALSA_HEAP")
+  fi
+}
+
 # launch_code COMMAND: prints the shell code that replaces a launcher with the JVM.
 launch_code() {
-  if [[ $1 == server ]]; then server_flags; else command_flags; fi
+  case $1 in
+    server) server_flags ;;
+    restore | recover) store_flags ;;
+    *) command_flags ;;
+  esac
   if [[ -n $LOCALE_FLAG ]]; then
     echo '{ export LC_ALL=C.UTF-8; } 2>/dev/null'
     # After an option, the command may be either of the two.

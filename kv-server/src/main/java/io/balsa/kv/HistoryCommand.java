@@ -14,6 +14,9 @@ public sealed interface HistoryCommand extends Command {
     /** The command version that introduced {@link Stamp}. */
     int FIRST_VERSION_WITH_TIMES = 7;
 
+    /** The command version from which the size limit includes tombstones and record headers. It adds no command. */
+    int FIRST_VERSION_WITH_OVERHEAD = 8;
+
     <R> R accept(HistoryHandler<R> handler);
 
     @Override

@@ -40,6 +40,14 @@ public interface State {
                 (key, value) -> visitor.visit(key, Arrays.copyOf(value, Math.min(value.length, headBytes))));
     }
 
+    /**
+     * Returns a running total of the removed records that scans had to skip. This differs between servers, so no
+     * command's outcome may depend on it.
+     */
+    default long skippedRecords() {
+        return 0;
+    }
+
     /** Marks the log as applied up to {@code index}. The changes since the last call become durable atomically. */
     void applied(long index);
 

@@ -70,11 +70,11 @@ record SingleNodeCluster(String id, String raft) {
      * @param machine a state machine that has applied the store's entire log
      */
     void convert(Store store, KvStateMachine machine, RevisionOptions revisions, long firstRevision, long term) {
-        long index = machine.lastApplied() + 1;
         // Require only the command version that the data needs, because a newer one would rule out a downgrade.
         int version = machine.dataVersion();
+        machine.resetForNewCluster(firstRevision, !revisions.isAheadOfClock(firstRevision), store::checkpoint);
+        long index = machine.lastApplied();
         LogEntry membership = membership(store.directory(), index + 1, term, version);
-        machine.resetForNewCluster(index, firstRevision, !revisions.isAheadOfClock(firstRevision));
         Outcome unused = machine.applyMembership(membership.index(), membership.command(), version);
         store.checkpoint();
         store.log().write(new HardState(term, null), List.of());

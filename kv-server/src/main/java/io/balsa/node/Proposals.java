@@ -21,6 +21,7 @@ import java.nio.ByteBuffer;
  */
 final class Proposals {
     private static final int VERSION_WITH_TIMES = HistoryCommand.FIRST_VERSION_WITH_TIMES;
+    private static final int VERSION_WITH_OVERHEAD = HistoryCommand.FIRST_VERSION_WITH_OVERHEAD;
     private static final ByteBuffer ENABLE_FOR_ETCD = CommandCodec.encode(new HistoryCommand.EnableForEtcd());
     private static final ByteBuffer ADVANCE_FOR_ETCD = CommandCodec.encode(new HistoryCommand.AdvanceForEtcd());
 
@@ -68,9 +69,7 @@ final class Proposals {
                 version = Math.max(version, CommandCodec.FIRST_VERSION_WITH_CORRECTED_RULES);
             }
         }
-        if (startsTimes(command)) {
-            version = VERSION_WITH_TIMES;
-        }
+        version = Math.max(version, historyVersionFor(requested));
         Proposal rejectedStamp = stamper.stampIfDue();
         if (rejectedStamp != null) {
             return rejectedStamp;
@@ -123,14 +122,19 @@ final class Proposals {
     }
 
     /**
-     * Returns whether this command should switch the cluster to the command version with which history records times.
+     * Returns the command version with improvements of history to which this command should switch the cluster, or 0.
      * The switch prevents downgrades, so it happens only when history is turned on: not on an upgrade, and not when a
      * limit changes.
      */
-    private boolean startsTimes(ByteBuffer command) {
-        if (CommandCodec.version(command) != HistoryCommand.VERSION || !canStartTimes()) {
-            return false;
+    private int historyVersionFor(ByteBuffer command) {
+        if (CommandCodec.version(command) != HistoryCommand.VERSION) {
+            return 0;
         }
+        int version = canSwitchTo(VERSION_WITH_OVERHEAD) ? VERSION_WITH_OVERHEAD : VERSION_WITH_TIMES;
+        return canSwitchTo(version) && turnsHistoryOn(command) ? version : 0;
+    }
+
+    private boolean turnsHistoryOn(ByteBuffer command) {
         if (command.equals(ENABLE_FOR_ETCD)) {
             return raft.membership().commandVersion() < HistoryCommand.VERSION;
         }
@@ -143,16 +147,16 @@ final class Proposals {
         }
     }
 
-    private boolean canStartTimes() {
+    private boolean canSwitchTo(int historyVersion) {
         return raft.isLeader()
-                && raft.membership().commandVersion() < VERSION_WITH_TIMES
+                && raft.membership().commandVersion() < historyVersion
                 && stamper.isClockSet()
-                && allSupport(VERSION_WITH_TIMES);
+                && allSupport(historyVersion);
     }
 
     /** Makes the times in history begin, or resume after a restore, which lowers the command version. */
     void tick() {
-        if (stateMachine.hasInterruptedTimes() && canStartTimes()) {
+        if (stateMachine.hasInterruptedTimes() && canSwitchTo(VERSION_WITH_TIMES)) {
             raft.changeMembership(
                     new MembershipChange.RequireCommandVersion(VERSION_WITH_TIMES), MembershipChange.ANY_REVISION);
         }

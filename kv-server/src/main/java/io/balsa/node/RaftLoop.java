@@ -240,7 +240,7 @@ public final class RaftLoop {
 
     private void applyAndServe(Ready ready) {
         applier.apply(ready.committed());
-        if (!stateMachine.hasUnreportedChanges()) {
+        if (!stateMachine.isApplying()) {
             observer.stateAdvanced(stateMachine.revision());
         }
         for (Ready.ReadState read : ready.reads()) {

@@ -77,7 +77,7 @@ final class HistoryBugs {
                                 "a revision is published before its deletes are recorded",
                                 "history",
                                 "node.HistoryTurnsTest.historyOfALargeRangeDeleteIsWrittenAndPurgedIncrementally")
-                        .by("node/RaftLoop.java", "!stateMachine.hasUnreportedChanges()", "true"),
+                        .by("node/RaftLoop.java", "!stateMachine.isApplying()", "true"),
                 simulated(
                                 "a replay takes an omitted value from a newer record",
                                 "history",

@@ -265,7 +265,7 @@ final class RecoveryTest {
             JsonNode history = n1.get("/v1/history");
             assertThat(history.required("maxAgeMillis").asLong()).isEqualTo(7_200_000);
             assertThat(history.required("bytes").asLong()).isZero();
-            // Times resume by themselves, which needs command version 7.
+            // Times resume by themselves.
             eventually(() -> n1.send("GET", "/v1/history/revision?time=" + Instant.now(), "")
                             .statusCode()
                     == 200);

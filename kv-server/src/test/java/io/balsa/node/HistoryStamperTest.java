@@ -166,4 +166,20 @@ final class HistoryStamperTest {
         write(new HistoryCommand.EnableForEtcd());
         assertThat(timeOf(write(PUT))).isEqualTo(START);
     }
+
+    @Test
+    void afterAnUpgradeOverheadCountsOnlyWhenHistoryIsTurnedOnAgain() {
+        supportedVersion = 7;
+        write(ENABLE);
+        supportedVersion = 8;
+        write(new HistoryCommand.Enable(0, HOUR));
+        write(new HistoryCommand.EnableForEtcd());
+        pass(2_000);
+        assertThat(commandVersion()).isEqualTo(7);
+
+        write(ENABLE);
+
+        assertThat(commandVersion()).isEqualTo(8);
+        assertThat(machine.dataVersion()).isEqualTo(8);
+    }
 }

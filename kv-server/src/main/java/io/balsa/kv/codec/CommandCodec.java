@@ -65,7 +65,7 @@ public final class CommandCodec {
     public static final int COMMAND_BYTES_MAX = 2 << 20;
 
     /** The newest command version that this build supports. */
-    public static final byte VERSION = 7;
+    public static final byte VERSION = 8;
 
     /** The command version that added leases. Older commands never create or renew one. */
     public static final byte FIRST_VERSION_WITH_LEASES = 3;

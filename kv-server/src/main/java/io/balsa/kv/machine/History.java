@@ -4,9 +4,6 @@ import io.balsa.kv.HistoryCommand;
 import io.balsa.kv.HistoryStatus;
 import io.balsa.kv.Outcome;
 import io.balsa.kv.Query;
-import io.balsa.kv.State;
-import java.util.ArrayList;
-import java.util.List;
 
 /**
  * Decides what history retains: applies the history commands, and enforces the size and age limits (ADR 32). It writes
@@ -31,10 +28,10 @@ final class History implements HistoryCommand.HistoryHandler<Outcome> {
 
     final HistoryBlocks blocks;
     final HistoryTimes times;
+    final HistoryOverhead overhead;
     final OmittedValues omittedValues;
 
     private final Records records;
-    private final State state;
     private final Revision revision;
     private final VersionRules rules;
     private final long entryBytesMax;
@@ -63,11 +60,11 @@ final class History implements HistoryCommand.HistoryHandler<Outcome> {
 
     History(Records records, MeteredState state, Revision revision, VersionRules rules, long entryBytesMax) {
         this.records = records;
-        this.state = state;
         this.revision = revision;
         this.rules = rules;
         this.entryBytesMax = entryBytesMax;
-        this.blocks = new HistoryBlocks(records, state);
+        this.overhead = new HistoryOverhead(records);
+        this.blocks = new HistoryBlocks(records, state, overhead);
         this.times = new HistoryTimes(records, state);
         this.omittedValues = new OmittedValues(state, blocks);
     }
@@ -88,6 +85,7 @@ final class History implements HistoryCommand.HistoryHandler<Outcome> {
         frozenBytes = freeze == null ? NOT_FROZEN : Tables.number(freeze, 0);
         blocks.reload();
         times.reload();
+        overhead.reload();
         omittedValues.reset();
     }
 
@@ -99,8 +97,18 @@ final class History implements HistoryCommand.HistoryHandler<Outcome> {
         return enabled;
     }
 
+    /** Makes the size limit include the {@link HistoryOverhead} from now on. */
+    void countOverhead() {
+        if (!overhead.isCounted()) {
+            overhead.begin(revision.last());
+            // A restore by an older release must remove the overhead's record, and does so only if there are settings.
+            hasBeenEnabled = true;
+            writeSettings();
+        }
+    }
+
     private long bytes() {
-        return blocks.bytes() + times.bytes();
+        return blocks.bytes() + times.bytes() + overhead.bytes(blocks.closedBlocks(), times.marks());
     }
 
     private void dropOldest() {
@@ -335,16 +343,22 @@ final class History implements HistoryCommand.HistoryHandler<Outcome> {
                 : Math.max(0, first.time() + ageMillisMax + trimIntervalMillis() - 1 - clock);
     }
 
+    /** Removes all records except those that {@link #clear} needs, even if a crash separates the two calls. */
+    void removeChanges(BulkRemoval removal) {
+        removal.removeAll(Tables.historyBlocksFrom(), Tables.HISTORY_OVERHEAD);
+        removal.removeAll(Tables.historyMarkRecord(0), Tables.historyTo());
+    }
+
     /**
-     * Removes all history and keeps the settings. Call {@link #reload} afterwards.
+     * Starts an empty history with the same settings, after {@link #removeChanges}. Call {@link #reload} afterwards.
      *
      * @param currentIsEmpty whether the current revision has no changes, so that a watch may still start at it
      */
     void clear(boolean currentIsEmpty) {
         if (hasBeenEnabled) {
-            List<byte[]> keys = new ArrayList<>();
-            state.scanHeads(Tables.historyBlocksFrom(), Tables.historyTo(), false, 0, (key, none) -> keys.add(key));
-            keys.forEach(records::remove);
+            if (overhead.isCounted()) {
+                overhead.begin(revision.last());
+            }
             times.cleared();
             blocks.discardThrough(currentIsEmpty ? revision.last() - 1 : revision.last());
             if (currentIsEmpty) {

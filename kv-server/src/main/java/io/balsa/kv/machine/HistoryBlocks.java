@@ -38,6 +38,7 @@ final class HistoryBlocks {
 
     private final Records records;
     private final State state;
+    private final HistoryOverhead overhead;
 
     /** The closed blocks from index {@link #oldest} on. Dropped ones are removed in batches. */
     private final List<Block> closed = new ArrayList<>();
@@ -56,9 +57,10 @@ final class HistoryBlocks {
     private long openNumber;
     private long dropped;
 
-    HistoryBlocks(Records records, State state) {
+    HistoryBlocks(Records records, State state, HistoryOverhead overhead) {
         this.records = records;
         this.state = state;
+        this.overhead = overhead;
     }
 
     /** Returns the position of a change. Positions increase with each change and are the same on every server. */
@@ -119,6 +121,10 @@ final class HistoryBlocks {
         return closedBytes + openBytes;
     }
 
+    int closedBlocks() {
+        return closed.size() - oldest;
+    }
+
     boolean isEmpty() {
         return oldestBlock() == null && slots.isEmpty();
     }
@@ -132,7 +138,7 @@ final class HistoryBlocks {
             close(time);
         }
         if (kind == ChangeLog.REMOVED || kind == ChangeLog.EXPIRED) {
-            records.put(Tables.tombstoneOf(keyRecord), Tables.numbers(revision, position(openNumber, slotsUsed)));
+            putTombstone(Tables.tombstoneOf(keyRecord), Tables.numbers(revision, position(openNumber, slotsUsed)));
         }
         if (size > BLOCK_BYTES) {
             ByteBuffer block = ByteBuffer.allocate(size);
@@ -148,13 +154,24 @@ final class HistoryBlocks {
         }
     }
 
+    private void putTombstone(byte[] key, byte[] tombstone) {
+        byte[] before = records.get(key);
+        records.put(key, before, tombstone);
+        overhead.tombstoneChanged(key, before, tombstone);
+    }
+
+    private void removeTombstone(byte[] key, byte @Nullable [] tombstone) {
+        records.remove(key, tombstone);
+        overhead.tombstoneChanged(key, tombstone, null);
+    }
+
     private byte[] takeTombstone(byte[] keyRecord) {
         byte[] key = Tables.tombstoneOf(keyRecord);
         byte[] tombstone = records.get(key);
         if (tombstone == null) {
             return RecordedChange.NO_VERSION;
         }
-        records.remove(key, tombstone);
+        removeTombstone(key, tombstone);
         return tombstone;
     }
 
@@ -217,7 +234,7 @@ final class HistoryBlocks {
                 byte[] tombstoneKey = Tables.tombstoneOf(Tables.keyRecord(change.key()));
                 byte[] tombstone = records.get(tombstoneKey);
                 if (Arrays.equals(tombstone, change.after())) {
-                    records.remove(tombstoneKey, tombstone);
+                    removeTombstone(tombstoneKey, tombstone);
                 }
             }
         }

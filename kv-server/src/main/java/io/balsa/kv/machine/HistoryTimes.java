@@ -68,6 +68,10 @@ final class HistoryTimes {
         return first.equals(INTERRUPTED);
     }
 
+    long marks() {
+        return count;
+    }
+
     long bytes() {
         return count * MARK_BYTES;
     }

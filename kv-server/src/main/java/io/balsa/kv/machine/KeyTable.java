@@ -9,12 +9,11 @@ import io.balsa.kv.Outcome;
 import io.balsa.kv.Precondition;
 import io.balsa.kv.TxnCondition;
 import java.nio.ByteBuffer;
-import java.util.ArrayDeque;
-import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** Stores the clients' keys and applies the commands that change them. Owned by the state machine's thread. */
@@ -24,22 +23,21 @@ final class KeyTable {
     private final LeaseTable leases;
     private final ChangeRecorder changes;
     private final VersionRules rules;
+    private final PendingSteps pending;
 
-    /**
-     * Keys that the current entry has deleted, but whose records are not removed yet. Removal is incremental because
-     * each value must be read to update the state hash, which can mean gigabytes for one entry.
-     */
-    private final ArrayDeque<Removals> removals = new ArrayDeque<>();
-
-    /** The remaining records of one delete; never empty. */
-    private record Removals(Iterator<byte[]> records, boolean detachesFromLease) {}
-
-    KeyTable(Records records, Revision revision, LeaseTable leases, ChangeRecorder changes, VersionRules rules) {
+    KeyTable(
+            Records records,
+            Revision revision,
+            LeaseTable leases,
+            ChangeRecorder changes,
+            VersionRules rules,
+            PendingSteps pending) {
         this.records = records;
         this.revision = revision;
         this.leases = leases;
         this.changes = changes;
         this.rules = rules;
+        this.pending = pending;
     }
 
     Outcome put(Command.Put put) {
@@ -102,8 +100,14 @@ final class KeyTable {
             return new Outcome.Deleted(revision.last(), 0, null);
         }
         long deletedAt = revision.allocate();
-        removals.add(new Removals(found.iterator(), true));
-        changes.willRemove(deletedAt, found, false);
+        pending.forEach(found, record -> {
+            byte[] before = records.get(record);
+            records.remove(record, before);
+            changes.removed(deletedAt, record, before, false);
+            if (lease(before) != 0) {
+                leases.detach(lease(before), Tables.key(record));
+            }
+        });
         return new Outcome.Deleted(deletedAt, found.size(), null);
     }
 
@@ -237,11 +241,12 @@ final class KeyTable {
     /**
      * Writes a transaction's changes at one revision; a null value deletes the key. All keys are attached to their new
      * leases before any is detached from its old one. A lease created by a put with a TTL is removed with its last key,
-     * so detaching first could remove a lease that another key is about to use.
+     * so detaching first could remove a lease that another key is about to use. Many changes are written as
+     * pending steps.
      */
     void setAll(Map<Key, @Nullable KeyValue> changed, Iterable<Key> order) {
         Map<Key, Long> formerLeases = new TreeMap<>();
-        order.forEach(key -> {
+        Consumer<Key> write = key -> {
             KeyValue next = changed.get(key);
             long from = lease(replace(key, next));
             long to = next == null ? 0 : next.lease();
@@ -249,35 +254,30 @@ final class KeyTable {
                 moveLease(key, 0, to);
                 formerLeases.put(key, from);
             }
-        });
-        formerLeases.forEach((key, from) -> moveLease(key, from, 0));
+        };
+        Consumer<Map.Entry<Key, Long>> detach = former -> moveLease(former.getKey(), former.getValue(), 0);
+        if (changed.size() <= Command.Txn.ENTRIES_MAX) {
+            order.forEach(write);
+            formerLeases.entrySet().forEach(detach);
+        } else {
+            revision.allocate();
+            pending.forEach(order, write);
+            pending.forEach(formerLeases.entrySet(), detach);
+        }
     }
 
-    /** Queues the deletion of a key whose lease was revoked or has expired. The key must already be detached. */
-    void deleteWithLease(Key key, boolean expired) {
-        List<byte[]> deleted = List.of(Tables.keyRecord(key));
+    /** Queues the deletion of all keys of a lease that was revoked or has expired. */
+    void deleteWithLease(StoredLease lease, boolean expired) {
+        if (lease.totalKeys() == 0) {
+            return;
+        }
         long endedAt = revision.allocate();
-        removals.add(new Removals(deleted.iterator(), false));
-        changes.willRemove(endedAt, deleted, expired);
-    }
-
-    boolean hasPendingRemovals() {
-        return !removals.isEmpty();
-    }
-
-    /** Removes the record of the next key that the current log entry has deleted. */
-    void removeNext() {
-        Removals next = removals.element();
-        byte[] record = next.records().next();
-        if (!next.records().hasNext()) {
-            removals.remove();
-        }
-        byte[] before = records.get(record);
-        records.remove(record, before);
-        changes.removed(record, before);
-        if (next.detachesFromLease() && lease(before) != 0) {
-            leases.detach(lease(before), Tables.key(record));
-        }
+        leases.detachAllKeys(lease, pending, key -> {
+            byte[] record = Tables.keyRecord(key);
+            byte[] before = records.get(record);
+            records.remove(record, before);
+            changes.removed(endedAt, record, before, expired);
+        });
     }
 
     /** Writes a key, or deletes it if {@code next} is null. Returns the previous record, possibly without its value. */

@@ -16,8 +16,6 @@ import io.balsa.kv.QueryResult;
 import io.balsa.kv.State;
 import io.balsa.kv.codec.CommandCodec;
 import java.nio.ByteBuffer;
-import java.util.ArrayList;
-import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -34,6 +32,9 @@ public final class KvStateMachine {
     /** The total size of idempotency records, including their keys, above which the oldest ones are evicted. */
     public static final long IDEMPOTENCY_BYTES_MAX = 64L << 20;
 
+    /** Skipping a removed record in a scan takes about as long as copying this many bytes. */
+    private static final int SKIPPED_RECORD_WORK = 256;
+
     private final MeteredState state;
     private final Records records;
     private final Revision revision;
@@ -49,7 +50,7 @@ public final class KvStateMachine {
     private final AccessTable access;
     private final History history;
     private final HistoryQueries historyQueries;
-    private final ChangeRecorder recorder;
+    private final PendingSteps pending = new PendingSteps();
     private final ChangeListener changes;
     private long fencesRejected;
 
@@ -98,7 +99,7 @@ public final class KvStateMachine {
         this.leaseTable = new LeaseTable(records, state, leaseLimits, rules);
         this.history = new History(records, state, revision, rules, historyEntryBytesMax);
         this.historyQueries = new HistoryQueries(state, history, revision, leaseTable);
-        this.recorder = new ChangeRecorder(changes, history);
+        ChangeRecorder recorder = new ChangeRecorder(changes, history, pending);
         this.locks = new LockTable(records, leaseTable, recorder);
         this.access = new AccessTable(records, state, revision, rules);
         this.queries = new Queries(
@@ -110,7 +111,7 @@ public final class KvStateMachine {
                 rules,
                 historyQueries,
                 query -> lookupEarlierAttempt(query.command(), query.since()));
-        this.keys = new KeyTable(records, revision, leaseTable, recorder, rules);
+        this.keys = new KeyTable(records, revision, leaseTable, recorder, rules, pending);
         this.leases = new Leases(leaseTable, locks, keys, revision);
         this.transactions = new Transactions(state, keys, history, revision);
         this.readAhead = new ReadAhead(state, records, leaseTable, revision);
@@ -151,9 +152,9 @@ public final class KvStateMachine {
     }
 
     /**
-     * Like {@link #apply}, but leaves removing the keys of deleted ranges and ended leases to {@link #continueApply}.
-     * On return, the outcome, the revision and the locks are final. All changes have been reported to the listener,
-     * unless {@link #hasUnreportedChanges}.
+     * Like {@link #apply}, but leaves the keys of deleted ranges, ended leases and large transactions to
+     * {@link #continueApply}. On return, the outcome, the revision and the locks are final. The listener has received
+     * all changes once {@link #isApplying} is false.
      */
     public Outcome beginApply(long index, ByteBuffer command) {
         checkNext(index);
@@ -189,22 +190,14 @@ public final class KvStateMachine {
 
     /** Returns whether an entry is partly applied. Until it completes, no key may be read and no entry applied. */
     public boolean isApplying() {
-        return keys.hasPendingRemovals();
+        return !pending.isEmpty();
     }
 
-    /**
-     * Returns whether some changes up to {@link #revision()} have not reached the listener yet. This happens only while
-     * history is on.
-     */
-    public boolean hasUnreportedChanges() {
-        return recorder.hasDeferred();
-    }
-
-    /** Continues a partly applied entry: removes at least one key, and stops after about {@code workMax} of work. */
+    /** Continues a partly applied entry: runs at least one step, and stops after about {@code workMax} of work. */
     public void continueApply(long workMax) {
         long before = work();
         do {
-            keys.removeNext();
+            pending.runNext();
         } while (isApplying() && work() - before < workMax);
         if (!isApplying()) {
             records.applied(state.lastApplied() + 1);
@@ -216,7 +209,8 @@ public final class KvStateMachine {
      * bound the time spent per call, and affects no result.
      */
     public long work() {
-        return state.work();
+        // The state's own count must omit skipped records, because it limits the past reads of transactions.
+        return state.work() + SKIPPED_RECORD_WORK * state.skippedRecords();
     }
 
     /** Returns a denial if the caller is not authorized for the command, and otherwise null. */
@@ -246,6 +240,9 @@ public final class KvStateMachine {
         if (commandVersion >= CommandCodec.FIRST_VERSION_WITH_CORRECTED_RULES && !rules.corrected()) {
             rules.enableCorrections();
             access.migrate();
+        }
+        if (commandVersion >= HistoryCommand.FIRST_VERSION_WITH_OVERHEAD) {
+            history.countOverhead();
         }
         ByteBuffer record = ByteBuffer.allocate(Long.BYTES + membership.remaining());
         record.putLong(index).put(membership.duplicate());
@@ -278,31 +275,26 @@ public final class KvStateMachine {
     public record RecordedMembership(long index, ByteBuffer command) {}
 
     /**
-     * Turns a restored or recovered state into that of a new cluster, as log entry {@code index}. Removes all leases,
+     * Turns a restored or recovered state into that of a new cluster, as one or more log entries. Removes all leases,
      * locks and leased keys, because their holders may have changed in log entries that were lost. Clears the recorded
-     * history, which would not show these removals.
+     * history, which would not show these removals. After a crash, the state is usable only for repeating this call.
      *
      * @param firstRevision the new cluster's first revision, greater than any that the old cluster can have issued
      * @param followsGap whether the old cluster cannot have issued {@code firstRevision - 1} either. No watch from the
      *     old cluster can then resume at {@code firstRevision}, so it is safe to let watches start there
+     * @param flush makes the applied entries durable, so that they no longer occupy memory
      */
-    public void resetForNewCluster(long index, long firstRevision, boolean followsGap) {
-        checkNext(index);
-        List<byte[]> toRemove = new ArrayList<>();
-        state.scan(Tables.keysFrom(new byte[0]), Tables.keysTo(null), false, (key, record) -> {
-            if (Tables.lease(record) != 0) {
-                toRemove.add(key);
-            }
-            return true;
-        });
-        state.scan(Tables.leasesFrom(), Tables.locksTo(null), false, (key, record) -> toRemove.add(key));
-        state.scan(Tables.longKeyBytesFrom(), Tables.longKeyBytesTo(), false, (key, record) -> toRemove.add(key));
-        toRemove.forEach(records::remove);
+    public void resetForNewCluster(long firstRevision, boolean followsGap, Runnable flush) {
+        BulkRemoval removal = new BulkRemoval(state, records, flush);
+        removal.removeIf(Tables.keysFrom(new byte[0]), Tables.keysTo(null), record -> Tables.lease(record) != 0);
+        removal.removeAll(Tables.leasesFrom(), Tables.locksTo(null));
+        removal.removeAll(Tables.longKeyBytesFrom(), Tables.longKeyBytesTo());
+        history.removeChanges(removal);
         records.put(Tables.LEASE_TIME, Tables.numbers(leaseTable.now(), 0));
         long revisionGap = firstRevision - revision.last();
         revision.skip(revisionGap);
         history.clear(followsGap && revisionGap > 1);
-        records.applied(index);
+        records.applied(lastApplied() + 1);
         reload();
     }
 
@@ -382,9 +374,14 @@ public final class KvStateMachine {
         return history.times.isInterrupted();
     }
 
-    /** See {@link Tables#dataVersion}. */
+    /**
+     * Returns the command version that servers need to continue from this state. It can exceed the
+     * {@link Tables#dataVersion}, which a release needs to restore it.
+     */
     public int dataVersion() {
-        return Tables.dataVersion(key -> state.get(key) != null);
+        return history.overhead.isCounted()
+                ? HistoryCommand.FIRST_VERSION_WITH_OVERHEAD
+                : Tables.dataVersion(key -> state.get(key) != null);
     }
 
     /**

@@ -6,6 +6,7 @@ import io.balsa.kv.LeaseKind;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -283,25 +284,24 @@ final class LeaseTable {
         }
     }
 
-    /** Removes the lease's key attachments and returns the keys. The lease's own record is left unchanged. */
-    List<Key> detachAllKeys(StoredLease lease) {
-        List<Key> keys = new ArrayList<>();
+    /**
+     * Queues one step for each key of the lease, which removes its attachment and passes it to {@code detached}. The
+     * steps do not access the lease's own record.
+     */
+    void detachAllKeys(StoredLease lease, PendingSteps pending, Consumer<Key> detached) {
         if (lease.ownKey() != null) {
-            keys.add(lease.ownKey());
+            pending.forEach(List.of(lease.ownKey()), detached);
         }
         if (lease.keys() > 0) {
-            List<byte[]> rows = new ArrayList<>();
             byte[] from = Tables.keyOfLeaseRecord(lease.id(), null);
-            state.scan(from, Tables.keysOfLeaseTo(lease.id()), false, (row, nothing) -> rows.add(row));
-            for (byte[] row : rows) {
+            pending.forEach(RecordKeys.between(state, from, Tables.keysOfLeaseTo(lease.id())), row -> {
                 records.remove(row, EMPTY_VALUE);
-                keys.add(Tables.keyOfLease(row));
-            }
+                detached.accept(Tables.keyOfLease(row));
+            });
             if (longKeyBytes(lease) > 0) {
                 records.remove(Tables.longKeyBytesRecord(lease.id()));
             }
         }
-        return keys;
     }
 
     /** Returns the total length of the long keys that are attached to a lease, apart from its own key. */

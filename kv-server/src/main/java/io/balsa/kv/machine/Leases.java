@@ -1,6 +1,5 @@
 package io.balsa.kv.machine;
 
-import io.balsa.kv.Key;
 import io.balsa.kv.LeaseCommand;
 import io.balsa.kv.LeaseKind;
 import io.balsa.kv.Outcome;
@@ -123,15 +122,11 @@ final class Leases implements LeaseCommand.LeaseHandler<Outcome> {
         if (lease.kind() == LeaseKind.NATIVE) {
             revision.allocate();
         }
-        int ended = 0;
-        for (Key key : leases.detachAllKeys(lease)) {
-            keys.deleteWithLease(key, isExpiry);
-            ended++;
-        }
+        keys.deleteWithLease(lease, isExpiry);
         if (lease.queueEntry() != null) {
             locks.leave(lease, revision.last());
         }
         leases.remove(lease.id());
-        return ended;
+        return lease.totalKeys();
     }
 }

@@ -69,6 +69,11 @@ final class MeteredState implements State {
     }
 
     @Override
+    public long skippedRecords() {
+        return state.skippedRecords();
+    }
+
+    @Override
     public void applied(long index) {
         state.applied(index);
     }

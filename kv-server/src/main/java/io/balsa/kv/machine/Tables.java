@@ -46,6 +46,7 @@ import org.jspecify.annotations.Nullable;
  *   revoked tokens     09 | SHA-256:32           empty; a deleted token of the user operator
  *   history blocks     0a | number:8 | last revision:8 | clock:8 | length:8      changes (RecordedChange), in order
  *   history slots      0b | slot:1               number of the block:8 | one change
+ *   history overhead   0b | fc                   revision after which tombstones count:8 | their size:8
  *   history times      0b | fd                   first revision:8 | its time:8 | last stamp:8 | last mark:8 | marks:8
  *                      0b | fe | revision:8      a mark (HistoryTimes): milliseconds since the epoch:8
  *   tombstones         0c | key                  revision of the key's delete:8 | position of that change:8
@@ -95,6 +96,9 @@ public final class Tables {
 
     /** Like the marks, this key lies inside a history table for the same reason as {@link #HISTORY_FREEZE}. */
     static final byte[] HISTORY_TIMES = {HISTORY_SLOTS, (byte) 0xfd};
+
+    /** Present from command version 8 on. It lies inside a history table for the same reason as {@link #HISTORY_FREEZE}. */
+    static final byte[] HISTORY_OVERHEAD = {HISTORY_SLOTS, (byte) 0xfc};
 
     private static final byte HISTORY_MARK = (byte) 0xfe;
 

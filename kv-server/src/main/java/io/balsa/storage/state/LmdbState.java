@@ -79,6 +79,7 @@ public final class LmdbState implements State, AutoCloseable {
     private final CheckpointSchedule schedule;
     private final CheckpointDeferral deferral;
     private long changedBytes;
+    private long skippedRecords;
     private long bufferedAtNanos;
 
     /** The size of all values that the active memtable had buffered at {@link #bufferedAtNanos}. */
@@ -218,11 +219,18 @@ public final class LmdbState implements State, AutoCloseable {
             }
             entries = new MergedEntries(active.range(start, end, reverse), entries, reverse);
             while (entries.next()) {
-                if (!entries.isRemoval() && !visitor.visit(entries.key(), entries.value(headBytes))) {
+                if (entries.isRemoval()) {
+                    skippedRecords++;
+                } else if (!visitor.visit(entries.key(), entries.value(headBytes))) {
                     return;
                 }
             }
         });
+    }
+
+    @Override
+    public long skippedRecords() {
+        return skippedRecords;
     }
 
     /**

@@ -22,6 +22,7 @@ import io.balsa.kv.codec.CommandCodec;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Random;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
@@ -247,7 +248,7 @@ class HistoryLimitsTest {
         delete("a");
         put("b", 1);
 
-        machine.resetForNewCluster(machine.lastApplied() + 1, 1_000, false);
+        machine.resetForNewCluster(1_000, false, () -> {});
 
         assertThat(historyRecords()).isZero();
         assertThat(machine.stateHash()).isEqualTo(StateHash.of(state));
@@ -342,12 +343,12 @@ class HistoryLimitsTest {
     void firstRevisionAfterARestoreIsWatchableOnlyIfRevisionsWereSkipped() {
         apply(ENABLE);
         put("a", 1);
-        machine.resetForNewCluster(machine.lastApplied() + 1, 1_000, true);
+        machine.resetForNewCluster(1_000, true, () -> {});
         assertThat(changesAfter(999)).isEqualTo(new QueryResult.Changes(1_000, List.of(), 1_000, 0));
         assertThat(changesAfter(998)).isInstanceOf(QueryResult.NoHistory.class);
         assertThat(machine.history().oldestRevision()).isEqualTo(1_000);
 
-        machine.resetForNewCluster(machine.lastApplied() + 1, 2_000, false);
+        machine.resetForNewCluster(2_000, false, () -> {});
         assertThat(changesAfter(1_999)).isInstanceOf(QueryResult.NoHistory.class);
     }
 
@@ -380,5 +381,94 @@ class HistoryLimitsTest {
                 .allMatch(item ->
                         item.modRevision() <= revision && item.modRevision() > revision - 128 / putsPerTransaction);
         return machine.work() - before;
+    }
+
+    private void requireVersion(int commandVersion) {
+        machine.applyMembership(machine.lastApplied() + 1, ByteBuffer.allocate(1), commandVersion);
+    }
+
+    /** Returns the size of the blocks and tombstones, with the copy of each key in the sorted key list. */
+    private long storedBytes() {
+        long[] bytes = {0};
+        state.scan(Tables.historyBlocksFrom(), Tables.historyTo(), false, (key, value) -> {
+            bytes[0] += key[0] == Tables.HISTORY_OVERHEAD[0] ? 0 : 2L * key.length + value.length;
+            return true;
+        });
+        return bytes[0];
+    }
+
+    private void createAndDeleteLongKeys(int from, int to) {
+        for (int i = from; i < to; i++) {
+            put(i + "k".repeat(1_000), 1);
+            delete(i + "k".repeat(1_000));
+        }
+    }
+
+    @Test
+    void sizeLimitIncludesTombstonesFromCommandVersion8() {
+        requireVersion(7);
+        apply(new HistoryCommand.Enable(1 << 20, 0));
+        createAndDeleteLongKeys(0, 1_000);
+        assertThat(storedBytes()).as("as in release 0.2.0").isGreaterThan(1_900_000);
+
+        requireVersion(8);
+        createAndDeleteLongKeys(1_000, 2_000);
+
+        assertThat(storedBytes()).isBetween(700_000L, machine.history().bytes());
+        assertThat(machine.history().bytes()).isLessThanOrEqualTo(1 << 20);
+    }
+
+    @Test
+    void overheadSurvivesReloadsAndReturnsToZero() {
+        Random random = new Random(1);
+        for (int i = 0; i < 4_000; i++) {
+            String key = "k".repeat(1 + random.nextInt(100));
+            switch (random.nextInt(40)) {
+                case 0 -> requireVersion(i < 1_000 ? 7 : 8);
+                case 1 -> apply(new HistoryCommand.Disable());
+                case 2, 3, 4, 5 -> apply(new HistoryCommand.Enable(16 << 10, 0));
+                case 6 -> apply(new HistoryCommand.Stamp(1 + i));
+                default ->
+                    assertThat(random.nextBoolean() ? put(key, 1) : delete(key)).isEqualTo(machine.revision());
+            }
+            assertThat(new KvStateMachine(state).history()).isEqualTo(machine.history());
+        }
+        apply(new HistoryCommand.Disable());
+
+        assertThat(storedBytes()).isZero();
+        assertThat(machine.history().bytes()).isZero();
+    }
+
+    @Test
+    void resetFlushesInSlicesAndCanBeRepeatedAfterEach() {
+        requireVersion(8);
+        apply(ENABLE);
+        apply(new HistoryCommand.Stamp(1));
+        put("kept", 1);
+        int keysPerSlice = BulkRemoval.SLICE_BYTES / 4_000;
+        for (int i = 0; i < 2 * keysPerSlice; i++) {
+            String key = i + "k".repeat(4_000);
+            put(key, 1);
+            delete(key);
+            apply(new Command.WithLease(
+                    0, 60_000, new Command.Put(Key.of("ttl" + key), ByteBuffer.allocate(1), Precondition.NONE, false)));
+        }
+        apply(new HistoryCommand.Trim(0));
+        List<MemoryState> flushed = new ArrayList<>();
+
+        machine.resetForNewCluster(100_000, true, () -> {
+            state.checkpoint();
+            flushed.add(state.crash());
+        });
+
+        assertThat(machine.history().bytes()).isZero();
+        assertThat(storedBytes()).isZero();
+        assertThat(machine.dataVersion()).isEqualTo(8);
+        assertThat(machine.query(new Query.Count(ALL, 10))).isEqualTo(new QueryResult.Count(100_000, 1, false));
+        assertThat(flushed).hasSize(4).allSatisfy(crashed -> {
+            KvStateMachine repeated = new KvStateMachine(crashed);
+            repeated.resetForNewCluster(100_000, true, () -> {});
+            assertThat(repeated.stateHash()).isEqualTo(StateHash.of(state));
+        });
     }
 }

@@ -167,7 +167,7 @@ class LeasesTest {
         assertThat(machine.dataVersion()).isEqualTo(5);
         put("k".repeat(Key.SHORT_BYTES_MAX + 1), lease);
 
-        machine.resetForNewCluster(machine.lastApplied() + 1, 100, false);
+        machine.resetForNewCluster(100, false, () -> {});
         assertThat(machine.dataVersion()).isEqualTo(7);
         assertThat(state.get(Tables.longKeyBytesRecord(lease))).isNull();
     }

@@ -20,6 +20,8 @@ import java.nio.ByteBuffer;
 import java.util.Collections;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Entries that touch very many records are applied in bounded slices. */
 final class LongEntriesTest {
@@ -35,17 +37,23 @@ final class LongEntriesTest {
     }
 
     private Outcome applyInSlices(Command command) {
+        return applyInSlices(command, SLICE_WORK);
+    }
+
+    private Outcome applyInSlices(Command command, long scanWork) {
         ByteBuffer bytes = CommandCodec.encode(command);
         for (boolean prepared = false; !prepared; ) {
             long before = machine.work();
             prepared = machine.prepare(bytes, SLICE_WORK);
-            assertThat(machine.work() - before).isLessThan(2 * SLICE_WORK);
+            assertThat(machine.work() - before).isLessThan(scanWork + SLICE_WORK);
         }
         long before = machine.work();
         Outcome outcome = machine.beginApply(machine.lastApplied() + 1, bytes);
-        assertThat(machine.work() - before).isLessThan(SLICE_WORK);
+        assertThat(machine.work() - before).isLessThan(scanWork);
         while (machine.isApplying()) {
+            before = machine.work();
             machine.continueApply(SLICE_WORK);
+            assertThat(machine.work() - before).isLessThan(2 * SLICE_WORK);
         }
         return outcome;
     }
@@ -136,5 +144,47 @@ final class LongEntriesTest {
 
         assertThat(applyInSlices(new LeaseCommand.Grant(60_000)))
                 .isEqualTo(new Outcome.Granted(leases + 1, leases + 1, 60_000));
+    }
+
+    /** Acquires a lock, and attaches the most keys to its lease, of which as many as possible have the greatest length. */
+    private long fillLease(int keyBytes, int longKeyBytes) {
+        long lease = apply(new LeaseCommand.Acquire(Key.of("lock"), 10_000, 0, ByteBuffer.allocate(1)))
+                .revision();
+        for (int i = 0; i < LeaseCommand.KEYS_MAX; i++) {
+            int length = i < LeaseCommand.LONG_KEY_BYTES_MAX / Key.BYTES_MAX ? longKeyBytes : keyBytes;
+            Key key = Key.of((10_000 + i) + "k".repeat(length - 5));
+            apply(new Command.WithLease(
+                    lease, 0, new Command.Put(key, ByteBuffer.allocate(1), Precondition.NONE, false)));
+        }
+        return lease;
+    }
+
+    /** The hashes are those of release 0.2.0, which detaches all keys in one step. */
+    @ParameterizedTest
+    @CsvSource({"false, 3687521983202935283", "true, 2259231264957133002"})
+    void leaseWithTheMostAndLongestKeysEndsInBoundedSteps(boolean expiresWithHistory, long releasedHash) {
+        long lease = fillLease(Key.SHORT_BYTES_MAX, Key.BYTES_MAX);
+        long revision = machine.revision();
+        if (expiresWithHistory) {
+            apply(new HistoryCommand.Enable(0, 0));
+        }
+
+        Outcome outcome =
+                applyInSlices(expiresWithHistory ? new LeaseCommand.Elapsed(20_000) : new LeaseCommand.Revoke(lease));
+
+        assertThat(outcome).isEqualTo(new Outcome.Ended(revision + 1, 1, LeaseCommand.KEYS_MAX));
+        assertThat(machine.stateHash()).isEqualTo(releasedHash);
+    }
+
+    @Test
+    void transactionFindsTheKeysOfARangeInOneStepAndDeletesThemInMany() {
+        fillLease(20, 20);
+        apply(new HistoryCommand.Enable(0, 0));
+        long revision = machine.revision();
+        Command delete = new Command.Txn(List.of(), List.of(new TxnOperation.DeleteRange(ALL, false)), List.of());
+
+        assertThat(applyInSlices(delete, 7 * SLICE_WORK).revision()).isEqualTo(revision + 1);
+
+        assertThat(machine.stateHash()).as("the hash of release 0.2.0").isEqualTo(-6175357385537236619L);
     }
 }

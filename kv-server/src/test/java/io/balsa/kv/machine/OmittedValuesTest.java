@@ -94,7 +94,7 @@ class OmittedValuesTest {
     @Test
     void restoreToCommandVersion6StoresBothValues() {
         enableWithVersion7();
-        machine.resetForNewCluster(machine.lastApplied() + 1, 1_000, false);
+        machine.resetForNewCluster(1_000, false, () -> {});
 
         assertThat(copiesPerUpdate(LARGE)).isEqualTo(2);
         assertThat(machine.dataVersion()).isEqualTo(6);
