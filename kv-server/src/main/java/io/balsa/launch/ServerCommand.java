@@ -354,7 +354,11 @@ public final class ServerCommand implements Callable<Integer> {
         // The heap limit serves as the memory budget. By default, the JVM derives it from the container's memory, and
         // uses the same limit for direct memory.
         Runtime jvm = Runtime.getRuntime();
-        return new Host(jvm.maxMemory(), Logging.console(), () -> jvm.halt(ServerRunner.EXIT_HALTED), false);
+        return new Host(
+                MemoryLimits.ofThisJvm().clientBudgetBytes(),
+                Logging.console(),
+                () -> jvm.halt(ServerRunner.EXIT_HALTED),
+                false);
     }
 
     StartupReport check(ServerConfig config) {
@@ -432,7 +436,7 @@ public final class ServerCommand implements Callable<Integer> {
                 space(),
                 within("--snapshot-mb-per-s", snapshotMibPerSecond, 1, 100_000) << 20,
                 writeBufferMib == null
-                        ? WriteBufferSize.ofThisJvm()
+                        ? MemoryLimits.ofThisJvm().writeBufferBytes()
                         : within("--write-buffer-mb", writeBufferMib, 0, 4096) << 20);
     }
 
