@@ -106,7 +106,7 @@ command_flags() {
   common_flags command
 }
 
-# Sets FLAGS to those of restore and recover. They open a store in place of a server, so they may use as much memory as one.
+# Sets FLAGS to those of restore, recover and shrink. They open a store in place of a server, so they may use as much memory as one.
 store_flags() {
   command_flags
   FLAGS+=(-Xms44m -Xmn28m -XX:MaxRAMPercentage=50 -XX:MaxDirectMemorySize=4g)
@@ -120,7 +120,7 @@ store_flags() {
 launch_code() {
   case $1 in
     server) server_flags ;;
-    restore | recover) store_flags ;;
+    restore | recover | shrink) store_flags ;;
     *) command_flags ;;
   esac
   if [[ -n $LOCALE_FLAG ]]; then

@@ -4002,6 +4002,11 @@ components:
         holdsLease: {type: boolean, description: True if this server currently holds a read lease.}
         logBytes: {type: integer, format: int64, minimum: 0}
         stateBytes: {type: integer, format: int64, minimum: 0}
+        fileBytes: {description: "The disk space that the files of the log and the state take.", type: integer, format: int64, minimum: 0}
+        liveBytes: {description: "The size of the live data, including history.", type: integer, format: int64, minimum: 0}
+        diskFreeBytes: {description: "The free space on the file system of the data directory.", type: integer, format: int64, minimum: 0}
+        snapshotBytes: {description: "The least disk space that a follower needs to receive this server's state.", type: integer, format: int64, minimum: 0}
+        snapshotMissingBytes: {description: "The disk space that this server lacks to receive the leader's state, or 0.", type: integer, format: int64, minimum: 0}
         writable: {description: False if writes that add data are rejected because the quota is exceeded or disk space is low. This reflects the local view of this server., type: boolean}
         setAsideStores: {description: The number of corrupt stores quarantined in this server's data directory. They are never deleted automatically., type: integer, format: int64, minimum: 0}
         setAsideBytes: {description: The disk space used by quarantined stores., type: integer, format: int64, minimum: 0}

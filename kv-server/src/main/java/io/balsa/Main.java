@@ -9,6 +9,7 @@ import io.balsa.launch.FastStartup;
 import io.balsa.launch.RecoverCommand;
 import io.balsa.launch.RestoreCommand;
 import io.balsa.launch.ServerCommand;
+import io.balsa.launch.ShrinkCommand;
 import io.balsa.logging.Logging;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
@@ -32,6 +33,7 @@ public final class Main {
         commands.put("server", ServerCommand.class);
         commands.put("recover", RecoverCommand.class);
         commands.put("restore", RestoreCommand.class);
+        commands.put("shrink", ShrinkCommand.class);
         commands.put("doctor", DoctorCommand.class);
         return commands;
     }

@@ -21,8 +21,8 @@ public interface Backups {
         int dataVersion();
 
         /**
-         * Returns the next chunk, or null at the end. Blocks. Throws IllegalStateException if the backup took too long
-         * or the state was replaced.
+         * Returns the next chunk, or null at the end. Blocks. Throws IllegalStateException if the backup was aborted:
+         * because it stalled, disk space ran out, or the state was replaced.
          */
         @Nullable
         ByteBuffer next();

@@ -202,6 +202,15 @@ public final class HealthCheck {
                 && voters.stream().filter(this::respondsWithItsData).count() > voters.size() / 2;
     }
 
+    /** Returns whether all other voters have their data, and are a majority without this member. */
+    private boolean isDispensable(Member member) {
+        List<Member> others =
+                voters().stream().filter(voter -> !voter.equals(member)).toList();
+        return leader != null
+                && others.size() > voters().size() / 2
+                && others.stream().allMatch(this::respondsWithItsData);
+    }
+
     private boolean respondsWithItsData(Member member) {
         Report report = observations.reports().get(member.id());
         return report != null && !hasNewDirectory(member, report.status());
@@ -224,6 +233,10 @@ public final class HealthCheck {
     }
 
     private MemberState withReport(Member member, JsonObject status) {
+        if (status.number("snapshotMissingBytes", 0) > 0) {
+            findings.add(ServerChecks.noSpaceForSnapshot(status, isDispensable(member)));
+            return MemberState.BEHIND;
+        }
         if (hasNewDirectory(member, status)) {
             return behind(member, "the server has a new data directory, and cannot vote until it has caught up");
         }

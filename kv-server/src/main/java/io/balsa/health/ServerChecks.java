@@ -56,6 +56,21 @@ final class ServerChecks {
                                 + " remove --auth from the servers' settings instead."));
     }
 
+    /** @param isDispensable whether the cluster can do without this server's data */
+    static Finding noSpaceForSnapshot(JsonObject status, boolean isDispensable) {
+        long missing = status.number("snapshotMissingBytes", 0);
+        boolean hasOldCopy = status.number("revision", 0) > 0 && status.number("fileBytes", 0) > missing;
+        return new Finding(
+                "no-room-for-snapshot",
+                status.text("id"),
+                "the server cannot catch up, because its disk lacks at least " + ((missing >> 20) + 1)
+                        + " MiB for the leader's snapshot",
+                isDispensable && hasOldCopy
+                        ? "Enlarge its disk. Alternatively, stop the server, empty its data directory and start it again,"
+                                + " so that it needs space for only one copy of the data."
+                        : "Enlarge its disk, remove other files from it, or delete keys.");
+    }
+
     /** Returns a finding if a certificate has expired or is about to. */
     private static Optional<Finding> certificate(String server, Instant expiry, Instant now) {
         if (expiry.isAfter(now.plus(CERTIFICATE_WARNING))) {

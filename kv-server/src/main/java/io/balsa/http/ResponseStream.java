@@ -70,12 +70,17 @@ public final class ResponseStream {
             ByteBuf content = Unpooled.wrappedBuffer(chunk);
             ByteBuf held = source.isResumable() ? connection.hold(content, false) : content;
             if (held == null) {
-                abandon();
-                connection.abort();
+                abort();
             } else {
                 connection.write(new DefaultHttpContent(held));
             }
         }
+    }
+
+    /** Closes the connection, so that the client sees a truncated body. */
+    public void abort() {
+        abandon();
+        connection.abort();
     }
 
     public void end() {

@@ -1,5 +1,7 @@
 package io.balsa.metrics;
 
+import io.balsa.node.DiskUsage;
+
 /**
  * The disk usage of the data directory.
  *
@@ -14,4 +16,5 @@ public record StoreSizes(
         int quarantinedStores,
         long quarantinedBytes,
         long freeBytes,
-        long quotaUsedBytes) {}
+        long quotaUsedBytes,
+        DiskUsage usage) {}

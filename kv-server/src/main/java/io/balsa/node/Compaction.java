@@ -55,6 +55,7 @@ public final class Compaction {
      * @param stateBytes the approximate size of the state on disk
      * @param checkpointIndex the index of the state's last durable checkpoint
      * @param neededIndex the index after which a responsive follower still needs the entries
+     * @param retainableBytes the log size up to which the disk has space for those entries
      */
     public record Log(
             long lastCompactedIndex,
@@ -62,7 +63,8 @@ public final class Compaction {
             long bytes,
             long stateBytes,
             long checkpointIndex,
-            long neededIndex) {}
+            long neededIndex,
+            long retainableBytes) {}
 
     private record Sample(long tick, long lastIndex) {}
 
@@ -90,7 +92,7 @@ public final class Compaction {
         if (!large) {
             upTo = Math.min(upTo, lastExpiredIndex);
         }
-        if (log.bytes() <= limits.heldBytesMax()) {
+        if (log.bytes() <= Math.min(limits.heldBytesMax(), log.retainableBytes())) {
             upTo = Math.min(upTo, log.neededIndex());
         }
         return Math.max(upTo, log.lastCompactedIndex());

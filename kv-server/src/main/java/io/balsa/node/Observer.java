@@ -52,4 +52,7 @@ public interface Observer {
 
     /** Called when the initial membership or a changed one takes effect on this server. */
     default void membership(Membership membership) {}
+
+    /** Called when the log is compacted for lack of space, although a follower still needs the entries. */
+    default void neededEntriesCompacted(long logBytes) {}
 }

@@ -224,6 +224,7 @@ public final class RaftLoop {
         // The compaction threshold grows with the state's size. On a nearly full disk, pass a size of 0 to compact as
         // early as possible, so that the log file does not grow.
         long stateBytes = stateMachine.isDiskLow() ? 0 : stateMachine.stateBytes();
+        long neededIndex = raft.replication().neededIndex();
         long upTo = compaction.compactUpTo(
                 tick,
                 new Compaction.Log(
@@ -232,9 +233,13 @@ public final class RaftLoop {
                         storage.entryBytes(),
                         stateBytes,
                         stateMachine.durableIndex(),
-                        raft.replication().neededIndex()));
+                        neededIndex,
+                        storage.retainableBytes()));
         if (upTo > lastCompactedIndex) {
             storage.truncateBefore(upTo + 1);
+            if (upTo > neededIndex) {
+                observer.neededEntriesCompacted(storage.entryBytes());
+            }
         }
     }
 

@@ -42,6 +42,11 @@ public interface Storage extends StoredLog {
     /** Returns the approximate size of all entries in bytes. */
     long entryBytes();
 
+    /** Returns the log size up to which the disk has space to retain entries for a lagging follower. */
+    default long retainableBytes() {
+        return Long.MAX_VALUE;
+    }
+
     /**
      * Completes a snapshot installation that crashed after replacing the state but before resetting the log. Must be
      * called at startup, before the log is used.

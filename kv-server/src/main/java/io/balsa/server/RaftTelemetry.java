@@ -39,6 +39,7 @@ final class RaftTelemetry implements Observer, SnapshotObserver {
     private final long slowCommitMillis;
     private final Watches watches;
     private long suppressedWarnings;
+    private long lastCompactionWarningNanos = System.nanoTime() - SLOW_WARNING_INTERVAL_NANOS;
     private long lastSlowWarningNanos = System.nanoTime() - SLOW_WARNING_INTERVAL_NANOS;
 
     /**
@@ -129,13 +130,30 @@ final class RaftTelemetry implements Observer, SnapshotObserver {
     @Override
     public void readEnded(SnapshotTransferId transfer, long index, long bytes, String reason) {
         LOG.warn(
-                "{} stopped sending the snapshot at index {} after {} bytes: {} (transfer {})",
+                "{} stopped sending the snapshot at index {} after {} bytes: {} ({})",
                 self,
                 index,
                 bytes,
                 reason,
                 transfer);
         metrics.snapshots().failed("sent");
+    }
+
+    @Override
+    public void backupAborted(long index, long bytes, String reason) {
+        LOG.warn("{} aborted the backup at index {} after {} bytes: {}", self, index, bytes, reason);
+    }
+
+    @Override
+    public void neededEntriesCompacted(long logBytes) {
+        if (System.nanoTime() - lastCompactionWarningNanos >= SLOW_WARNING_INTERVAL_NANOS) {
+            lastCompactionWarningNanos = System.nanoTime();
+            LOG.warn(
+                    "{} lacks the space to retain {} MiB of log for a lagging follower, which must start over with a new"
+                            + " snapshot. If this repeats, enlarge this server's disk and --log-map-gb, or reduce the writes",
+                    self,
+                    logBytes >> 20);
+        }
     }
 
     @Override

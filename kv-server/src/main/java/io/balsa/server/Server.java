@@ -311,6 +311,7 @@ public final class Server implements AutoCloseable {
 
     private void open() throws IOException, InterruptedException {
         leadership.start();
+        store.space().snapshotSpace().expect(vitals::leaderSnapshotBytes);
         closeStack.closeLater(spaceMonitor).start();
         raftThread.start();
         closeStack.closeLater(raftThread::close);
@@ -498,7 +499,8 @@ public final class Server implements AutoCloseable {
                 quarantinedStores.stores().size(),
                 quarantinedStores.bytes(),
                 store.space().freeSpaceBytes(),
-                store.space().quotaUsedBytes());
+                store.space().quotaUsedBytes(),
+                store.space().usage());
     }
 
     static String version() {

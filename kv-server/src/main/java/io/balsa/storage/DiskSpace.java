@@ -1,11 +1,13 @@
 package io.balsa.storage;
 
+import io.balsa.node.DiskUsage;
 import io.balsa.node.SpaceAlarm;
 import io.balsa.node.SpaceStatus;
 import io.balsa.node.StorageException;
 import io.balsa.storage.datadir.DataDirectory;
 import io.balsa.storage.log.LmdbLog;
 import io.balsa.storage.state.LmdbState;
+import io.balsa.storage.state.SnapshotSpace;
 import io.balsa.storage.state.StoredState;
 import java.io.IOException;
 import java.nio.file.FileStore;
@@ -13,8 +15,8 @@ import java.nio.file.Files;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checks a server's disk usage against the quota and the minimum free space. LMDB never shrinks a file but reuses freed
- * pages, so those count as free space. Deletes alone can therefore clear both alarms, provided that the store itself
+ * Checks a server's disk usage against the quota and the minimum free space. The state reuses its freed pages or
+ * returns them to the file system, so they count as free space. Deletes alone can therefore clear both alarms, provided that the store itself
  * filled the disk. Each alarm clears with a margin, to avoid flapping. One thread calls {@link #measure}, and any
  * thread may read the results.
  */
@@ -42,6 +44,9 @@ public final class DiskSpace implements SpaceStatus {
      */
     private static final int AMPLE_BUFFERS = 8;
 
+    /** The log that is retained for a lagging follower even on a full disk. The log's file is preallocated by as much. */
+    private static final long RETAINABLE_LOG_BYTES_MIN = 16 << 20;
+
     private static final long LOG_SPARE_BYTES_MIN = 8 << 20;
     private static final long STATE_SPARE_BYTES_MIN = 2 * LmdbState.TABLE_BYTES_DEFAULT;
 
@@ -59,6 +64,7 @@ public final class DiskSpace implements SpaceStatus {
     public record Limits(long quotaBytes, long minFreeBytes) {}
 
     private final DataDirectory directory;
+    private final SnapshotSpace snapshotSpace;
     private final LmdbLog log;
     private final LmdbState state;
     private final Limits limits;
@@ -69,18 +75,31 @@ public final class DiskSpace implements SpaceStatus {
 
     private volatile @Nullable SpaceAlarm spaceAlarm;
     private volatile long freeSpaceBytes = Long.MAX_VALUE;
+    private volatile DiskUsage usage = DiskUsage.UNKNOWN;
 
     public DiskSpace(DataDirectory directory, LmdbLog log, LmdbState state, Limits limits) {
         this.directory = directory;
         this.log = log;
         this.state = state;
         this.limits = limits;
+        // A snapshot must leave enough free space on the file system not to raise the alarm.
+        long marginBytes = limits.minFreeBytes() / 10 * FREE_CLEARS_TENTHS / FILE_SYSTEM_FREE_DIVISOR;
+        this.snapshotSpace = new SnapshotSpace(state, directory.incomingState(), marginBytes);
         this.reserve = new ReserveFile(directory.path().resolve("reserve"));
     }
 
     @Override
     public @Nullable SpaceAlarm spaceAlarm() {
         return spaceAlarm;
+    }
+
+    public SnapshotSpace snapshotSpace() {
+        return snapshotSpace;
+    }
+
+    /** Returns the result of the last {@link #measure}. */
+    public DiskUsage usage() {
+        return usage;
     }
 
     public Limits limits() {
@@ -99,6 +118,7 @@ public final class DiskSpace implements SpaceStatus {
 
     /** Measures disk usage and updates the alarm. Must not be called concurrently. */
     public void measure() {
+        long receivedBytes = snapshotSpace.receivedBytes();
         long free;
         try {
             FileStore store = fileStore == null ? Files.getFileStore(directory.path()) : fileStore;
@@ -110,15 +130,35 @@ public final class DiskSpace implements SpaceStatus {
         }
         reserve.update(free, limits.minFreeBytes());
         state.setAmpleSpace(free - limits.minFreeBytes() >= AMPLE_BUFFERS * state.bufferBytes());
-        long stateReusable = Math.max(0, state.usedBytes() - state.liveBytes());
+        // The log's file does not shrink while the server runs, so it may take only half of the available space.
+        log.setRetainableBytes(
+                Math.max(RETAINABLE_LOG_BYTES_MIN, log.usedBytes() / 2 + (free - limits.minFreeBytes()) / 2));
+        long stateFileBytes = state.fileBytes();
+        long logFileBytes = directory.log().resolve(StoredState.FILE).toFile().length();
+        // An incoming snapshot either replaces the state or is deleted, so it must not stop the cluster's writes. It is
+        // measured twice, because it may have grown or disappeared in between.
+        long stateReusable = Math.max(0, stateFileBytes - state.liveBytes())
+                + Math.max(receivedBytes, snapshotSpace.receivedBytes());
         long logReusable = Math.max(0, log.usedBytes() - log.liveBytes());
         // Free pages in the log's file cannot hold state data. They therefore count as free space only up to a quarter
         // of the configured minimum.
         long reusable = stateReusable + Math.min(logReusable, limits.minFreeBytes() / FILE_SYSTEM_FREE_DIVISOR);
         freeSpaceBytes = free + reusable;
-        long logSpare = directory.log().resolve(StoredState.FILE).toFile().length() - log.liveBytes();
-        boolean hasSparePages = logSpare >= LOG_SPARE_BYTES_MIN && state.freePageBytes() >= STATE_SPARE_BYTES_MIN;
+        long logSpare = logFileBytes - log.liveBytes();
+        long stateSpare = state.freePageBytes() - Math.max(0, state.usedBytes() - stateFileBytes);
+        boolean hasSparePages = logSpare >= LOG_SPARE_BYTES_MIN && stateSpare >= STATE_SPARE_BYTES_MIN;
         spaceAlarm = evaluate(new Measurement(quotaUsedBytes(), reusable, free, hasSparePages), limits, spaceAlarm);
+        usage = new DiskUsage(
+                stateFileBytes + logFileBytes,
+                state.liveBytes(),
+                free,
+                state.snapshotBytes(),
+                snapshotSpace.missingBytes());
+        SpaceAlarm alarm = spaceAlarm;
+        if (alarm != null && alarm.kind() == SpaceAlarm.Kind.DISK && stateFileBytes < state.usedBytes() / 10 * 9) {
+            // On a compressing file system, the size of the free pages is unknown until they are released.
+            state.releaseFreePages();
+        }
     }
 
     static @Nullable SpaceAlarm evaluate(Measurement measure, Limits limits, @Nullable SpaceAlarm before) {

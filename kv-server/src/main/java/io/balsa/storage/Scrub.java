@@ -120,9 +120,12 @@ public final class Scrub {
         }
         long filePages = channel.size() / pageBytes;
         TreeWalk walk = new TreeWalk(file, channel, pageBytes, lastPage, filePages);
-        long records = walk.walk(data, "data tree", order, visitor);
         FreeRecords freeRecords = new FreeRecords(file, meta);
-        walk.walk(free, "free list", TreeWalk.Order.INTEGERS, freeRecords);
+        long records;
+        try (walk) {
+            records = walk.walk(data, "data tree", order, visitor);
+            walk.walk(free, "free list", TreeWalk.Order.INTEGERS, freeRecords);
+        }
         BitSet freePages = freeRecords.pages();
         if (freePages.intersects(walk.visited())) {
             freePages.and(walk.visited());

@@ -200,7 +200,7 @@ public final class Store implements AutoCloseable {
         finishInstall();
         LmdbSnapshots opened = new LmdbSnapshots(
                 state,
-                directory,
+                space.snapshotSpace(),
                 config.mapBytes().state(),
                 config.snapshotBytesPerSecond(),
                 outcomes,

@@ -28,7 +28,7 @@
  *       corrupt page structure may crash the process or be rejected by LMDB.
  *   <li>Nothing is written after a failed commit, because a later flush could succeed without writing the lost data.
  *   <li>No read transaction outlives its call, because an idle one makes the file grow. Snapshots are the exception,
- *       and have a time limit.
+ *       and are aborted if they stall or disk space runs out.
  *   <li>LMDB's memory is not read after its transaction ends, which could crash the process. Segments are the
  *       exception, because their pages do not change until they are deleted.
  * </ul>

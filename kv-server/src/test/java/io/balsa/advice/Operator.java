@@ -9,6 +9,7 @@ import io.balsa.health.JsonObject;
 import io.balsa.launch.DoctorCommand;
 import io.balsa.launch.RecoverCommand;
 import io.balsa.launch.RestoreCommand;
+import io.balsa.launch.ShrinkCommand;
 import io.balsa.testkit.LocalNode;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -30,8 +31,15 @@ final class Operator implements AfterEachCallback {
     /** Long enough for a busy machine not to cause an election in the middle of a command. */
     static final String STEADY = "--election-ms=3000-4000";
 
-    private static final Map<String, Class<?>> LOCAL_COMMANDS =
-            Map.of("doctor", DoctorCommand.class, "recover", RecoverCommand.class, "restore", RestoreCommand.class);
+    private static final Map<String, Class<?>> LOCAL_COMMANDS = Map.of(
+            "doctor",
+            DoctorCommand.class,
+            "recover",
+            RecoverCommand.class,
+            "restore",
+            RestoreCommand.class,
+            "shrink",
+            ShrinkCommand.class);
 
     private final List<LocalNode> nodes = new ArrayList<>();
     private final List<String> followed = new ArrayList<>();

@@ -15,6 +15,7 @@ import io.balsa.http.HttpServer;
 import io.balsa.http.Route;
 import io.balsa.metrics.Metrics;
 import io.balsa.metrics.StoreSizes;
+import io.balsa.node.DiskUsage;
 import io.balsa.node.Observer;
 import io.balsa.node.SpaceAlarm;
 import io.balsa.node.SpaceGuard;
@@ -134,7 +135,9 @@ public final class TestServer implements AutoCloseable, AfterEachCallback, After
                         () -> removedBy,
                         () -> vitals),
                 new LocalSettings("d1", false, () -> null),
-                new StoreView(() -> new StoreSizes(4096, 8192, 1, 2048, 1 << 30, 4096), () -> shortage)
+                new StoreView(
+                                () -> new StoreSizes(4096, 8192, 1, 2048, 1 << 30, 4096, DiskUsage.UNKNOWN),
+                                () -> shortage)
                         .withQuotaBytes(4L << 30)
                         .withMinFreeBytes(64L << 20),
                 (target, timeoutMillis, reply) -> {

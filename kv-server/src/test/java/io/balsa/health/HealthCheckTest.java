@@ -253,4 +253,13 @@ class HealthCheckTest {
         assertThat(corrected.summary()).startsWith("n5 is cut off.");
         assertThat(corrected.findings()).extracting(Finding::name).containsExactly("member-cut-off");
     }
+
+    @Test
+    void serverWithoutSpaceForASnapshotIsEmptiedOnlyIfAllOtherVotersAreUp() {
+        status("n3").putAll(Map.of("snapshotMissingBytes", "100", "fileBytes", "200", "revision", "5"));
+        assertThat(check()).isEqualTo("degraded 1 [no-room-for-snapshot n3]");
+        assertThat(health().findings().get(0).mend()).contains("empty its data directory");
+        stop("n5");
+        assertThat(health().findings().get(0).mend()).contains("Enlarge").doesNotContain("empty");
+    }
 }

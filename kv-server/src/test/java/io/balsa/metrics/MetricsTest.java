@@ -3,6 +3,7 @@ package io.balsa.metrics;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.balsa.node.DiskUsage;
 import io.balsa.node.NodeStatus;
 import io.balsa.raft.Membership;
 import io.balsa.raft.NodeId;
@@ -113,7 +114,7 @@ class MetricsTest {
         metrics.requests().readServed("stale", 0);
         metrics.requests().readFailed("timeout");
         metrics.transport(() -> new TransportTotals(2, 200, 1, 100, 7, 8, 9, 10, 2));
-        metrics.store().sizes(() -> new StoreSizes(11, 22, 1, 33, 1 << 30, 0), 2);
+        metrics.store().sizes(() -> new StoreSizes(11, 22, 1, 33, 1 << 30, 0, DiskUsage.UNKNOWN), 2);
         metrics.http(() -> 4, () -> 5, () -> 6);
         assertThat(scrape())
                 .contains(

@@ -10,7 +10,7 @@ final class CompactionTest {
     private final Compaction compaction = new Compaction(new Compaction.Limits(100, 10_000, 40_000, 1_600, 20, 50_000));
 
     private long through(long tick, long anchor, long last, long bytes, long checkpoint, long needed) {
-        return compaction.compactUpTo(tick, new Compaction.Log(anchor, last, bytes, 0, checkpoint, needed));
+        return compaction.compactUpTo(tick, new Compaction.Log(anchor, last, bytes, 0, checkpoint, needed, NONE));
     }
 
     @Test
@@ -28,7 +28,7 @@ final class CompactionTest {
     @Test
     void retainedTailIsCappedWhenItExceedsTheEntryLimit() {
         Compaction.Limits limits = new Compaction.Limits(50, 10_000, 40_000, 1_600, 50_000, 50_000);
-        assertThat(new Compaction(limits).compactUpTo(0, new Compaction.Log(0, 51, 1_000, 0, 51, NONE)))
+        assertThat(new Compaction(limits).compactUpTo(0, new Compaction.Log(0, 51, 1_000, 0, 51, NONE, NONE)))
                 .isEqualTo(26);
     }
 
@@ -49,7 +49,7 @@ final class CompactionTest {
 
     /** How much is cut of 50 entries that take {@code bytes}. */
     private long throughBeside(long bytes, long stateBytes) {
-        return compaction.compactUpTo(0, new Compaction.Log(0, 50, bytes, stateBytes, 50, NONE));
+        return compaction.compactUpTo(0, new Compaction.Log(0, 50, bytes, stateBytes, 50, NONE, NONE));
     }
 
     @Test
@@ -82,5 +82,13 @@ final class CompactionTest {
                 .isInstanceOf(IllegalArgumentException.class);
         assertThatThrownBy(() -> new Compaction.Limits(1, 10, 9, 100, 0, 10))
                 .isInstanceOf(IllegalArgumentException.class);
+    }
+
+    @Test
+    void theLogForALaggingFollowerIsBoundedByTheFreeSpace() {
+        assertThat(compaction.compactUpTo(0, new Compaction.Log(0, 50, 25_000, 0, 50, 3, 25_000)))
+                .isEqualTo(3);
+        assertThat(compaction.compactUpTo(0, new Compaction.Log(0, 50, 25_000, 0, 50, 3, 24_999)))
+                .isEqualTo(40);
     }
 }

@@ -6,6 +6,7 @@ import io.balsa.health.Vitals;
 import io.balsa.metrics.Metrics;
 import io.balsa.metrics.StoreSizes;
 import io.balsa.metrics.TransportTotals;
+import io.balsa.node.DiskUsage;
 import io.balsa.node.NodeStatus;
 import io.balsa.raft.Membership;
 import io.balsa.raft.NodeId;
@@ -96,7 +97,7 @@ final class MetricsPage {
     private static String scrapeAll() {
         try (Metrics metrics = new Metrics()) {
             metrics.raft().node(MetricsPage::leaderStatus);
-            metrics.store().sizes(() -> new StoreSizes(0, 0, 0, 0, 0, 0), 0);
+            metrics.store().sizes(() -> new StoreSizes(0, 0, 0, 0, 0, 0, DiskUsage.UNKNOWN), 0);
             metrics.store().space(() -> 0, () -> 0, 0, () -> false);
             metrics.snapshots().backedUp(Instant.ofEpochSecond(1));
             metrics.snapshots().failed("sent");

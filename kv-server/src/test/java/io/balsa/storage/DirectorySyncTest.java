@@ -23,6 +23,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -130,6 +131,37 @@ final class DirectorySyncTest {
                 READY);
 
         assertThat(unflushed(calls, file.toString())).containsExactly(Set.of());
+    }
+
+    @Test
+    @Tag("slow")
+    void shrunkFilesAreSyncedWithTheirDirectories() throws Exception {
+        Path data = parent.resolve("on");
+        try (Store store = Store.openNew(data, "kon-tiki", new NodeId(1))) {
+            store.state().put(new byte[1], new byte[1]);
+            store.state().applied(1);
+        }
+        List<String> calls = Strace.of(
+                parent.resolve("traces"),
+                "mkdir,rename,openat,fsync,fdatasync,write",
+                Shrinks.class,
+                List.of(data.toString()),
+                READY);
+        assertThat(calls)
+                .filteredOn(call -> call.startsWith("rename") && call.contains("data.mdb"))
+                .hasSize(2);
+        assertThat(unflushed(calls, data + "/log/data.mdb", data + "/state/data.mdb"))
+                .containsExactly(Set.of());
+    }
+
+    static final class Shrinks {
+        private Shrinks() {}
+
+        public static void main(String[] args) throws IOException {
+            Shrink.run(Path.of(args[0]));
+            System.out.print(READY);
+            System.out.flush();
+        }
     }
 
     static final class WritesFile {

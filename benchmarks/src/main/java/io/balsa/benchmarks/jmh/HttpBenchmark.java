@@ -17,6 +17,7 @@ import io.balsa.leadership.Election;
 import io.balsa.leadership.JournalQuery;
 import io.balsa.metrics.Metrics;
 import io.balsa.metrics.StoreSizes;
+import io.balsa.node.DiskUsage;
 import io.balsa.node.Node;
 import io.balsa.node.SpaceStatus;
 import io.balsa.raft.NodeId;
@@ -123,7 +124,8 @@ public class HttpBenchmark {
                 new Api(
                         new ClusterView("benchmark", node, id -> null, () -> null),
                         new LocalSettings("", false, () -> null),
-                        new StoreView(() -> new StoreSizes(0, 0, 0, 0, 1 << 30, 0), SpaceStatus.UNLIMITED),
+                        new StoreView(
+                                () -> new StoreSizes(0, 0, 0, 0, 1 << 30, 0, DiskUsage.UNKNOWN), SpaceStatus.UNLIMITED),
                         (target, timeoutMillis, reply) -> reply.accept(new LeaderTransfer.Result.NoTarget("alone")),
                         (id, address, timeoutMillis, reply) -> reply.accept(new MemberProbe.Result.Unusable("alone")),
                         () -> 0,

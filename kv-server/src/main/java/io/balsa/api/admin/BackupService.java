@@ -134,14 +134,25 @@ public final class BackupService implements Service {
             }
             if (!readInFlight) {
                 readInFlight = true;
-                exchange.runBlocking(() -> new Chunk(reading.next()), chunk -> onChunk(stream, chunk.data()));
+                exchange.runBlocking(this::read, chunk -> onChunk(stream, chunk));
             }
         }
 
-        private void onChunk(ResponseStream stream, @Nullable ByteBuffer chunk) {
+        private Chunk read() {
+            try {
+                return new Chunk(reading.next(), false);
+            } catch (IllegalStateException aborted) { // The store has logged the reason.
+                return new Chunk(null, true);
+            }
+        }
+
+        private void onChunk(ResponseStream stream, Chunk read) {
+            ByteBuffer chunk = read.data();
             readInFlight = false;
             if (isClosed) {
                 reading.close();
+            } else if (read.isAborted()) {
+                stream.abort();
             } else if (chunk == null) {
                 stream.write(END.duplicate());
                 stream.end();
@@ -167,5 +178,5 @@ public final class BackupService implements Service {
     }
 
     /** Carries a chunk from a worker thread; null marks the end. */
-    private record Chunk(@Nullable ByteBuffer data) {}
+    private record Chunk(@Nullable ByteBuffer data, boolean isAborted) {}
 }

@@ -67,8 +67,7 @@ public final class ServerJson {
         json.field("readLeases", status.readLease().enabled());
         json.field("holdsLease", status.readLease().held());
         json.field("comparedIndex", status.comparisons().equalIndex());
-        json.field("logBytes", sizes.logBytes());
-        json.field("stateBytes", sizes.stateBytes());
+        sizes(json, sizes);
         json.field("writable", store.spaceStatus().spaceAlarm() == null);
         json.field("setAsideStores", sizes.quarantinedStores());
         json.field("setAsideBytes", sizes.quarantinedBytes());
@@ -93,6 +92,16 @@ public final class ServerJson {
         json.beginObject("sharedSettings");
         local.shared().forEach(json::field);
         json.endObject();
+    }
+
+    private static void sizes(JsonBuffer json, StoreSizes sizes) {
+        json.field("logBytes", sizes.logBytes());
+        json.field("stateBytes", sizes.stateBytes());
+        json.field("fileBytes", sizes.usage().fileBytes());
+        json.field("liveBytes", sizes.usage().liveBytes());
+        json.field("diskFreeBytes", sizes.usage().diskFreeBytes());
+        json.field("snapshotBytes", sizes.usage().snapshotBytes());
+        json.field("snapshotMissingBytes", sizes.usage().snapshotMissingBytes());
     }
 
     private String authentication() {

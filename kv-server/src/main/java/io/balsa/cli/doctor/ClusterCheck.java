@@ -48,6 +48,7 @@ final class ClusterCheck {
         voters();
         exposure();
         clocks();
+        responding.forEach(server -> ShrinkCheck.run(server.status().body(), diagnosis));
     }
 
     private void versions() {

@@ -58,6 +58,12 @@ public final class VitalsMonitor {
         return reports;
     }
 
+    /** Returns the snapshot size that the leader has reported, or 0 if it is unknown. Thread-safe. */
+    public long leaderSnapshotBytes() {
+        NodeId leader = node.status().leader();
+        return leader == null ? 0 : reports.recent(leader).object("status").number("snapshotBytes", 0);
+    }
+
     public void start(Vertx vertx, StallAlarm alarm) {
         vertx.setPeriodic(StallGuard.CHECK_MILLIS, timer -> {
             guard.check(System.nanoTime(), node.status());

@@ -19,6 +19,7 @@ public final class Environments {
     /** Below this much free space, a failed write is attributed to a full disk, even if reported as an I/O error. */
     private static final long FULL_BELOW_BYTES = 16 << 20;
 
+    private static final long NEW_FILES_BYTES = 128 << 10;
     private static final int READERS_MAX = 126;
     private static final int MODE = 0600;
 
@@ -30,6 +31,10 @@ public final class Environments {
      * mode is used, because the other modes can lose acknowledged writes.
      */
     public static Env<ByteBuffer> open(Path directory, long mapBytes, long mapBytesMin, EnvFlags... flags) {
+        // LMDB writes its lock file through a memory map, which crashes the process if no block is free.
+        if (Files.notExists(directory.resolve("lock.mdb")) && FileBlocks.freeBytes(directory) < NEW_FILES_BYTES) {
+            throw new StorageException(directory + ": creating the files failed: the disk is full. Free some space.");
+        }
         long size = mapBytes;
         while (true) {
             try {

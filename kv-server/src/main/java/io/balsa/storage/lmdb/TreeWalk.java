@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Not thread-safe.
  */
-public final class TreeWalk {
+public final class TreeWalk implements AutoCloseable {
     /** Receives every record in key order. Both buffers are valid only during the call. */
     public interface Visitor {
         void record(ByteBuffer key, ByteBuffer value);
@@ -280,7 +280,7 @@ public final class TreeWalk {
         int needed = (bytes + pageBytes - 1) / pageBytes;
         markVisited(number, needed);
         if (overflow.capacity() < bytes) {
-            overflow = page(needed * pageBytes);
+            overflow = DirectBuffers.replace(overflow, needed * pageBytes).order(ByteOrder.nativeOrder());
         }
         overflow.clear().limit(bytes);
         fill(overflow, number);
@@ -324,5 +324,16 @@ public final class TreeWalk {
 
     private StorageException corrupt(String what, String found) {
         return Corruption.found(file, what, found);
+    }
+
+    /** Frees the buffers. */
+    @Override
+    public void close() {
+        DirectBuffers.free(overflow);
+        for (ByteBuffer page : pages) {
+            if (page != null) {
+                DirectBuffers.free(page);
+            }
+        }
     }
 }

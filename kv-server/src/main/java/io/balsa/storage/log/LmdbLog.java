@@ -7,6 +7,7 @@ import io.balsa.raft.EntryId;
 import io.balsa.raft.HardState;
 import io.balsa.raft.LogEntry;
 import io.balsa.storage.datadir.DataDirectory;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -32,6 +33,7 @@ public final class LmdbLog implements Storage, AutoCloseable {
     public static final long MAP_BYTES_DEFAULT = 64L << 30;
 
     private static final long NOTHING_TRIMMED = 0;
+    private static final long COPY_STEP_BYTES = 4 << 20;
 
     /** During a bulk load, larger appends go straight to LMDB, which saves a copy but needs a second flush. */
     private static final long BULK_WAL_BYTES_MAX = 64 << 10;
@@ -47,6 +49,7 @@ public final class LmdbLog implements Storage, AutoCloseable {
     private boolean trimDue;
     private volatile long usedBytes;
     private volatile long liveBytes;
+    private volatile long retainableBytes = Long.MAX_VALUE;
     private boolean failed;
     private boolean closed;
     private volatile boolean abandoned;
@@ -138,6 +141,35 @@ public final class LmdbLog implements Storage, AutoCloseable {
     @Override
     public long entryBytes() {
         return tree.bytes() + wal.blockBytes();
+    }
+
+    @Override
+    public long retainableBytes() {
+        return retainableBytes;
+    }
+
+    /** Sets {@link #retainableBytes}. Thread-safe. */
+    public void setRetainableBytes(long bytes) {
+        retainableBytes = bytes;
+    }
+
+    /**
+     * Writes a durable LMDB file that can replace this log's file once it is closed. It has the term, the vote and the entries
+     * after {@code checkpointIndex}, and treats the write-ahead log as empty.
+     */
+    public void copyTo(Path copy, long checkpointIndex) throws IOException {
+        preallocator.release(usedBytes); // On a full disk, this is the only space for the copy.
+        long compacted = Math.max(lastCompacted().index(), Math.min(checkpointIndex, last().index()));
+        try (LogTree target = LogTree.open(copy, MAP_BYTES_DEFAULT, Options.DEFAULT.blockBytes(), 0)) {
+            target.reset(new EntryId(compacted, termAt(compacted)));
+            target.commit(tree.head().reopened(), List.of(), NOTHING_TRIMMED);
+            while (target.last().index() < last().index()) {
+                target.commit(
+                        target.head(),
+                        read(target.last().index() + 1, last().index(), COPY_STEP_BYTES),
+                        NOTHING_TRIMMED);
+            }
+        }
     }
 
     /** Returns the approximate size of the log's entries. Thread-safe. */

@@ -1,6 +1,7 @@
 package io.balsa.storage.log;
 
 import io.balsa.node.StorageException;
+import io.balsa.storage.lmdb.FileBlocks;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -72,6 +73,12 @@ final class LogPreallocator implements AutoCloseable {
         }
     }
 
+    /** Returns the preallocated space to the file system. */
+    void release(long usedBytes) throws IOException {
+        file.truncate(usedBytes);
+        filledBytes = file.size();
+    }
+
     private void sync() {
         try {
             file.force(true);
@@ -101,7 +108,7 @@ final class LogPreallocator implements AutoCloseable {
         }
         long start = Math.max(filledBytes, usedBytes);
         long end = usedBytes + aheadBytes + STEP_BYTES;
-        if (!wasDiskFull && Fallocate.reserve(path, start, end - start)) {
+        if (!wasDiskFull && FileBlocks.reserve(path, start, end - start)) {
             filledBytes = end;
         } else {
             preallocateStep(usedBytes);

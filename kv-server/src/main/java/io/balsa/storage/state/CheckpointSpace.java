@@ -1,19 +1,19 @@
 package io.balsa.storage.state;
 
-import java.io.File;
+import io.balsa.storage.lmdb.FileBlocks;
+import java.nio.file.Path;
 
 /**
  * The disk space that is available for checkpoints, in bytes. It is an estimate, because LMDB reuses a page only two
  * transactions after freeing it.
  *
- * @param inFile the unused space inside the state's file
+ * @param inFile the unused space inside the state's file, without its holes; see {@link PageReclaimer}
  * @param onDisk the free space on the file system
  * @param tableBytes the size of a full memtable
  */
 record CheckpointSpace(long inFile, long onDisk, long tableBytes) {
     /**
-     * The disk space to leave free for the log and other files, as a multiple of the memtable size. The state's file
-     * never gives space back.
+     * The disk space to leave free for the log and other files, as a multiple of the memtable size.
      */
     private static final int DISK_MARGIN_TABLES = 4;
 
@@ -25,10 +25,20 @@ record CheckpointSpace(long inFile, long onDisk, long tableBytes) {
      */
     private static final int COPY_DIVISOR = 4;
 
-    static CheckpointSpace of(File file, long occupiedBytes, long tableBytes) {
-        // A file system that does not report its size also reports no free space.
-        long onDisk = file.getTotalSpace() == 0 ? Long.MAX_VALUE / 2 : file.getUsableSpace();
-        return new CheckpointSpace(Math.max(0, file.length() - occupiedBytes), onDisk, tableBytes);
+    private static final int CHANGES_MIN = 1 << 10;
+
+    static CheckpointSpace of(Path file, long occupiedBytes, long tableBytes) {
+        return new CheckpointSpace(
+                Math.max(0, FileBlocks.allocatedBytes(file) - occupiedBytes), FileBlocks.freeBytes(file), tableBytes);
+    }
+
+    /**
+     * Returns how many rows of the sorted key list one checkpoint may change. Each change can rewrite a page, so a full
+     * memtable of small, scattered keys needs many times its own size.
+     */
+    long changesMax(long keyListBytes, int pageBytes) {
+        long bytes = (inFile + onDisk) / COPY_DIVISOR;
+        return keyListBytes <= Math.max(bytes, tableBytes) ? Long.MAX_VALUE : Math.max(CHANGES_MIN, bytes / pageBytes);
     }
 
     boolean isDiskLow() {

@@ -314,7 +314,9 @@ final class CheckpointWriter {
 
     /** Returns whether so much garbage remains that another checkpoint should run even without new changes. */
     boolean needsCleaning() {
-        return hasTooMuchGarbage(extent.usedBytes() - tableBytes - deferredBytesMax);
+        // After large deletes, less may be deferred. Garbage would otherwise stay in an idle server's snapshots.
+        long deferredBytes = Math.min(deferredBytesMax, liveBytes() / 2 * 3);
+        return hasTooMuchGarbage(extent.usedBytes() - tableBytes - deferredBytes);
     }
 
     /** Frees the buffers, after the last checkpoint has ended. */

@@ -2,6 +2,7 @@ package io.balsa.storage.state;
 
 import io.balsa.node.StorageException;
 import io.balsa.storage.lmdb.Environments;
+import io.balsa.storage.lmdb.FileBlocks;
 import io.balsa.storage.state.CheckpointWriter.Cleaning;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -10,6 +11,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.lmdbjava.Dbi;
 import org.lmdbjava.Env;
@@ -58,6 +60,7 @@ final class Checkpointer {
     private final ExecutorService thread = Executors.newSingleThreadExecutor(Checkpointer::newThread);
     private final MemTable noChanges = new MemTable();
     private final long tableBytes;
+    private final PageReclaimer reclaimer;
 
     /** The size of the LMDB pages in use, including the garbage in segments. */
     private volatile long occupiedBytes;
@@ -70,6 +73,8 @@ final class Checkpointer {
 
     private volatile boolean diskLow;
     private volatile long spareBytes;
+    private volatile long keyListBytes;
+    private volatile long changesMax;
     private volatile long checkpointedIndex;
     private volatile long usedBytes;
     private volatile long liveBytes;
@@ -81,6 +86,7 @@ final class Checkpointer {
             Env<ByteBuffer> env,
             Dbi<ByteBuffer> dbi,
             CheckpointWriter writer,
+            PageReclaimer reclaimer,
             Path file,
             long checkpointedIndex,
             StoredState.Options options) {
@@ -88,17 +94,20 @@ final class Checkpointer {
         this.dbi = dbi;
         this.layout = new StateLayout(file);
         this.writer = writer;
+        this.reclaimer = reclaimer;
         this.checkpointedIndex = checkpointedIndex;
         this.observer = options.observer();
         this.tableBytes = options.tableBytes();
         this.usedBytes = Environments.usedBytes(env);
         try (Txn<ByteBuffer> txn = env.txnRead()) {
-            this.liveBytes = writer.liveBytes() + Environments.treeBytes(dbi, txn);
+            this.keyListBytes = Environments.treeBytes(dbi, txn);
+            this.liveBytes = writer.liveBytes() + keyListBytes;
             this.occupiedBytes = occupiedBytes(txn);
         }
         this.quotaBytes = withoutHistory(liveBytes);
         this.preallocator = PagePreallocator.open(file, usedBytes);
         this.spareBytes = space().spareBytes(writer.garbageBytes());
+        this.changesMax = space().changesMax(keyListBytes, env.stat().pageSize);
     }
 
     private static Thread newThread(Runnable task) {
@@ -149,6 +158,19 @@ final class Checkpointer {
         return result;
     }
 
+    /**
+     * Collects the garbage of all segments on the calling thread, as far as disk space allows. No checkpoint may be running.
+     *
+     * @param updateIndex applies the result of each transaction to the key index
+     */
+    void collectGarbage(Consumer<IndexChanges> updateIndex) {
+        passEnd = writer.nextSegment();
+        idleCommitsLeft = COMMITS_UNTIL_REUSE;
+        while (reclaimSpace()) {
+            updateIndex.accept(committed(true).changes());
+        }
+    }
+
     /** Reclaims space with a transaction that only cleans segments. Returns false if no such transaction can help. */
     private boolean reclaimSpace() {
         if (failOnFullDisk || writer.nextSegment() == writer.oldestSegment()) {
@@ -188,7 +210,7 @@ final class Checkpointer {
     }
 
     private CheckpointSpace space() {
-        return CheckpointSpace.of(layout.file().toFile(), occupiedBytes, tableBytes);
+        return CheckpointSpace.of(layout.file(), occupiedBytes, tableBytes);
     }
 
     private long occupiedBytes(Txn<ByteBuffer> txn) {
@@ -203,6 +225,42 @@ final class Checkpointer {
      * written pages, and the next transaction rewrites every page that it needs.
      */
     private @Nullable StorageException commit(MemTable table, long index, Cleaning cleaning) {
+        long allocatedBytes = FileBlocks.allocatedBytes(layout.file());
+        StorageException full = commitOrRelease(table, index, cleaning);
+        if (full != null) {
+            full = commitOrRelease(table, index, cleaning);
+        }
+        if (space().isDiskLow() && FileBlocks.allocatedBytes(layout.file()) > allocatedBytes) {
+            reclaimer.release(); // Leave the rest of the disk to the log.
+            if (space().isDiskLow()) {
+                abortReadersPinning(tableBytes);
+            }
+        }
+        changesMax = space().changesMax(keyListBytes, env.stat().pageSize);
+        return full;
+    }
+
+    private @Nullable StorageException commitOrRelease(MemTable table, long index, Cleaning cleaning) {
+        long usedBefore = usedBytes;
+        StorageException full = reclaimer.whileWriting(() -> tryCommit(table, index, cleaning));
+        if (full != null) {
+            reclaimer.release();
+            abortReadersPinning(1);
+        } else if (usedBytes > usedBefore && freePageBytes() > 4 * (env.info().mapSize - usedBytes)) {
+            reclaimer.abortReaders("lack of space: the writes during the transfer have nearly filled --state-map-gb");
+        }
+        return full;
+    }
+
+    private void abortReadersPinning(long bytesMin) {
+        if (reclaimer.pinnedBytes() >= bytesMin) {
+            reclaimer.abortReaders("lack of disk space: the transfer kept this server from reusing "
+                    + (reclaimer.pinnedBytes() >> 20) + " MiB; enlarge its disk, or reduce the writes");
+            reclaimer.release();
+        }
+    }
+
+    private @Nullable StorageException tryCommit(MemTable table, long index, Cleaning cleaning) {
         long start = System.nanoTime();
         long live;
         long occupied;
@@ -227,6 +285,7 @@ final class Checkpointer {
         }
         occupiedBytes = occupied;
         liveBytes = live;
+        keyListBytes = live - writer.liveBytes();
         quotaBytes = withoutHistory(live);
         checkpointedIndex = index;
         return null;
@@ -277,6 +336,16 @@ final class Checkpointer {
     /** Returns the size of LMDB's free pages, which are reusable without collecting garbage. Thread-safe. */
     long freePageBytes() {
         return usedBytes - occupiedBytes;
+    }
+
+    /** Estimates the disk space that a snapshot needs at least. Its receiver packs the key list densely. Thread-safe. */
+    long snapshotBytes() {
+        return occupiedBytes - keyListBytes / 4 * 3;
+    }
+
+    /** See {@link CheckpointSpace#changesMax}. Thread-safe. */
+    long changesMax() {
+        return changesMax;
     }
 
     /** Returns how many more bytes can safely be stored, as of the last checkpoint that was started. Thread-safe. */

@@ -24,7 +24,7 @@ final class KeyNode {
     static final KeyNode ROOT = new KeyNode(null, new byte[0], new byte[] {StateLayout.STATE}, new byte[0]);
 
     static final int CHILD_HEAD_BYTES = 34;
-    private static final int LINK_BYTES = 502;
+    static final int LINK_BYTES = 502;
 
     private final @Nullable KeyNode parent;
     private final byte[] link;

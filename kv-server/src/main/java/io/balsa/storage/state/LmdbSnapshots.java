@@ -33,12 +33,14 @@ import org.lmdbjava.LmdbException;
  * chunk.
  *
  * <p>An open read transaction prevents LMDB from reusing freed pages. A transfer is therefore aborted if no chunk is
- * requested for a minute, or if it takes much longer than the state's size and the rate limit require.
+ * requested for a minute, or if a checkpoint needs the space ({@link PageReclaimer}). Its duration is not limited.
  */
 public final class LmdbSnapshots implements Snapshots, AutoCloseable {
     private static final long IDLE_NANOS_MAX = TimeUnit.SECONDS.toNanos(60);
-    private static final long READ_NANOS_MIN = TimeUnit.SECONDS.toNanos(60);
-    private static final int READ_SLACK = 4;
+
+    /** A transfer that Raft cancels after this long without progress is reported as stalled. */
+    private static final long STALLED_NANOS_MIN = TimeUnit.SECONDS.toNanos(2);
+
     private static final long CHECK_INTERVAL_SECONDS = 5;
     /**
      * The delay before reporting that a received snapshot could not be stored, so that disk space may be freed before
@@ -52,6 +54,7 @@ public final class LmdbSnapshots implements Snapshots, AutoCloseable {
 
     private final LmdbState state;
     private final Path incoming;
+    private final SnapshotSpace space;
     private final long mapBytes;
     private final long bytesPerSecond;
     private final Supplier<Outcomes> outcomes;
@@ -78,6 +81,9 @@ public final class LmdbSnapshots implements Snapshots, AutoCloseable {
     /** The snapshot that is being received, or null. Used only by the receiver thread. */
     private @Nullable SnapshotWriter writer;
 
+    /** The last transfer that could not be stored, whose remaining chunks are ignored. Used only by the receiver thread. */
+    private @Nullable SnapshotTransferId failed;
+
     /** The last completely received snapshot, until it is installed. */
     private final AtomicReference<@Nullable SnapshotWriter> received = new AtomicReference<>();
 
@@ -89,32 +95,27 @@ public final class LmdbSnapshots implements Snapshots, AutoCloseable {
      */
     public LmdbSnapshots(
             LmdbState state,
-            DataDirectory directory,
-            long mapBytes,
-            long bytesPerSecond,
-            Supplier<Outcomes> outcomes,
-            Consumer<Throwable> onFailure,
-            SnapshotObserver observer) {
-        this(state, directory.incomingState(), mapBytes, bytesPerSecond, outcomes, onFailure, observer);
-    }
-
-    LmdbSnapshots(
-            LmdbState state,
-            Path incoming,
+            SnapshotSpace space,
             long mapBytes,
             long bytesPerSecond,
             Supplier<Outcomes> outcomes,
             Consumer<Throwable> onFailure,
             SnapshotObserver observer) {
         this.state = state;
-        this.incoming = incoming;
+        this.space = space;
+        this.incoming = space.directory();
         this.mapBytes = mapBytes;
         this.bytesPerSecond = bytesPerSecond;
         this.outcomes = outcomes;
         this.onFailure = onFailure;
         this.observer = observer;
         var unused = sender.scheduleWithFixedDelay(
-                guarded(this::abortOverdue), CHECK_INTERVAL_SECONDS, CHECK_INTERVAL_SECONDS, TimeUnit.SECONDS);
+                guarded(() -> abortStalled(System.nanoTime())),
+                CHECK_INTERVAL_SECONDS,
+                CHECK_INTERVAL_SECONDS,
+                TimeUnit.SECONDS);
+        var unusedToo = receiver.scheduleWithFixedDelay(
+                guarded(this::discardIfStalled), IDLE_NANOS_MAX, IDLE_NANOS_MAX, TimeUnit.NANOSECONDS);
     }
 
     private static ScheduledExecutorService thread(String name) {
@@ -145,7 +146,7 @@ public final class LmdbSnapshots implements Snapshots, AutoCloseable {
             var unused = sender.schedule(guarded(() -> read(read.transfer())), at - now, TimeUnit.NANOSECONDS);
         } else if (task instanceof SnapshotTask.EndRead end) {
             activeTransfers.remove(end.transfer());
-            sender.execute(guarded(() -> end(end.transfer(), "the transfer was cancelled")));
+            sender.execute(guarded(() -> end(end.transfer(), System.nanoTime())));
         } else if (task instanceof SnapshotTask.Store store) {
             receiver.execute(guarded(() -> store(store.chunk())));
         }
@@ -166,6 +167,10 @@ public final class LmdbSnapshots implements Snapshots, AutoCloseable {
                 readers.put(transfer, reader);
             }
             chunk = reader.next(now);
+            if (chunk == null) {
+                fail(transfer, now);
+                return;
+            }
             if (chunk.done()) {
                 readers.remove(transfer);
                 reader.close();
@@ -176,38 +181,46 @@ public final class LmdbSnapshots implements Snapshots, AutoCloseable {
         outcomes.get().read(chunk);
     }
 
-    private void end(SnapshotTransferId transfer, String reason) {
+    private void end(SnapshotTransferId transfer, long now) {
         synchronized (readers) {
             SnapshotReader reader = readers.remove(transfer);
             if (reader != null) {
                 reader.close();
-                observer.readEnded(transfer, reader.index(), reader.bytes(), reason);
+                observer.readEnded(transfer, reader.index(), reader.bytes(), whyEnded(reader, now));
             }
         }
     }
 
-    private boolean isIdle(SnapshotReader reader, long now) {
-        return now - reader.lastReadNanos() > IDLE_NANOS_MAX;
+    private void fail(SnapshotTransferId transfer, long now) {
+        activeTransfers.remove(transfer);
+        end(transfer, now);
+        outcomes.get().readFailed(transfer);
     }
 
-    private void abortOverdue() {
+    private static String whyEnded(SnapshotReader reader, long now) {
+        long idleNanos = now - reader.lastReadNanos();
+        return Objects.requireNonNullElse(
+                reader.abortReason(),
+                idleNanos < STALLED_NANOS_MIN
+                        ? "the transfer was cancelled"
+                        : "the transfer stalled: the receiver accepted no data for "
+                                + TimeUnit.NANOSECONDS.toSeconds(idleNanos) + " s");
+    }
+
+    private static boolean isStalled(SnapshotReader reader, long now) {
+        return reader.abortReason() != null || now - reader.lastReadNanos() > IDLE_NANOS_MAX;
+    }
+
+    void abortStalled(long now) {
         synchronized (readers) {
-            long now = System.nanoTime();
-            long readNanosMax = READ_NANOS_MIN
-                    + (long) (READ_SLACK * (double) state.usedBytes() / bytesPerSecond * TimeUnit.SECONDS.toNanos(1));
-            if (backup != null && (isIdle(backup.reader, now) || now - backup.reader.openedNanos() > readNanosMax)) {
-                backup.end("the transfer took too long and was preventing reuse of free pages");
+            if (backup != null && isStalled(backup.reader, now)) {
+                backup.abort(whyEnded(backup.reader, now));
             }
-            for (Map.Entry<SnapshotTransferId, SnapshotReader> open :
-                    Map.copyOf(readers).entrySet()) {
-                SnapshotTransferId transfer = open.getKey();
-                boolean idle = isIdle(open.getValue(), now);
-                if (idle || now - open.getValue().openedNanos() > readNanosMax) {
-                    activeTransfers.remove(transfer);
-                    end(transfer, idle ? "the receiver stopped requesting data" : "the transfer took too long");
-                    outcomes.get().readFailed(transfer);
+            Map.copyOf(readers).forEach((transfer, reader) -> {
+                if (isStalled(reader, now)) {
+                    fail(transfer, now);
                 }
-            }
+            });
         }
     }
 
@@ -223,7 +236,7 @@ public final class LmdbSnapshots implements Snapshots, AutoCloseable {
         }
     }
 
-    /** A backup in progress, which has the same time limits as a transfer to a follower. Not thread-safe. */
+    /** A backup in progress, which is aborted for the same reasons as a transfer to a follower. Not thread-safe. */
     public final class Backup implements AutoCloseable {
         private final SnapshotReader reader;
         private boolean done;
@@ -246,16 +259,24 @@ public final class LmdbSnapshots implements Snapshots, AutoCloseable {
         /** Returns the next chunk, or null after the last. Throws IllegalStateException if the backup was aborted. */
         public @Nullable ByteBuffer next() {
             synchronized (readers) {
-                if (ended != null) {
-                    throw new IllegalStateException("the backup was aborted: " + ended);
-                }
                 if (done) {
                     return null;
                 }
                 SnapshotChunk chunk = reader.next(System.nanoTime());
+                if (chunk == null) {
+                    abort(whyEnded(reader, System.nanoTime()));
+                    throw new IllegalStateException("the backup was aborted: " + ended);
+                }
                 done = chunk.done();
                 return chunk.data();
             }
+        }
+
+        private void abort(String reason) {
+            if (ended == null && !done) {
+                observer.backupAborted(reader.index(), reader.bytes(), reason);
+            }
+            end(reason);
         }
 
         private void end(String reason) {
@@ -278,12 +299,16 @@ public final class LmdbSnapshots implements Snapshots, AutoCloseable {
 
     private void store(Message.InstallSnapshot chunk) {
         SnapshotTransferId transfer = chunk.transferId();
+        if (chunk.offset() > 0 && transfer.equals(failed)) {
+            return;
+        }
         try {
             SnapshotWriter current = writerFor(chunk);
             current.add(chunk);
             observer.chunkStored(transfer, chunk.data().remaining());
             if (chunk.done()) {
                 received.set(current);
+                space.completed();
                 writer = null;
                 long nanos = System.nanoTime() - current.openedNanos();
                 observer.allStored(transfer, current.lastIncluded().index(), current.records(), current.bytes(), nanos);
@@ -295,6 +320,7 @@ public final class LmdbSnapshots implements Snapshots, AutoCloseable {
             observer.rejected(transfer, String.valueOf(refused.getMessage()));
             outcomes.get().rejected(transfer);
         } catch (StorageException | LmdbException | IOException failure) { // Not fatal: these files are not in use yet.
+            failed = transfer;
             discard();
             observer.rejected(transfer, String.valueOf(failure.getMessage()));
             var unused = receiver.schedule(() -> outcomes.get().rejected(transfer), RETRY_SECONDS, TimeUnit.SECONDS);
@@ -306,19 +332,35 @@ public final class LmdbSnapshots implements Snapshots, AutoCloseable {
         if (chunk.offset() == 0) {
             discard();
             discardReceived();
+            failed = null;
+            DataDirectory.clear(incoming);
+            space.check(true);
             writer = new SnapshotWriter(chunk, incoming, mapBytes, System.nanoTime());
         }
         SnapshotWriter current = writer;
         if (current == null || !current.transfer().equals(chunk.transferId())) {
             throw new SnapshotDecoder.RefusedException("the first chunk is missing");
         }
+        space.check(false);
         return current;
     }
 
+    private void discardIfStalled() {
+        if (space.idleNanos() > IDLE_NANOS_MAX) {
+            discard();
+        }
+    }
+
+    /** Deletes an incomplete snapshot. */
     private void discard() {
         if (writer != null) {
             writer.close();
             writer = null;
+            try {
+                DataDirectory.clear(incoming);
+            } catch (IOException failure) {
+                // The next transfer or start clears the directory again, and reports a failure.
+            }
         }
     }
 
@@ -343,7 +385,7 @@ public final class LmdbSnapshots implements Snapshots, AutoCloseable {
         synchronized (readers) {
             activeTransfers.clear();
             if (backup != null) {
-                backup.end("this server installed a snapshot from the leader");
+                backup.abort("this server installed a snapshot from the leader");
             }
             readers.values().forEach(SnapshotReader::close);
             readers.clear();

@@ -9,6 +9,7 @@ import io.balsa.raft.EntryId;
 import io.balsa.raft.SnapshotTransferId;
 import io.balsa.storage.datadir.DataDirectory;
 import io.balsa.storage.datadir.Directories;
+import io.balsa.storage.lmdb.FileBlocks;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -80,6 +81,10 @@ public final class LmdbState implements State, AutoCloseable {
     private final CheckpointDeferral deferral;
     private long changedBytes;
     private long skippedRecords;
+
+    /** The approximate number of rows that the active memtable's long keys have in addition to their first. */
+    private long extraRows;
+
     private long bufferedAtNanos;
 
     /** The size of all values that the active memtable had buffered at {@link #bufferedAtNanos}. */
@@ -193,6 +198,7 @@ public final class LmdbState implements State, AutoCloseable {
             active.put(key, value, key == lastStored);
         }
         changedBytes += key.length + value.length;
+        extraRows += key.length / KeyNode.LINK_BYTES;
         applyingEntry = true;
     }
 
@@ -261,10 +267,15 @@ public final class LmdbState implements State, AutoCloseable {
     }
 
     private void checkpointIfDue(long now) {
-        boolean due = schedule.isDue(active.bytes(), changedBytes, now - dirtySinceNanos);
-        if (flushing == null && ((dirty && due && !mayDefer(now)) || disk.wantsCheckpoint())) {
+        boolean due = hasTooManyChanges()
+                || (schedule.isDue(active.bytes(), changedBytes, now - dirtySinceNanos) && !mayDefer(now));
+        if (flushing == null && ((dirty && due) || disk.wantsCheckpoint())) {
             var unused = startFlush(); // completeCheckpoint() retrieves the result later.
         }
+    }
+
+    private boolean hasTooManyChanges() {
+        return active.size() + extraRows >= disk.changesMax();
     }
 
     private boolean mayDefer(long now) {
@@ -311,6 +322,7 @@ public final class LmdbState implements State, AutoCloseable {
         spare = flushing; // This checkpoint may remove the key that was last found on disk.
         lastStored = MemTable.REMOVED; // Forget the last key found on disk, because this checkpoint may delete it.
         changedBytes = 0;
+        extraRows = 0;
         bufferedBytes = 0;
         checkpointRequested = false;
         schedule.checkpointStarted();
@@ -385,7 +397,8 @@ public final class LmdbState implements State, AutoCloseable {
             // Check here too: while the quota rejects writes, no entry may follow to trigger the next checkpoint.
             checkpointIfDue(nanoClock.getAsLong());
         }
-        return flushing == null || active.bytes() < tableBytes || mayKeepBuffering(flushing);
+        return flushing == null
+                || (!hasTooManyChanges() && (active.bytes() < tableBytes || mayKeepBuffering(flushing)));
     }
 
     /** Returns whether the active memtable may exceed its capacity, because a deferred checkpoint takes longer to write. */
@@ -483,6 +496,28 @@ public final class LmdbState implements State, AutoCloseable {
     /** Returns the size of LMDB's free pages, which are reusable without collecting garbage. Thread-safe. */
     public long freePageBytes() {
         return disk.freePageBytes();
+    }
+
+    /** Returns the disk space that the state's file takes. Thread-safe. */
+    public long fileBytes() {
+        return FileBlocks.allocatedBytes(directory.resolve(StoredState.FILE));
+    }
+
+    /** Estimates the disk space that a follower needs at least to receive this state. Thread-safe. */
+    public long snapshotBytes() {
+        return disk.snapshotBytes();
+    }
+
+    /** Returns the file's free pages to the file system, unless a checkpoint is being written. Thread-safe. */
+    public void releaseFreePages() {
+        disk.releaseFreePages();
+    }
+
+    /** Blocks until the garbage of all segments is collected, as far as disk space allows. For offline tools. */
+    public void collectGarbage() {
+        checkOpen();
+        Check.that(flush == null, "cannot collect garbage during a checkpoint");
+        disk.collectGarbage();
     }
 
     @Override

@@ -15,6 +15,8 @@ public interface SnapshotObserver {
     /** Called when an outgoing transfer is aborted before its snapshot was read completely. */
     default void readEnded(SnapshotTransferId transfer, long index, long bytes, String reason) {}
 
+    default void backupAborted(long index, long bytes, String reason) {}
+
     default void chunkStored(SnapshotTransferId transfer, int bytes) {}
 
     /** Called when a received snapshot is complete and durable, with the time since its first chunk arrived. */

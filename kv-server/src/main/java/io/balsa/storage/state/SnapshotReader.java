@@ -15,7 +15,7 @@ import org.lmdbjava.Txn;
 
 /**
  * Reads a snapshot chunk by chunk, in one read transaction on the state's last checkpoint. That transaction prevents
- * LMDB from reusing pages that are freed later, so the reader must be closed promptly. Not thread-safe.
+ * LMDB from reusing pages that are freed later, so the {@link PageReclaimer} may abort the reader from another thread.
  */
 final class SnapshotReader implements AutoCloseable {
     static final int CHUNK_BYTES = 256 << 10;
@@ -30,6 +30,9 @@ final class SnapshotReader implements AutoCloseable {
     private final long openedNanos;
     private long lastReadNanos;
     private long bytes;
+    private final long transaction;
+    private volatile boolean closed;
+    private volatile @Nullable String abortReason;
 
     SnapshotReader(
             SnapshotTransferId transfer, Env<ByteBuffer> env, Dbi<ByteBuffer> dbi, StateLayout layout, long nowNanos) {
@@ -38,6 +41,7 @@ final class SnapshotReader implements AutoCloseable {
         this.openedNanos = nowNanos;
         this.lastReadNanos = nowNanos;
         this.txn = env.txnRead();
+        this.transaction = txn.getId();
         this.cursor = dbi.openCursor(txn);
         ByteBuffer applied = dbi.get(txn, layout.appliedKey());
         this.index = applied == null ? 0 : layout.readApplied(applied);
@@ -45,8 +49,11 @@ final class SnapshotReader implements AutoCloseable {
         this.encoder = new SnapshotEncoder(new Records(), index, CHUNK_BYTES);
     }
 
-    /** Returns the next chunk. Must not be called after the last one. */
-    SnapshotChunk next(long nowNanos) {
+    /** Returns the next chunk, or null if the reader was aborted. Must not be called after the last chunk. */
+    synchronized @Nullable SnapshotChunk next(long nowNanos) {
+        if (closed) {
+            return null;
+        }
         lastReadNanos = nowNanos;
         try {
             ByteBuffer data = encoder.next();
@@ -80,10 +87,34 @@ final class SnapshotReader implements AutoCloseable {
         return lastReadNanos;
     }
 
+    /** Returns the ID of the LMDB transaction that wrote the checkpoint. */
+    long transaction() {
+        return transaction;
+    }
+
+    boolean isClosed() {
+        return closed;
+    }
+
+    @Nullable
+    String abortReason() {
+        return abortReason;
+    }
+
+    synchronized void abort(String reason) {
+        if (!closed && !encoder.done()) {
+            abortReason = reason;
+        }
+        close();
+    }
+
     @Override
-    public void close() {
-        cursor.close();
-        txn.close();
+    public synchronized void close() {
+        if (!closed) {
+            cursor.close();
+            txn.close();
+            closed = true;
+        }
     }
 
     /** Iterates over the sorted key list and then the segments, and skips this server's local metadata. */

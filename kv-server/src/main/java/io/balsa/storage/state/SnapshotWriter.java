@@ -4,9 +4,11 @@ import io.balsa.node.SnapshotDecoder;
 import io.balsa.node.StorageException;
 import io.balsa.raft.EntryId;
 import io.balsa.raft.Message;
+import io.balsa.raft.SnapshotChunk;
 import io.balsa.raft.SnapshotTransferId;
 import io.balsa.storage.datadir.DataDirectory;
 import io.balsa.storage.lmdb.Environments;
+import io.balsa.storage.lmdb.FileBlocks;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -29,10 +31,14 @@ public final class SnapshotWriter implements AutoCloseable {
      * The size at which a transaction is committed. It bounds memory, and avoids a large flush that would delay writes
      * to the Raft log.
      */
-    private static final int COMMIT_BYTES = 8 << 20;
+    static final int COMMIT_BYTES = 8 << 20;
+
+    /** With less free space, preallocation could take the space that the log needs. */
+    private static final long PREALLOCATION_FREE_BYTES_MIN = 128 << 20;
 
     private final SnapshotTransferId transfer;
     private final EntryId lastIncluded;
+    private final EntryId installed;
     private final StateLayout layout;
     private final Env<ByteBuffer> env;
     private final Dbi<ByteBuffer> dbi;
@@ -48,8 +54,20 @@ public final class SnapshotWriter implements AutoCloseable {
     /** Clears {@code directory} and creates an empty LMDB environment in it. */
     public SnapshotWriter(Message.InstallSnapshot first, Path directory, long mapBytes, long nowNanos)
             throws IOException {
-        this.transfer = first.transferId();
-        this.lastIncluded = first.lastIncluded();
+        this(first.transferId(), first.lastIncluded(), first.lastIncluded(), directory, mapBytes, nowNanos);
+    }
+
+    private SnapshotWriter(
+            SnapshotTransferId transfer,
+            EntryId lastIncluded,
+            EntryId installed,
+            Path directory,
+            long mapBytes,
+            long nowNanos)
+            throws IOException {
+        this.transfer = transfer;
+        this.lastIncluded = lastIncluded;
+        this.installed = installed;
         this.openedNanos = nowNanos;
         DataDirectory.clear(directory);
         Path file = directory.resolve(StoredState.FILE);
@@ -59,6 +77,25 @@ public final class SnapshotWriter implements AutoCloseable {
         this.dbi = env.openDbi((byte[]) null, new DbiFlags[0]);
         this.preallocator = PagePreallocator.open(file, Environments.usedBytes(env));
         this.decoder = new SnapshotDecoder(lastIncluded.index(), this::put);
+    }
+
+    /**
+     * Writes a durable, verified copy of a state's last checkpoint to {@code directory}. The copy does not count as a newly
+     * installed snapshot, because the next start would then discard the log after it.
+     */
+    public static void copy(LmdbState state, Path directory, long mapBytes) throws IOException {
+        SnapshotTransferId transfer = new SnapshotTransferId(0, 0);
+        try (SnapshotReader reader = state.openSnapshot(transfer, 0);
+                SnapshotWriter writer = new SnapshotWriter(
+                        transfer, new EntryId(reader.index(), 1), state.installed(), directory, mapBytes, 0)) {
+            while (!writer.decoder.complete()) {
+                SnapshotChunk chunk = Objects.requireNonNull(reader.next(0));
+                writer.add(chunk.data(), chunk.done());
+            }
+            writer.contents().index().free();
+        } catch (SnapshotDecoder.RefusedException invalid) {
+            throw new StorageException("the copy of the state is invalid: " + invalid.getMessage(), invalid);
+        }
     }
 
     SnapshotTransferId transfer() {
@@ -84,10 +121,14 @@ public final class SnapshotWriter implements AutoCloseable {
 
     /** Stores the next chunk. If it is the last one, the entire snapshot is durable when this method returns. */
     public void add(Message.InstallSnapshot chunk) throws SnapshotDecoder.RefusedException {
+        add(chunk.data(), chunk.done());
+    }
+
+    private void add(ByteBuffer data, boolean isLast) throws SnapshotDecoder.RefusedException {
         try {
-            decoder.add(chunk.data());
-            bytes += chunk.data().remaining();
-            if (decoder.complete() != chunk.done()) {
+            decoder.add(data);
+            bytes += data.remaining();
+            if (decoder.complete() != isLast) {
                 throw new SnapshotDecoder.RefusedException("the end marker does not match the last chunk");
             }
             if (decoder.complete()) {
@@ -122,7 +163,9 @@ public final class SnapshotWriter implements AutoCloseable {
     private Txn<ByteBuffer> currentTxn() {
         Txn<ByteBuffer> current = txn;
         if (current == null) {
-            preallocator.beforeTransaction(Environments.usedBytes(env));
+            if (FileBlocks.freeBytes(layout.file()) > PREALLOCATION_FREE_BYTES_MIN) {
+                preallocator.beforeTransaction(Environments.usedBytes(env));
+            }
             current = env.txnWrite();
             txn = current;
         }
@@ -139,8 +182,7 @@ public final class SnapshotWriter implements AutoCloseable {
     }
 
     private void finish() {
-        layout.writeInstalled(
-                dbi.reserve(currentTxn(), layout.installedKey(), StateLayout.installedSize()), lastIncluded);
+        layout.writeInstalled(dbi.reserve(currentTxn(), layout.installedKey(), StateLayout.installedSize()), installed);
         int dataVersion = new KeyList(dbi, layout, currentTxn()).dataVersion();
         layout.writeApplied(
                 dbi.reserve(currentTxn(), layout.appliedKey(), StateLayout.appliedSize()),

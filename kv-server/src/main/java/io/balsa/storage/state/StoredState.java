@@ -49,6 +49,7 @@ public final class StoredState {
     private final RecordFinder records;
     private final CheckpointWriter writer;
     private final Checkpointer checkpointer;
+    private final PageReclaimer reclaimer;
     private final EntryId installed;
     private int readers;
 
@@ -73,7 +74,8 @@ public final class StoredState {
         mapped.ensureCapacity(contents.next() - contents.first());
         this.records = new RecordFinder(layout.file(), index, mapped);
         this.writer = new CheckpointWriter(dbi, new StateLayout(layout.file()), contents, options.tableBytes());
-        this.checkpointer = new Checkpointer(env, dbi, writer, layout.file(), checkpointed, options);
+        this.reclaimer = new PageReclaimer(layout.file());
+        this.checkpointer = new Checkpointer(env, dbi, writer, reclaimer, layout.file(), checkpointed, options);
     }
 
     /** @param known the key index and segment statistics, or null to build them by reading all segments */
@@ -210,6 +212,26 @@ public final class StoredState {
         return checkpointer.freePageBytes();
     }
 
+    /** See {@link Checkpointer#snapshotBytes}. Thread-safe. */
+    long snapshotBytes() {
+        return checkpointer.snapshotBytes();
+    }
+
+    /** See {@link CheckpointSpace#changesMax}. Thread-safe. */
+    long changesMax() {
+        return checkpointer.changesMax();
+    }
+
+    /** See {@link PageReclaimer#release}. Thread-safe. */
+    void releaseFreePages() {
+        reclaimer.release();
+    }
+
+    /** See {@link Checkpointer#collectGarbage}. */
+    void collectGarbage() {
+        checkpointer.collectGarbage(this::apply);
+    }
+
     /** See {@link Checkpointer#spareBytes}. Thread-safe. */
     long spareBytes() {
         return checkpointer.spareBytes();
@@ -227,7 +249,7 @@ public final class StoredState {
 
     /** Opens a snapshot of the last checkpoint. Any thread may call it, except during {@link #close}. */
     SnapshotReader openSnapshot(SnapshotTransferId transfer, long nowNanos) {
-        return new SnapshotReader(transfer, env, dbi, new StateLayout(layout.file()), nowNanos);
+        return reclaimer.track(() -> new SnapshotReader(transfer, env, dbi, new StateLayout(layout.file()), nowNanos));
     }
 
     /**
@@ -240,6 +262,7 @@ public final class StoredState {
         }
         writer.free();
         index.free();
+        reclaimer.close();
         readTxn.close();
         env.close();
         return true;

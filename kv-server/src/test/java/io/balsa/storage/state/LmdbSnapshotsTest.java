@@ -25,6 +25,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeSet;
@@ -32,7 +33,10 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 final class LmdbSnapshotsTest {
@@ -50,6 +54,7 @@ final class LmdbSnapshotsTest {
         final AtomicLong nanos = new AtomicLong();
         final LmdbState state;
         final LmdbSnapshots snapshots;
+        final SnapshotSpace space;
         final BlockingQueue<SnapshotChunk> read = new LinkedBlockingQueue<>();
         final BlockingQueue<String> told = new LinkedBlockingQueue<>();
 
@@ -61,9 +66,10 @@ final class LmdbSnapshotsTest {
                     TABLE_BYTES,
                     () -> nanos.addAndGet(TimeUnit.SECONDS.toNanos(6)),
                     CheckpointObserver.NONE);
+            space = new SnapshotSpace(state, directory.resolve("state.new"), 0);
             snapshots = new LmdbSnapshots(
                     state,
-                    directory.resolve("state.new"),
+                    space,
                     MAP_BYTES,
                     bytesPerSecond,
                     () -> this,
@@ -278,6 +284,66 @@ final class LmdbSnapshotsTest {
             assertThatThrownBy(() -> target.snapshots.install(SECOND, new EntryId(20, 3)))
                     .isInstanceOf(AssertionError.class);
             assertThat(target.storeAll(other, SECOND)).endsWith("whole");
+        }
+    }
+
+    @Test
+    void onlyStalledTransfersAreAborted() throws Exception {
+        try (Store from = new Store(directory.resolve("from"), FAST)) {
+            fill(from, 3_000, 20);
+            LmdbSnapshots.Backup backup = Objects.requireNonNull(from.snapshots.openBackup());
+            from.next(FIRST);
+            long minuteAfterProgress = System.nanoTime() + TimeUnit.MINUTES.toNanos(1);
+            from.next(FIRST);
+            backup.next();
+            from.snapshots.abortStalled(minuteAfterProgress);
+            assertThat(from.told).isEmpty();
+            assertThat(backup.next()).isNotNull();
+
+            from.snapshots.abortStalled(System.nanoTime() + TimeUnit.MINUTES.toNanos(2));
+            assertThat(from.told).containsExactly("cannot read " + FIRST);
+            assertThatThrownBy(backup::next).hasMessageContaining("stalled");
+        }
+    }
+
+    @Test
+    @EnabledOnOs(OS.LINUX)
+    void releasingFreePagesSparesThoseOfAnOpenSnapshot() throws Exception {
+        try (Store from = new Store(directory.resolve("from"), FAST);
+                Store target = new Store(directory.resolve("to"), FAST)) {
+            fill(from, 3_000, 20);
+            List<String> expected = contents(from.state);
+            List<SnapshotChunk> chunks = new ArrayList<>(List.of(from.next(FIRST)));
+            for (int index = 21; index < 30; index++) {
+                fill(from, 3_000, index);
+                from.state.releaseFreePages();
+            }
+            from.state.checkpoint();
+            long pinned = from.state.fileBytes();
+            chunks.addAll(from.all(FIRST));
+            assertThat(target.storeAll(chunks, FIRST)).endsWith(", whole");
+            target.snapshots.install(FIRST, new EntryId(20, 3));
+            assertThat(contents(target.state)).isEqualTo(expected);
+
+            List<String> latest = contents(from.state);
+            from.state.releaseFreePages();
+            assertThat(from.state.fileBytes()).isLessThan(pinned - from.state.liveBytes());
+            assertThat(contents(from.state)).isEqualTo(latest);
+        }
+    }
+
+    @Test
+    @Tag("slow")
+    void aSnapshotThatCannotFitIsRejectedAtItsFirstChunk() throws Exception {
+        try (Store from = new Store(directory.resolve("from"), FAST);
+                Store target = new Store(directory.resolve("to"), FAST)) {
+            fill(from, 100, 9);
+            target.space.expect(() -> Long.MAX_VALUE / 4);
+            assertThat(target.store(from.next(FIRST), FIRST)).isEqualTo("refused " + FIRST);
+            assertThat(directory.resolve("to/state.new")).isEmptyDirectory();
+            target.space.expect(from.state::snapshotBytes);
+            assertThat(target.storeAll(from.all(SECOND), SECOND)).endsWith(", whole");
+            assertThat(target.space.missingBytes()).isZero();
         }
     }
 

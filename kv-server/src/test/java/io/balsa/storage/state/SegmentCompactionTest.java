@@ -12,6 +12,7 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
@@ -122,7 +123,7 @@ final class SegmentCompactionTest {
     /** What a follower would be sent: all segments, garbage included. */
     private static long snapshotBytes(LmdbState state) {
         try (SnapshotReader snapshot = state.openSnapshot(new SnapshotTransferId(1, 1), 0)) {
-            while (!snapshot.next(0).done()) {
+            while (!Objects.requireNonNull(snapshot.next(0)).done()) {
                 // Counts them.
             }
             return snapshot.bytes();
