@@ -3907,6 +3907,7 @@ components:
               id: {$ref: '#/components/schemas/NodeId'}
               lag: {description: "The follower's replication lag, in log entries.", type: integer, format: int64, minimum: 0}
               sinceContactMillis: {type: integer, format: int64, minimum: -1}
+              lostEntries: {description: Whether the follower lacks entries that it has acknowledged., type: boolean}
         operations:
           description: |
             Latency histograms of writes and reads since the server started. `upToMicros` lists the upper bounds of the buckets,

@@ -120,8 +120,13 @@ public record NodeStatus(
      * @param matchIndex the highest index known to be stored on the member, or 0 if this server is not the leader
      * @param sinceContactMillis the time since the member last responded, 0 for the leader itself, or -1 if this server
      *     is not the leader
+     * @param hasLostEntries whether the member lacks entries that it has acknowledged, and has yet to replace its store
      */
-    public record Member(NodeId id, long matchIndex, long sinceContactMillis) {}
+    public record Member(NodeId id, long matchIndex, long sinceContactMillis, boolean hasLostEntries) {
+        public Member(NodeId id, long matchIndex, long sinceContactMillis) {
+            this(id, matchIndex, sinceContactMillis, false);
+        }
+    }
 
     /**
      * The results of comparing state hashes between servers to detect divergence.

@@ -154,6 +154,7 @@ public final class RaftLoop {
         reads.requestReadIndex(tick, leaderFound);
         trackMembership();
         Ready ready = raft.takeReady(applier.wantsEntries() ? APPLY_BYTES_MAX : 0);
+        checkLogLoss();
         checkDivergence();
         transport.send(ready.messages());
         install(ready.snapshot());
@@ -277,6 +278,13 @@ public final class RaftLoop {
         if (own != null) {
             throw new CorruptStoreException("this server's state has diverged from the majority of voters: " + own
                     + " (reported by " + raft.leader() + " in term " + raft.currentTerm() + ").");
+        }
+    }
+
+    private void checkLogLoss() {
+        if (raft.lostIndex() > 0) {
+            throw new CorruptStoreException("this server has lost the end of its log: it acknowledged entry " + raft.lostIndex()
+                    + " to the leader, but no longer has it. Its disk was damaged, or it was started from an older copy.");
         }
     }
 
@@ -431,7 +439,7 @@ public final class RaftLoop {
             long sinceContactMillis =
                     raft.isLeader() ? raft.replication().ticksSinceContact(member.id()) * Timeouts.TICK_MILLIS : -1;
             members.add(new NodeStatus.Member(
-                    member.id(), raft.replication().matchIndexOf(member.id()), sinceContactMillis));
+                    member.id(), raft.replication().matchIndexOf(member.id()), sinceContactMillis, raft.replication().hasLostEntries(member.id())));
         }
         return new NodeStatus(
                 raft.self(),

@@ -4,6 +4,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
@@ -199,7 +200,7 @@ final class Leader extends RaftRole {
             ticksUntilHeartbeat = raft.config().heartbeatTicks();
             comparisons.onHeartbeat();
         }
-        boolean newRound = reads.roundWanted() || (heartbeat && readLease.needsRounds());
+        boolean newRound = reads.roundWanted() || (heartbeat && (readLease.needsRounds() || suspectsLogLoss()));
         if (newRound) {
             reads.startRound();
             readLease.roundStarted(reads.round());
@@ -211,7 +212,9 @@ final class Leader extends RaftRole {
                 progress.probeSent = false;
             }
             boolean sent = false;
-            if (!progress.needsSnapshot(raft.log().lastCompacted())) {
+            if (progress.logLoss.isConfirmed()) {
+                snapshots.end(progress); // Only heartbeats continue, so that its next data directory can respond.
+            } else if (!progress.needsSnapshot(raft.log().lastCompacted())) {
                 sent = progress.probing ? probe(peer, progress) : stream(peer, progress);
             } else if (comparisons.isOwnStateDisputed()) {
                 snapshots.end(progress);
@@ -223,6 +226,10 @@ final class Leader extends RaftRole {
             }
         }
         confirmReads(); // A single voter needs no responses.
+    }
+
+    private boolean suspectsLogLoss() {
+        return peers.values().stream().anyMatch(progress -> progress.logLoss.awaitsRoundAfter(reads.round()));
     }
 
     /**
@@ -286,15 +293,32 @@ final class Leader extends RaftRole {
         throw new AssertionError("two leaders in term " + request.term() + ": " + raft.self() + " and " + from);
     }
 
-    /** Records contact with a peer and returns its progress, or null if the peer has since been removed. */
+    /** Records contact with a peer and returns its progress, or null if it was removed or has lost entries. */
     private @Nullable Progress heardFrom(NodeId from) {
         Progress progress = peers.get(from);
+        if (progress != null && progress.logLoss.isConfirmed()) {
+            reportLogLoss(from, progress);
+            return null;
+        }
         if (progress != null) {
             progress.ticksSinceContact = 0;
             progress.missedTicksSinceContact = 0;
             changes.onKnownDisk(from);
         }
         return progress;
+    }
+
+    /**
+     * Stops counting a follower that has lost entries, and tells it to rejoin with a new data directory. Sending the
+     * entries again would not be safe: it may also have forgotten a vote, and could meanwhile elect a server without them.
+     */
+    private void reportLogLoss(NodeId follower, Progress progress) {
+        progress.matchIndex = 0;
+        progress.probing = true;
+        comparisons.forget(follower);
+        Member member = Objects.requireNonNull(raft.membership().member(follower));
+        raft.sendAfterWrite(
+                follower, new Message.LogLost(raft.currentTerm(), progress.logLoss.lostIndex(), member.directoryId()));
     }
 
     @Override
@@ -330,6 +354,11 @@ final class Leader extends RaftRole {
     public void onAppendEntriesReply(NodeId from, Message.AppendEntriesReply reply) {
         Progress progress = heardFrom(from);
         if (progress == null) {
+            return;
+        }
+        progress.logLoss.check(reply, progress.matchIndex, reads.round());
+        if (progress.logLoss.isConfirmed()) {
+            reportLogLoss(from, progress);
             return;
         }
         progress.ackedRound = Math.max(progress.ackedRound, reply.round());

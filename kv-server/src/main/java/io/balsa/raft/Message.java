@@ -218,6 +218,18 @@ public sealed interface Message {
         }
     }
 
+    /**
+     * Tells a follower that it lacks an entry that it has acknowledged; see {@link LogLossDetector}.
+     *
+     * @param directoryId the data directory that has lost the entry; a delayed message must not affect its successor
+     */
+    record LogLost(long term, long index, String directoryId) implements Message {
+        @Override
+        public void deliverTo(Handler handler, NodeId from) {
+            handler.onLogLost(from, this);
+        }
+    }
+
     /** One method per kind of message. */
     interface Handler {
         void onPreVote(NodeId from, PreVote request);
@@ -241,5 +253,7 @@ public sealed interface Message {
         void onReadIndexReply(NodeId from, ReadIndexReply reply);
 
         void onTimeoutNow(NodeId from, TimeoutNow request);
+
+        void onLogLost(NodeId from, LogLost notice);
     }
 }

@@ -18,6 +18,8 @@ final class Progress {
     private final ArrayDeque<Sent> window = new ArrayDeque<>();
     private long windowBytes;
 
+    final LogLossDetector logLoss = new LogLossDetector();
+
     long nextIndex;
     long matchIndex;
     long ackedRound;

@@ -24,6 +24,7 @@ public final class Raft {
     private long commitIndex;
     private long lastApplied;
     private RaftRole role;
+    private long lostIndex;
 
     /** For how many more ticks this server expects its next write to be slow, because it has just been blocked. */
     private int slowTicks;
@@ -289,6 +290,14 @@ public final class Raft {
         return replication;
     }
 
+    /**
+     * Returns an entry that this server has acknowledged and then lost, according to the leader, or 0. If there is one,
+     * the caller must send nothing more, and restart the server with an empty store and a new data directory ID.
+     */
+    public long lostIndex() {
+        return lostIndex;
+    }
+
     public NodeId self() {
         return self;
     }
@@ -384,6 +393,12 @@ public final class Raft {
 
     void recordTransition(Trigger trigger) {
         outbox.transition(new Transition(currentTerm(), role.name(), role.leader(), trigger));
+    }
+
+    void recordLogLoss(Message.LogLost notice) {
+        if (notice.directoryId().equals(directoryId)) {
+            lostIndex = notice.index();
+        }
     }
 
     VoteRecorder voteRecorder() {

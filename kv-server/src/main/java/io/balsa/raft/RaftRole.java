@@ -140,4 +140,9 @@ abstract sealed class RaftRole implements Message.Handler permits Follower, PreC
     public void onTimeoutNow(NodeId from, Message.TimeoutNow request) {
         // Only a follower can take over from its leader.
     }
+
+    @Override
+    public void onLogLost(NodeId from, Message.LogLost notice) {
+        raft.recordLogLoss(notice);
+    }
 }

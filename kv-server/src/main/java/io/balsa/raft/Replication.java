@@ -49,4 +49,11 @@ public final class Replication {
     public long ticksSinceContact(NodeId server) {
         return raft.currentRole() instanceof Leader leader ? leader.ticksSinceContact(server) : -1;
     }
+
+    /** Returns whether this leader has found that a follower lacks entries that it has acknowledged. */
+    public boolean hasLostEntries(NodeId server) {
+        return raft.currentRole() instanceof Leader leader
+                && !server.equals(raft.self())
+                && leader.progressOf(server).logLoss.isConfirmed();
+    }
 }

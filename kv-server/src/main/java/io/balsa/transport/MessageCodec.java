@@ -10,6 +10,7 @@ import io.balsa.raft.NodeId;
 import io.netty.buffer.ByteBuf;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -31,6 +32,7 @@ import java.util.List;
  *   9 TimeoutNow          term
  *  10 InstallSnapshot     term | transfer | id lastIncluded | offset | y done | data (the rest, not empty)
  *  11 InstallSnapshotReply term | transfer | y accepted | offset | matchIndex
+ *  12 LogLost             term | index | length (2) | directory ID
  *
  *   entry:  +-----------+----------+-----------------+---------- - - -----+
  *           | term      | kind (1) | length (4)      | command            |
@@ -61,6 +63,7 @@ final class MessageCodec {
     private static final byte TIMEOUT_NOW = 9;
     private static final byte INSTALL_SNAPSHOT = 10;
     private static final byte INSTALL_SNAPSHOT_REPLY = 11;
+    private static final byte LOG_LOST = 12;
 
     private static final int APPEND_ENTRIES_BYTES = 8 * Long.BYTES;
     private static final int INSTALL_SNAPSHOT_BYTES = 5 * Long.BYTES + 1;
@@ -77,6 +80,11 @@ final class MessageCodec {
             int dataBytes = install.data().remaining();
             Check.that(dataBytes > 0 && dataBytes <= CHUNK_BYTES_MAX, "invalid chunk size of %d bytes", dataBytes);
             return Frame.HEADER_BYTES + INSTALL_SNAPSHOT_BYTES + dataBytes;
+        }
+        if (message instanceof Message.LogLost notice) {
+            return Frame.HEADER_BYTES
+                    + SMALL_BODY_BYTES_MAX
+                    + notice.directoryId().length();
         }
         if (!(message instanceof Message.AppendEntries append)) {
             return Frame.HEADER_BYTES + SMALL_BODY_BYTES_MAX;
@@ -139,6 +147,7 @@ final class MessageCodec {
             case INSTALL_SNAPSHOT -> installSnapshot(in);
             case INSTALL_SNAPSHOT_REPLY ->
                 new Message.InstallSnapshotReply(number(in), number(in), flag(in), number(in), number(in));
+            case LOG_LOST -> new Message.LogLost(number(in), number(in), directoryId(in));
             default -> throw new MalformedFrameException("unknown message type " + kind);
         };
     }
@@ -225,6 +234,12 @@ final class MessageCodec {
             throw new MalformedFrameException("invalid flag " + flag + "; expected 0 or 1");
         }
         return flag == 1;
+    }
+
+    private static String directoryId(ByteBuffer in) {
+        byte[] bytes = new byte[Short.toUnsignedInt(in.getShort())];
+        in.get(bytes);
+        return new String(bytes, StandardCharsets.ISO_8859_1);
     }
 
     private static EntryId entryId(ByteBuffer in) throws MalformedFrameException {
@@ -338,6 +353,14 @@ final class MessageCodec {
         @Override
         public void onTimeoutNow(NodeId from, Message.TimeoutNow request) {
             Frame.end(out, begin(TIMEOUT_NOW, request));
+        }
+
+        @Override
+        public void onLogLost(NodeId from, Message.LogLost notice) {
+            int start = begin(LOG_LOST, notice);
+            byte[] directoryId = notice.directoryId().getBytes(StandardCharsets.ISO_8859_1);
+            out.writeLong(notice.index()).writeShort(directoryId.length).writeBytes(directoryId);
+            Frame.end(out, start);
         }
 
         private int begin(byte kind, Message message) {

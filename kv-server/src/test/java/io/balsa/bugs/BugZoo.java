@@ -39,6 +39,7 @@ public final class BugZoo {
         bugs.addAll(HistoryBugs.all());
         bugs.addAll(ClientBugs.all());
         bugs.addAll(SlowServerBugs.all());
+        bugs.addAll(LogLossBugs.all());
         bugs.addAll(histories());
         return List.copyOf(bugs);
     }

@@ -262,4 +262,10 @@ class HealthCheckTest {
         stop("n5");
         assertThat(health().findings().get(0).mend()).contains("Enlarge").doesNotContain("empty");
     }
+
+    @Test
+    void voterThatHasLostEntriesDoesNotCount() {
+        followers.put("n3", new JsonObject(Map.of("id", "n3", "lostEntries", "true")));
+        assertThat(check()).isEqualTo("degraded 1 [log-lost n3]");
+    }
 }

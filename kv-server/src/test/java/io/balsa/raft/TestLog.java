@@ -71,4 +71,8 @@ final class TestLog implements StoredLog {
         }
         return read;
     }
+
+    void loseLastEntry() {
+        log.remove(log.size() - 1);
+    }
 }

@@ -32,7 +32,10 @@ enum Feature {
     LARGE_VALUES,
 
     /** Missed ticks, lasting slow disks and the handover policy; see {@link Handovers}. */
-    SLOW_SERVERS;
+    SLOW_SERVERS,
+
+    /** A follower loses the end of its log; see {@link LogLosses}. */
+    LOG_LOSS;
 
     static final Set<Feature> ALL = Set.of(values());
 }

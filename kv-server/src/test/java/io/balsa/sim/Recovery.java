@@ -313,7 +313,7 @@ final class Recovery {
      * Tiny windows and messages make it slow, but the last one must come further, or more of a snapshot must arrive than ever
      * before. A learner that has caught up at last is promoted, which is one more entry.
      */
-    private void catchUp() {
+    void catchUp() {
         long least = -1;
         long applied = leastApplied();
         long mostArrived = 0;

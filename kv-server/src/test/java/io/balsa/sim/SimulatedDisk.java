@@ -196,4 +196,12 @@ final class SimulatedDisk implements Storage {
     long entriesReplaced() {
         return entriesReplaced;
     }
+
+    /** Drops the entries from {@code index} on, as a damaged or rolled-back disk does. */
+    void loseFrom(long index) {
+        List<LogEntry> lost = log.subList(at(index), log.size());
+        entryBytes -= bytesOf(lost);
+        lost.clear();
+        memberships.tailSet(index, true).clear();
+    }
 }

@@ -433,7 +433,11 @@ final class SimulatedServer implements SimulatedDisk.Hooks {
             } catch (CorruptStoreException found) {
                 world.checks.turnEnded(this, running, false);
                 crash(String.valueOf(found.getMessage()));
-                world.divergences.setAside(this, String.valueOf(found.getMessage()));
+                if (running.raft.lostIndex() > 0) {
+                    world.logLosses.quarantine(this);
+                } else {
+                    world.divergences.setAside(this, String.valueOf(found.getMessage()));
+                }
                 return;
             }
             world.checks.turnEnded(this, running, true);

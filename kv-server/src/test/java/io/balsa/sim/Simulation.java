@@ -55,6 +55,7 @@ public final class Simulation {
     final CommittedLog committed;
     final Checks checks;
     final Divergences divergences;
+    final LogLosses logLosses;
     final Ledger ledger;
 
     /** Only what clients and operators see is judged; {@link #checks} look away. */
@@ -114,6 +115,7 @@ public final class Simulation {
         wallClocks = new WallClocks(scheduler, seed, allows(Feature.WALL_CLOCKS));
         ledger = new Ledger(knownKeys);
         divergences = new Divergences(this, new SplittableRandom(37 * seed));
+        logLosses = new LogLosses(this);
         history = new History(() -> scheduler.nowMicros() / 1_000);
         generations = new int[faults.keys];
         uncertainWrites = new int[faults.keys];
@@ -197,6 +199,7 @@ public final class Simulation {
             scheduler.runUntil(scheduler.nowMicros() + SECOND);
             watching.forEach(WatchingClient::judge);
             handovers.checkPlacement();
+            logLosses.checkRepair();
             judge();
         } catch (SimulationFailure failure) {
             throw failure;

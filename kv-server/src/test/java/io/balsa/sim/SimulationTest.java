@@ -37,6 +37,7 @@ class SimulationTest {
                         "etcd Revoke Ended",
                         "guest with a password let in",
                         "guest with a password refused",
+                        "lost log repaired",
                         "long key");
     }
 

@@ -16,7 +16,7 @@ import java.util.SplittableRandom;
 
 /** Draws messages of every kind, with the extremes of every field now and then. */
 final class RandomMessages {
-    static final int KINDS = 11;
+    static final int KINDS = 12;
 
     private final SplittableRandom random;
 
@@ -54,6 +54,7 @@ final class RandomMessages {
                         bytes(1 + random.nextInt(300)),
                         random.nextBoolean());
             case 10 -> new Message.InstallSnapshotReply(number(), number(), random.nextBoolean(), number(), number());
+            case 11 -> new Message.LogLost(number(), number(), Long.toHexString(random.nextLong()));
             default -> throw new IllegalArgumentException("kind " + kind);
         };
     }

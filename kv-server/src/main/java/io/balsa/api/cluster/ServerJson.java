@@ -131,6 +131,7 @@ public final class ServerJson {
                 json.field("id", member.id().toString());
                 json.field("lag", Math.max(0, status.log().lastIndex() - member.matchIndex()));
                 json.field("sinceContactMillis", member.sinceContactMillis());
+                json.field("lostEntries", member.hasLostEntries());
                 json.endObject();
             }
         }
