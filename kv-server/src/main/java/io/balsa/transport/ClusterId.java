@@ -46,7 +46,8 @@ final class ClusterId {
             return false;
         }
         boolean addsThisDirectory = hello.expectedDirectoryId().isEmpty()
-                || hello.expectedDirectoryId().equals(config.dataDirectoryId());
+                || hello.expectedDirectoryId().equals(config.dataDirectoryId())
+                || hello.peerInfo().expectsLearner(config.dataDirectoryId());
         if (hasPeers && !addsThisDirectory) {
             return false;
         }

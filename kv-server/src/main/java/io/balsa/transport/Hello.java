@@ -1,5 +1,6 @@
 package io.balsa.transport;
 
+import io.balsa.raft.Member;
 import io.balsa.raft.NodeId;
 import io.netty.buffer.ByteBuf;
 import java.nio.BufferUnderflowException;
@@ -35,7 +36,7 @@ import org.jspecify.annotations.Nullable;
  * @param dataDirectoryId the random ID of the sender's data directory, which changes if its disk is wiped
  * @param raftAddress the sender's peer address, at which a server that does not know the sender dials back
  * @param httpUrl the URL of the sender's HTTP API
- * @param expectedDirectoryId the data directory ID of {@code to} in the sender's membership, or empty if it has none
+ * @param expectedDirectoryId what the sender's membership says about {@code to}; see {@link #expectedDirectoryIdOf}
  * @param lastLogIndex the sender's recent last log index, or 0 if its log is empty
  * @param dialsBack whether the sender connects only because {@code to} has connected to it; {@code to} must then not
  *     keep its own connection for the sender's sake
@@ -61,6 +62,8 @@ record Hello(
     static final int TEXT_BYTES_MAX = 512;
 
     static final int COMMAND_VERSION_MAX = 127;
+
+    static final String LEARNER_SUFFIX = "/learner";
 
     private static final int MAGIC = 0x42414c53;
 
@@ -106,6 +109,14 @@ record Hello(
             throw new IllegalArgumentException("the " + what + " '" + text + "' is longer than " + TEXT_BYTES_MAX
                     + " bytes or has control characters");
         }
+    }
+
+    /**
+     * Returns a member's data directory ID, or an empty string for a non-member. A learner's ID gets a suffix. An empty
+     * server that received its exact ID from all peers would take itself for an initial member, and vote.
+     */
+    static String expectedDirectoryIdOf(@Nullable Member member) {
+        return member == null ? "" : member.directoryId() + (member.isVoter() ? "" : LEARNER_SUFFIX);
     }
 
     /** Returns a copy of this hello that rejects {@code dialler}. */

@@ -7,7 +7,8 @@ import io.balsa.raft.NodeId;
  *
  * @param directoryId the ID of the peer's data directory
  * @param raftAddress the host and port at which other servers reach the peer
- * @param expectedDirectoryId the data directory ID that the peer has on record for this server, or empty if it has none
+ * @param expectedDirectoryId the data directory ID that the peer has on record for this server, with a suffix for a learner,
+ *     or empty if it has none
  * @param lastLogIndex the peer's last log index, or 0 if its log is empty
  */
 public record PeerInfo(
@@ -17,4 +18,9 @@ public record PeerInfo(
         String raftAddress,
         String httpUrl,
         String expectedDirectoryId,
-        long lastLogIndex) {}
+        long lastLogIndex) {
+    /** Returns whether the peer lists this server as a learner with the given data directory. */
+    public boolean expectsLearner(String ownDirectoryId) {
+        return expectedDirectoryId.equals(ownDirectoryId + Hello.LEARNER_SUFFIX);
+    }
+}

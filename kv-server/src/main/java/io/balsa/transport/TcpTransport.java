@@ -174,7 +174,6 @@ public final class TcpTransport implements Transport {
     }
 
     private Hello hello(NodeId peer, boolean dialsBack, int commandVersion, boolean withProcessId) {
-        Member known = membership.member(peer);
         return new Hello(
                 config.self(),
                 peer,
@@ -182,7 +181,7 @@ public final class TcpTransport implements Transport {
                 config.dataDirectoryId(),
                 config.raftAddress(),
                 config.httpUrl(),
-                known == null ? "" : known.directoryId(),
+                Hello.expectedDirectoryIdOf(membership.member(peer)),
                 local.lastLogIndex(),
                 dialsBack,
                 commandVersion,

@@ -18,7 +18,8 @@ import org.slf4j.LoggerFactory;
  * membership. Until then, it neither votes nor acknowledges entries.
  *
  * <p>A server with a wiped disk never bootstraps: its peers report another directory ID for it, so it waits until their
- * leader adds it again. A peer that has log entries but does not know this server also prevents the bootstrap.
+ * leader adds it again, and from then on they report it as a learner. A peer that has log entries but does not know this
+ * server also prevents the bootstrap.
  */
 final class ClusterBootstrap {
     private static final Logger LOG = LoggerFactory.getLogger(ClusterBootstrap.class);
@@ -55,7 +56,7 @@ final class ClusterBootstrap {
     /** Records a peer's handshake, and forms the cluster if that was the last missing peer. */
     synchronized void onHandshake(PeerInfo peerInfo) {
         NodeId peer = peerInfo.from();
-        if (done || !initialMembers.contains(peer)) {
+        if (done || !initialMembers.contains(peer) || peerInfo.expectsLearner(directoryId)) {
             return;
         }
         if (!peerInfo.expectedDirectoryId().isEmpty()
