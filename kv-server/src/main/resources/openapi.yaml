@@ -4024,6 +4024,12 @@ components:
           enum: ['on', 'off', turned_off]
         certificateExpiresAt: {description: The earliest expiry time of this server's TLS certificates., type: [string, 'null'], format: date-time}
         raftAddress: {description: The address at which other servers reach this server., type: [string, 'null']}
+        data:
+          description: |
+            `current` if this server has applied what was committed a few seconds ago, `missing` if its data files were
+            deleted or moved, and otherwise `behind`.
+          type: string
+          enum: [current, behind, missing]
         flushMillis: {description: "The mean duration of the recent log flushes.", type: integer, format: int64, minimum: 0}
         pauseMillis: {description: "The mean process pause that a recent request met.", type: integer, format: int64, minimum: 0}
         sustainedDelayMillis: {description: "The delay by flushes or pauses that this server has had throughout the last few seconds.", type: integer, format: int64, minimum: 0}

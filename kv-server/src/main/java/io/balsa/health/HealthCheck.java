@@ -36,6 +36,7 @@ public final class HealthCheck {
     static final String DOWN = "member-down";
     static final String CUT_OFF = "member-cut-off";
 
+    private static final String NOT_CAUGHT_UP = "the server has not yet applied the committed entries";
     private static final String CLUSTER = "the cluster";
     private static final String RETRY =
             "Check again in a few seconds. If this persists, check the network between the servers.";
@@ -132,9 +133,12 @@ public final class HealthCheck {
             return MemberState.STUCK;
         }
         if (followers.getOrDefault(member.id(), JsonObject.EMPTY).isTrue("lostEntries")) {
-            findings.add(new Finding("log-lost", member.id(),
-                    "the server lacks log entries that it has acknowledged, because its disk was damaged or rolled back",
-                    "It normally replaces its store within seconds. If not, stop it, empty its data directory, and start it again."));
+            findings.add(
+                    new Finding(
+                            "log-lost",
+                            member.id(),
+                            "the server lacks log entries that it has acknowledged, because its disk was damaged or rolled back",
+                            "It normally replaces its store within seconds. If not, stop it, empty its data directory, and start it again."));
             return MemberState.BEHIND;
         }
         if (report == null) {
@@ -239,6 +243,9 @@ public final class HealthCheck {
     }
 
     private MemberState withReport(Member member, JsonObject status) {
+        if (ServerChecks.isDataMissing(status)) {
+            return MemberState.BEHIND;
+        }
         if (status.number("snapshotMissingBytes", 0) > 0) {
             findings.add(ServerChecks.noSpaceForSnapshot(status, isDispensable(member)));
             return MemberState.BEHIND;
@@ -247,6 +254,9 @@ public final class HealthCheck {
             return behind(member, "the server has a new data directory, and cannot vote until it has caught up");
         }
         JsonObject progress = followers.get(member.id());
+        if (progress == null && isBehind(status)) {
+            return behind(member, NOT_CAUGHT_UP);
+        }
         if (progress == null) {
             // The member is the leader, or no leader has reported.
             long silentMillis = status.number("leaderContactMillis", 0);
@@ -264,9 +274,16 @@ public final class HealthCheck {
         if (lag > LAG_MAX) {
             return behind(member, "the server is " + lag + " entries behind the leader");
         }
+        if (isBehind(status)) {
+            return behind(member, NOT_CAUGHT_UP);
+        }
         return hasAcknowledged(progress) && status.has("leader")
                 ? MemberState.UP
                 : unknown(member, "the server is running, but is not yet replicating the leader's log");
+    }
+
+    private static boolean isBehind(JsonObject status) {
+        return status.has("leader") && status.text("data").equals("behind");
     }
 
     /**
@@ -342,6 +359,9 @@ public final class HealthCheck {
                     Verdict.UNAVAILABLE,
                     0,
                     "There is no leader. Voters up: " + up + " of " + voters.size() + "; needed: " + majority + ".");
+        }
+        if (ServerChecks.isDataMissing(leader.status())) {
+            return result(Verdict.UNAVAILABLE, 0, "The leader's data files are missing.");
         }
         int tolerance = Math.max(0, up - majority);
         boolean isDegraded = findings.stream().anyMatch(ServerChecks::degradesService)

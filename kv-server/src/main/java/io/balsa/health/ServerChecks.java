@@ -20,7 +20,14 @@ final class ServerChecks {
     static List<Finding> of(JsonObject status, Instant now) {
         String id = status.text("id");
         List<Finding> findings = new ArrayList<>();
-        if (status.text("writable").equals("false")) {
+        if (isDataMissing(status)) {
+            findings.add(new Finding(
+                    "data-missing",
+                    id,
+                    "its data files were deleted or moved while it was running, so it accepts no writes",
+                    "If the other servers have a leader, stop it, empty its data directory, and start it again. Otherwise do not stop it before"
+                            + " you have run: balsa backup FILE"));
+        } else if (status.text("writable").equals("false")) {
             findings.add(new Finding(
                     LOW_DISK_SPACE,
                     id,
@@ -69,6 +76,10 @@ final class ServerChecks {
                         ? "Enlarge its disk. Alternatively, stop the server, empty its data directory and start it again,"
                                 + " so that it needs space for only one copy of the data."
                         : "Enlarge its disk, remove other files from it, or delete keys.");
+    }
+
+    static boolean isDataMissing(JsonObject status) {
+        return status.text("data").equals("missing");
     }
 
     /** Returns a finding if a certificate has expired or is about to. */

@@ -10,6 +10,7 @@ import java.util.List;
  * @param leaderContactMillis the time since the last message from a leader, or 0 on the leader
  * @param offeredPriority the leader priority that currently applies, which may be lower than the configured one
  * @param reachable the IDs of the servers that have responded to this one in the last few seconds
+ * @param anyPeerHasLeader whether one of those servers knows a leader
  */
 public record Vitals(
         Speed speed,
@@ -17,6 +18,7 @@ public record Vitals(
         boolean isSlowFollower,
         long leaderContactMillis,
         int offeredPriority,
-        List<String> reachable) {
-    public static final Vitals INITIAL = new Vitals(Speed.FAST, 0, false, 0, 0, List.of());
+        List<String> reachable,
+        boolean anyPeerHasLeader) {
+    public static final Vitals INITIAL = new Vitals(Speed.FAST, 0, false, 0, 0, List.of(), false);
 }

@@ -23,7 +23,18 @@ public record NodeStatus(
         ReadLease readLease,
         Comparisons comparisons,
         Membership membership,
-        List<Member> members) {
+        List<Member> members,
+        Data data) {
+
+    /** The condition of this server's copy of the data. */
+    public enum Data {
+        /** It has everything that was committed a few seconds ago. */
+        CURRENT,
+        /** It is catching up, or has not heard from a leader recently. */
+        BEHIND,
+        /** The files of its store were deleted or moved, so the data would not survive a restart. */
+        MISSING
+    }
 
     /**
      * The server's role and its view of the leader.
@@ -140,7 +151,7 @@ public record NodeStatus(
     }
 
     NodeStatus with(Leadership changed) {
-        return new NodeStatus(id, changed, log, state, pending, readLease, comparisons, membership, members);
+        return new NodeStatus(id, changed, log, state, pending, readLease, comparisons, membership, members, data);
     }
 
     public String role() {

@@ -55,9 +55,11 @@ public final class RaftLoop {
     private final ReadyReads readyReads;
     private final WaitingReads reads;
     private final LockWaits lockWaits;
+    private final CatchUp catchUp;
     private long tick;
     private long nextExpiryTick = EXPIRE_TICKS;
     private boolean stopped;
+    private boolean isDataMissing;
     private boolean wasLeader;
     private boolean lostQuorum;
     private @Nullable NodeId lastLeader;
@@ -112,6 +114,7 @@ public final class RaftLoop {
         this.applier = new Applier(raft, stateMachine, writes, admission.pacer, readyReads, budget, nanoClock);
         this.reads = new WaitingReads(
                 raft, readyReads, observer, 2 * timeouts.heartbeatMillis() / Timeouts.TICK_MILLIS, firstReadId);
+        this.catchUp = new CatchUp(timeouts);
         this.lockWaits = new LockWaits(raft, stateMachine, proposals);
         raft.digests().applied(stateMachine.lastApplied(), stateMachine.stateHash());
     }
@@ -156,7 +159,7 @@ public final class RaftLoop {
         Ready ready = raft.takeReady(applier.wantsEntries() ? APPLY_BYTES_MAX : 0);
         checkLogLoss();
         checkDivergence();
-        transport.send(ready.messages());
+        send(ready.messages());
         install(ready.snapshot());
         // A leader, or a server with pending reads, applies entries before it writes the log, because clients are
         // waiting. Other servers write and acknowledge first, because the leader is waiting.
@@ -171,7 +174,7 @@ public final class RaftLoop {
     boolean finishTurn(Turn turn) {
         Ready ready = turn.ready();
         write(ready);
-        transport.send(ready.messagesAfterWrite());
+        send(ready.messagesAfterWrite());
         raft.written();
         if (!turn.hasApplied()) {
             applyAndServe(ready);
@@ -182,6 +185,12 @@ public final class RaftLoop {
         observer.turn(nanoClock.getAsLong() - turn.startedAtNanos(), turn.inputs());
         boolean hasBacklog = applier.hasWork() || readyReads.hasWork() || admission.pacer.hasWork();
         return hasBacklog || raft.hasReady(applier.wantsEntries()) || (leaderFound && reads.size() > 0);
+    }
+
+    private void send(List<Envelope> envelopes) {
+        if (!isDataMissing) {
+            transport.send(envelopes);
+        }
     }
 
     private void startTasksAndNotify(Ready ready) {
@@ -246,6 +255,10 @@ public final class RaftLoop {
 
     private void applyAndServe(Ready ready) {
         applier.apply(ready.committed());
+        if (raft.isLeader()) {
+            catchUp.leaderCommitted(raft.commitIndex(), tick);
+        }
+        catchUp.applied(stateMachine.lastApplied());
         if (!stateMachine.isApplying()) {
             observer.stateAdvanced(stateMachine.revision());
         }
@@ -283,8 +296,9 @@ public final class RaftLoop {
 
     private void checkLogLoss() {
         if (raft.lostIndex() > 0) {
-            throw new CorruptStoreException("this server has lost the end of its log: it acknowledged entry " + raft.lostIndex()
-                    + " to the leader, but no longer has it. Its disk was damaged, or it was started from an older copy.");
+            throw new CorruptStoreException(
+                    "this server has lost the end of its log: it acknowledged entry " + raft.lostIndex()
+                            + " to the leader, but no longer has it. Its disk was damaged, or it was started from an older copy.");
         }
     }
 
@@ -346,19 +360,33 @@ public final class RaftLoop {
         return raft.snapshotResults();
     }
 
+    /**
+     * Stops accepting writes, and leaves the cluster as if partitioned, because nothing that this server stores is durable
+     * any more. It keeps running, because its open files may be the last copy of the data.
+     */
+    void dataMissing() {
+        isDataMissing = true;
+        admission.rejectNew(Refusal.NO_LEADER);
+    }
+
     public void receive(List<Envelope> envelopes) {
+        if (isDataMissing) {
+            return;
+        }
         for (Envelope envelope : envelopes) {
             raft.step(envelope);
-            if (!heardFromLeader && isFromLeader(envelope)) {
+            if (!heardFromLeader
+                    && envelope.message() instanceof Message.AppendEntries request
+                    && isFromLeader(envelope)) {
                 heardFromLeader = true;
+                catchUp.leaderCommitted(request.leaderCommit(), tick);
                 observer.heardFromLeader();
             }
         }
     }
 
     private boolean isFromLeader(Envelope envelope) {
-        return envelope.message() instanceof Message.AppendEntries request
-                && request.term() == raft.currentTerm()
+        return envelope.message().term() == raft.currentTerm()
                 && envelope.from().equals(raft.leader());
     }
 
@@ -439,7 +467,10 @@ public final class RaftLoop {
             long sinceContactMillis =
                     raft.isLeader() ? raft.replication().ticksSinceContact(member.id()) * Timeouts.TICK_MILLIS : -1;
             members.add(new NodeStatus.Member(
-                    member.id(), raft.replication().matchIndexOf(member.id()), sinceContactMillis, raft.replication().hasLostEntries(member.id())));
+                    member.id(),
+                    raft.replication().matchIndexOf(member.id()),
+                    sinceContactMillis,
+                    raft.replication().hasLostEntries(member.id())));
         }
         return new NodeStatus(
                 raft.self(),
@@ -462,6 +493,14 @@ public final class RaftLoop {
                         raft.digests().comparisons(),
                         raft.digests().differences()),
                 raft.membership(),
-                List.copyOf(members));
+                List.copyOf(members),
+                data());
+    }
+
+    private NodeStatus.Data data() {
+        if (isDataMissing) {
+            return NodeStatus.Data.MISSING;
+        }
+        return catchUp.isCaughtUp(tick) ? NodeStatus.Data.CURRENT : NodeStatus.Data.BEHIND;
     }
 }

@@ -313,6 +313,11 @@ public final class RaftThread implements Node, Snapshots.Outcomes {
         return inbox.message(input);
     }
 
+    /** Reports that the store's files were deleted or moved; see {@link RaftLoop#dataMissing}. */
+    public void dataMissing() {
+        inbox.report(RaftLoop::dataMissing);
+    }
+
     public void connectionClosed(NodeId peer) {
         inbox.message(loop -> loop.connectionClosed(peer));
     }

@@ -9,6 +9,7 @@ import io.balsa.raft.Raft;
 import java.nio.ByteBuffer;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Admits writes and membership changes to the leader's log, or rejects them. A write may first wait for flow control
@@ -27,7 +28,9 @@ final class WriteAdmission implements IdempotentWrites.Listener {
     private final LongSupplier nanoClock;
 
     private long tick;
-    private boolean stopped;
+
+    /** Why all new requests are rejected, or null. */
+    private @Nullable Refusal closedBecause;
 
     WriteAdmission(
             Raft raft,
@@ -49,8 +52,8 @@ final class WriteAdmission implements IdempotentWrites.Listener {
     }
 
     void add(ByteBuffer command, long since, int timeoutTicks, Consumer<WriteResult> reply) {
-        if (stopped) {
-            reject(Refusal.STOPPING, reply);
+        if (closedBecause != null) {
+            reject(closedBecause, reply);
         } else {
             pacer.add(new WritePacer.Write(command, since, tick + timeoutTicks, reply), tick);
         }
@@ -73,9 +76,13 @@ final class WriteAdmission implements IdempotentWrites.Listener {
         pacer.takeExpired(tick).forEach(write -> reject(Refusal.BUSY, write.reply()));
     }
 
+    void rejectNew(Refusal reason) {
+        closedBecause = reason;
+    }
+
     /** Completes all outstanding writes and rejects later ones. */
     void stop() {
-        stopped = true;
+        rejectNew(Refusal.STOPPING);
         pacer.takeExpired(Long.MAX_VALUE).forEach(write -> reject(Refusal.STOPPING, write.reply()));
         writes.stop(raft.currentTerm());
         heldWrites.drain().forEach(write -> reject(Refusal.STOPPING, write.reply()));
@@ -154,7 +161,11 @@ final class WriteAdmission implements IdempotentWrites.Listener {
     }
 
     void change(MembershipChange change, long expectedRevision, int timeoutTicks, Consumer<ChangeResult> reply) {
-        Proposal proposal = stopped ? null : raft.changeMembership(change, expectedRevision);
+        if (closedBecause != null) {
+            reply.accept(new ChangeResult.NotApplied(closedBecause, raft.leader(), raft.currentTerm()));
+            return;
+        }
+        Proposal proposal = raft.changeMembership(change, expectedRevision);
         if (proposal instanceof Proposal.Accepted accepted) {
             writes.add(
                     accepted.id(),
@@ -164,8 +175,7 @@ final class WriteAdmission implements IdempotentWrites.Listener {
         } else if (proposal instanceof Proposal.Rejected rejected) {
             reply.accept(new ChangeResult.Rejected(rejected, raft.leader(), raft.currentTerm()));
         } else {
-            Refusal reason = proposal == null ? Refusal.STOPPING : refusal(proposal);
-            reply.accept(new ChangeResult.NotApplied(reason, raft.leader(), raft.currentTerm()));
+            reply.accept(new ChangeResult.NotApplied(refusal(proposal), raft.leader(), raft.currentTerm()));
         }
     }
 

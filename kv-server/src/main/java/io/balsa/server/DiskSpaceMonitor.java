@@ -39,7 +39,9 @@ final class DiskSpaceMonitor implements SpaceStatus, AutoCloseable {
         this.otherVoters = otherVoters;
     }
 
-    void start() {
+    /** Starts the checks. {@code fileCheck} shares the thread, because it too may block on the disk. */
+    void start(Runnable fileCheck) {
+        var unusedFiles = thread.scheduleWithFixedDelay(fileCheck, 0, CHECK_INTERVAL_MILLIS, TimeUnit.MILLISECONDS);
         var unused =
                 thread.scheduleWithFixedDelay(this::checkAndLogErrors, 0, CHECK_INTERVAL_MILLIS, TimeUnit.MILLISECONDS);
     }

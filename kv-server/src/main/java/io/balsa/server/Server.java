@@ -312,7 +312,7 @@ public final class Server implements AutoCloseable {
     private void open() throws IOException, InterruptedException {
         leadership.start();
         store.space().snapshotSpace().expect(vitals::leaderSnapshotBytes);
-        closeStack.closeLater(spaceMonitor).start();
+        closeStack.closeLater(spaceMonitor).start(new MissingFilesCheck(store.directory(), raftThread::dataMissing));
         raftThread.start();
         closeStack.closeLater(raftThread::close);
         peers.formOrWait();

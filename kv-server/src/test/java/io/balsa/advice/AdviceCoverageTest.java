@@ -35,7 +35,8 @@ final class AdviceCoverageTest {
 
     @Test
     void everyCommandInAFindingIsFollowedByATest() throws IOException {
-        Stream<String> followed = Stream.of(MembershipAdviceTest.class, ServerAdviceTest.class, DiskAdviceTest.class)
+        Stream<String> followed = Stream.of(
+                        MembershipAdviceTest.class, MissingDataAdviceTest.class, ServerAdviceTest.class, DiskAdviceTest.class)
                 .flatMap(test -> Stream.of(test.getDeclaredMethods()))
                 .filter(method -> method.isAnnotationPresent(Follows.class) && method.isAnnotationPresent(Test.class))
                 .flatMap(method -> Stream.of(method.getAnnotation(Follows.class).value()));

@@ -350,7 +350,8 @@ public final class InProcessNode implements Node, AutoCloseable {
                 new NodeStatus.ReadLease(holdsLease, own && holdsLease),
                 NodeStatus.Comparisons.NONE,
                 membership,
-                List.copyOf(members));
+                List.copyOf(members),
+                NodeStatus.Data.CURRENT);
     }
 
     @Override

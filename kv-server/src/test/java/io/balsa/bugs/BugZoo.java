@@ -93,8 +93,8 @@ public final class BugZoo {
                 simulated("votes and acknowledgements are sent before the write", "2", "NothingLeavesBeforeItIsDurable")
                         .by(
                                 "node/RaftLoop.java",
-                                "        write(ready);\n        transport.send(ready.messagesAfterWrite());",
-                                "        transport.send(ready.messagesAfterWrite());\n        write(ready);"),
+                                "        write(ready);\n        send(ready.messagesAfterWrite());",
+                                "        send(ready.messagesAfterWrite());\n        write(ready);"),
                 simulated("a single server responds before writing", "21", "CommittedIsOnAMajority")
                         .by(
                                 new Patch(

@@ -80,6 +80,7 @@ final class StubNode implements Node {
                 NodeStatus.ReadLease.OFF,
                 NodeStatus.Comparisons.NONE,
                 Membership.NONE,
-                List.of());
+                List.of(),
+                NodeStatus.Data.CURRENT);
     }
 }

@@ -69,7 +69,8 @@ final class HandoverPolicyTest {
                 List.of(
                         new NodeStatus.Member(N1, LAST_INDEX, 0),
                         new NodeStatus.Member(N2, n2.matchIndex, n2.sinceContactMillis),
-                        new NodeStatus.Member(N3, n3.matchIndex, n3.sinceContactMillis)));
+                        new NodeStatus.Member(N3, n3.matchIndex, n3.sinceContactMillis)),
+                NodeStatus.Data.CURRENT);
     }
 
     @Test

@@ -268,4 +268,12 @@ class HealthCheckTest {
         followers.put("n3", new JsonObject(Map.of("id", "n3", "lostEntries", "true")));
         assertThat(check()).isEqualTo("degraded 1 [log-lost n3]");
     }
+
+    @Test
+    void voterWithoutCurrentDataDoesNotCountHoweverFewEntriesItLacks() {
+        status("n3").put("data", "behind");
+        assertThat(check()).isEqualTo("degraded 1 [member-behind n3]");
+        status("n3").putAll(Map.of("data", "missing", "writable", "false"));
+        assertThat(check()).isEqualTo("degraded 1 [data-missing n3]");
+    }
 }

@@ -43,7 +43,8 @@ class MetricsTest {
                 new NodeStatus.ReadLease(true, role.equals("leader")),
                 new NodeStatus.Comparisons(88, 77, 5),
                 Membership.of(OWN, PEER),
-                members);
+                members,
+                NodeStatus.Data.CURRENT);
     }
 
     private String scrape() {

@@ -171,7 +171,7 @@ public final class KvHttp {
     }
 
     /** Any other GET. */
-    Answer read(URI server, String path) throws IOException, InterruptedException {
+    public Answer read(URI server, String path) throws IOException, InterruptedException {
         return answer(request(server, path).build());
     }
 

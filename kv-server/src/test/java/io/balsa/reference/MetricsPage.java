@@ -130,6 +130,7 @@ final class MetricsPage {
                 new NodeStatus.ReadLease(false, false),
                 new NodeStatus.Comparisons(0, 0, 0),
                 Membership.of(self, peer),
-                List.of(new NodeStatus.Member(peer, 0, 0)));
+                List.of(new NodeStatus.Member(peer, 0, 0)),
+                NodeStatus.Data.CURRENT);
     }
 }

@@ -77,7 +77,8 @@ public final class MachineNode implements Node {
                 new NodeStatus.ReadLease(false, false),
                 NodeStatus.Comparisons.NONE,
                 Membership.NONE,
-                List.of());
+                List.of(),
+                NodeStatus.Data.CURRENT);
     }
 
     @Override

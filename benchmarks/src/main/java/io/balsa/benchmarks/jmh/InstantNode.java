@@ -72,6 +72,7 @@ final class InstantNode implements Node {
                 NodeStatus.ReadLease.OFF,
                 NodeStatus.Comparisons.NONE,
                 Membership.of(SELF),
-                List.of(new NodeStatus.Member(SELF, index, 0)));
+                List.of(new NodeStatus.Member(SELF, index, 0)),
+                NodeStatus.Data.CURRENT);
     }
 }

@@ -30,7 +30,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * {@code /v1/snapshot}: streams a full backup from any server. The backup includes every write acknowledged before the
- * request: it performs a linearizable read, then waits for a checkpoint that covers that read.
+ * request: it performs a linearizable read, then waits for a checkpoint that covers that read. The exception is a
+ * server whose files were deleted: if no leader is left, it gives what it has.
  */
 public final class BackupService implements Service {
     /** How long a backup waits for a checkpoint. A server with a healthy disk makes one within 5 s. */
@@ -68,7 +69,7 @@ public final class BackupService implements Service {
         gateway.node(exchange)
                 .read(
                         new Query.CheckPermission(Role.ClusterPermission.BACKUP),
-                        Consistency.LINEARIZABLE,
+                        responses.mayHoldLastCopy() ? Consistency.STALE : Consistency.LINEARIZABLE,
                         CommonParameters.timeoutMillis(exchange.parameters()),
                         exchange.then(result -> {
                             if (result instanceof ReadResult.Refused refused) {

@@ -54,6 +54,7 @@ public final class ProbeService implements Service {
                 && status.leader() != null
                 && unapplied(status) <= UNAPPLIED_ENTRIES_MAX
                 && replay.remaining(status) == 0
+                && status.data() == NodeStatus.Data.CURRENT
                 && hasJoined(status);
     }
 
@@ -76,6 +77,7 @@ public final class ProbeService implements Service {
             check(text, serves, "the Raft loop last ran " + ageMillis + " ms ago");
             check(text, hasLeader, hasLeader ? status.leader() + " leads in term " + status.term() : "no leader");
             check(text, caughtUp, unapplied + " committed entries are not applied yet");
+            check(text, status.data() == NodeStatus.Data.CURRENT, describe(status.data()));
             long unreplayed = replay.remaining(status);
             check(text, unreplayed == 0, unreplayed + " entries from before the restart are not applied yet");
             check(
@@ -96,6 +98,14 @@ public final class ProbeService implements Service {
     private boolean hasJoined(NodeStatus status) {
         Member own = status.membership().member(status.id());
         return own != null && own.directoryId().equals(directoryId) && own.role() != Member.Role.JOINING;
+    }
+
+    private static String describe(NodeStatus.Data data) {
+        return switch (data) {
+            case CURRENT -> "this server has caught up with the leader";
+            case BEHIND -> "this server has not caught up with a leader";
+            case MISSING -> "this server's data files were deleted or moved";
+        };
     }
 
     private static void check(StringBuilder text, boolean passed, String what) {

@@ -12,6 +12,7 @@ import io.balsa.metrics.StoreSizes;
 import io.balsa.node.NodeStatus;
 import java.lang.management.ManagementFactory;
 import java.util.List;
+import java.util.Locale;
 import java.util.Objects;
 
 /** Writes this server's status as JSON. Thread-safe. */
@@ -68,7 +69,8 @@ public final class ServerJson {
         json.field("holdsLease", status.readLease().held());
         json.field("comparedIndex", status.comparisons().equalIndex());
         sizes(json, sizes);
-        json.field("writable", store.spaceStatus().spaceAlarm() == null);
+        json.field("writable", store.spaceStatus().spaceAlarm() == null && status.data() != NodeStatus.Data.MISSING);
+        json.field("data", status.data().name().toLowerCase(Locale.ROOT));
         json.field("setAsideStores", sizes.quarantinedStores());
         json.field("setAsideBytes", sizes.quarantinedBytes());
         json.field("version", version);

@@ -213,6 +213,10 @@ public final class Problems {
                 NO_LEADER, by + " reports that this server was removed from the cluster; use another server", null);
     }
 
+    static Problem dataMissing() {
+        return retryable(NO_LEADER, "this server's data files were deleted or moved; use another server, or take a backup before you stop it", null);
+    }
+
     static Problem stuck() {
         return retryable(NO_LEADER, "this server is stuck, probably on its disk; use another server", null);
     }

@@ -157,6 +157,9 @@ public final class Responses {
         if (mayBeDueToStall && cluster.vitals().get().stalledMillis() > 0) {
             return Problems.stuck();
         }
+        if (reason == Refusal.NO_LEADER && cluster.node().status().data() == NodeStatus.Data.MISSING) {
+            return Problems.dataMissing();
+        }
         NodeId remover = reason == Refusal.NO_LEADER ? cluster.removedBy().get() : null;
         if (remover != null) {
             return remover.equals(cluster.node().status().id()) ? Problems.notAMember() : Problems.removed(remover);
@@ -170,6 +173,14 @@ public final class Responses {
     public @Nullable String location(Exchange exchange, Problem problem, @Nullable NodeId leaderId) {
         String url = problem.code().equals(Problems.NOT_LEADER) ? url(leaderId) : null;
         return url == null ? null : (url.endsWith("/") ? url.substring(0, url.length() - 1) : url) + exchange.target();
+    }
+
+    /** Returns whether this server has lost its files, and no server that it can reach has a leader. */
+    public boolean mayHoldLastCopy() {
+        NodeStatus status = cluster.node().status();
+        return status.data() == NodeStatus.Data.MISSING
+                && status.leader() == null
+                && !cluster.vitals().get().anyPeerHasLeader();
     }
 
     /** Returns the HTTP URL of {@code server}, or null if it is unknown. */

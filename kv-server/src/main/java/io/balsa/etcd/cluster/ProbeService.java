@@ -14,6 +14,7 @@ import io.balsa.etcd.rpc.RpcException;
 import io.balsa.etcd.rpc.Service;
 import io.balsa.etcd.rpc.StatusCode;
 import io.balsa.etcd.support.EtcdNode;
+import io.balsa.node.NodeStatus;
 import io.netty.handler.codec.http.QueryStringDecoder;
 import java.util.EnumSet;
 import java.util.List;
@@ -95,6 +96,8 @@ public final class ProbeService implements Service {
         if (store.spaceStatus().spaceAlarm() != null
                 && !parameters.getOrDefault("exclude", List.of()).contains("NOSPACE")) {
             replyHealth(call, "ALARM NOSPACE");
+        } else if (isDataMissing()) {
+            replyHealth(call, "ALARM CORRUPT");
         } else if (parameters.getOrDefault("serializable", List.of()).indexOf("true") == 0) {
             String stuck = stuck();
             replyHealth(call, stuck == null ? "" : "RANGE ERROR:" + stuck);
@@ -104,6 +107,10 @@ public final class ProbeService implements Service {
             node.awaitQuorum(
                     call, refusal -> replyHealth(call, refusal == null ? "" : "RANGE ERROR:" + refusal.message()));
         }
+    }
+
+    private boolean isDataMissing() {
+        return node.status().data() == NodeStatus.Data.MISSING;
     }
 
     /** An empty reason means that the server is healthy. */
@@ -134,7 +141,8 @@ public final class ProbeService implements Service {
         boolean passed = true;
         for (Check check : checks) {
             String failure = switch (check) {
-                case DATA_CORRUPTION -> null; // A server quarantines a corrupt store instead of serving it.
+                // A server quarantines a corrupt store instead of serving it.
+                case DATA_CORRUPTION -> isDataMissing() ? "the data files were deleted or moved" : null;
                 case SERIALIZABLE_READ -> stuck();
                 case LINEARIZABLE_READ -> noQuorum == null ? null : noQuorum.message();
                 case NON_LEARNER ->

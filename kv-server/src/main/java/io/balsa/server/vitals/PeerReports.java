@@ -73,6 +73,11 @@ public final class PeerReports {
                 .toList();
     }
 
+    boolean anyHasLeader() {
+        return latest.keySet().stream()
+                .anyMatch(peer -> recent(peer).object("status").has("leader"));
+    }
+
     /** Returns the members whose release understands a stall notice, however old their last report is. */
     List<NodeId> acceptingStallNotices() {
         return latest.entrySet().stream()

@@ -92,7 +92,8 @@ public final class VitalsMonitor {
                 isSlowFollower(status, speed),
                 status.isLeader() ? 0 : journal.leaderContactMillis(),
                 policy.offeredPriority(nowMillis),
-                reports.reachable());
+                reports.reachable(),
+                reports.anyHasLeader());
         if (nowMillis - lastCountMillis >= 1_000) {
             isBusy = (guard.requests() - countedRequests) * 1_000 / (nowMillis - lastCountMillis)
                     > BUSY_REQUESTS_PER_SECOND;

@@ -1,5 +1,6 @@
 package io.balsa.storage.datadir;
 
+import java.util.stream.Stream;
 import io.balsa.node.StorageException;
 import io.balsa.raft.Membership;
 import io.balsa.raft.NodeId;
@@ -260,6 +261,11 @@ public final class DataDirectory implements AutoCloseable {
 
     public Path state() {
         return path.resolve("state");
+    }
+
+    /** Returns a file of the open store that has been deleted or moved, or null if all are in place. */
+    public @Nullable Path missingFile() {
+        return Stream.of("identity", "log/data.mdb", "log/tail", "state/data.mdb").map(path::resolve).filter(Files::notExists).findFirst().orElse(null);
     }
 
     /** Returns the directory in which an incoming snapshot is assembled. */

@@ -1,0 +1,86 @@
+package io.balsa.advice;
+
+import static io.balsa.advice.Operator.STEADY;
+import static io.balsa.advice.Operator.balsa;
+import static io.balsa.advice.Operator.endpoints;
+import static io.balsa.advice.Operator.sees;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.balsa.process.KvHttp;
+import io.balsa.testkit.LocalNode;
+import java.net.URI;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Deletes the data directories of running servers, and follows the advice. */
+@Tag("slow")
+@Timeout(600)
+final class MissingDataAdviceTest {
+    private static final String BACKUP = "balsa backup";
+
+    @RegisterExtension
+    private final Operator operator = new Operator();
+
+    private final KvHttp http = new KvHttp();
+
+    @TempDir
+    Path directory;
+
+    @Test
+    @Follows("ServerChecks: balsa backup")
+    void singleServerRejectsWritesAndGivesABackup() throws Exception {
+        LocalNode n1 = operator.cluster(directory, 1).get(0);
+        n1.balsa("put", "key", "last");
+        deleteData(n1);
+
+        assertThat(http.put(URI.create(n1.url), "key", "lost")).isEqualTo(KvHttp.Outcome.NOT_APPLIED);
+        assertThat(http.delete(URI.create(n1.url), "key")).isEqualTo(KvHttp.Outcome.NOT_APPLIED);
+        rescueFrom(n1);
+    }
+
+    @Test
+    void clusterContinuesWithoutOneDirectoryAndGivesABackupWithoutAny() throws Exception {
+        List<LocalNode> nodes = operator.cluster(directory, 3);
+        LocalNode n1 = nodes.get(0);
+        LocalNode n2 = nodes.get(1);
+        n1.balsa("put", "key", "first");
+        deleteData(n1);
+        n2.balsa("put", "key", "last");
+        assertThat(n2.balsa("get", "key", "-o", "json")).contains("last");
+        await("no outdated backup")
+                .atMost(LocalNode.WAIT_MAX)
+                .ignoreExceptions()
+                .until(() -> http.read(URI.create(n1.url), "/v1/snapshot?timeout=100ms")
+                        .body()
+                        .contains("deleted or moved"));
+
+        deleteData(n2);
+        deleteData(nodes.get(2));
+        rescueFrom(n2);
+    }
+
+    private void deleteData(LocalNode node) throws Exception {
+        assertThat(new ProcessBuilder("rm", "-r", node.data.toString()).start().waitFor())
+                .isZero();
+        await().atMost(LocalNode.WAIT_MAX)
+                .until(() -> "missing".equals(http.status(URI.create(node.url)).get("data")));
+        assertThat(http.isReady(URI.create(node.url))).isFalse();
+    }
+
+    private void rescueFrom(LocalNode node) throws Exception {
+        Path file = directory.resolve("rescued.backup");
+        operator.follow(
+                sees("data-missing", BACKUP, endpoints(node)).command(BACKUP).with("FILE", file), endpoints(node));
+
+        LocalNode restored = operator.node(directory.resolve("restored"), "n1");
+        balsa("restore", file.toString(), "--data-dir=" + restored.data, "--raft=" + restored.raft);
+        restored.start(STEADY);
+        assertThat(restored.balsa("get", "key", "-o", "json")).contains("last");
+    }
+}
