@@ -333,6 +333,7 @@ public final class Server implements AutoCloseable {
         vertx.setPeriodic(AddressUpdater.INTERVAL_MILLIS, timer -> {
             addressUpdater.record();
             peers.checkForRemoval();
+            peers.learnMissingVersions();
         });
         manageTokens();
         vertx.setPeriodic(WATCHES_RELAX_MILLIS, timer -> watches.shrinkIfIdle());

@@ -74,6 +74,7 @@ public final class TcpTransport implements Transport {
     private final Acceptor acceptor;
     private final IdentityClaims claims;
     private final OutdatedPeers outdated;
+    private final PeerVersions versions = new PeerVersions();
     private final StallNotices stallNotices;
     private final String processId = UUID.randomUUID().toString();
     /** The outbound connections. Modified only on the event loop. */
@@ -399,8 +400,11 @@ public final class TcpTransport implements Transport {
 
     @Override
     public int commandVersionOf(NodeId server) {
-        Hello hello = hellos.get(server);
-        return server.equals(config.self()) ? config.commandVersion() : hello == null ? 0 : hello.commandVersion();
+        return server.equals(config.self()) ? config.commandVersion() : versions.of(server);
+    }
+
+    public PeerVersions versions() {
+        return versions;
     }
 
     /** Returns whether the outbound connection to {@code peer} is established. Thread-safe. */
@@ -484,6 +488,7 @@ public final class TcpTransport implements Transport {
 
         @Override
         public void recordHello(Hello hello) {
+            versions.announced(hello.from(), hello.commandVersion());
             local.onHandshake(hello.peerInfo());
             Hello before = hellos.put(hello.from(), hello);
             if (before != null && !before.dataDirectoryId().equals(hello.dataDirectoryId())) {

@@ -195,7 +195,8 @@ public final class Problems {
                 Problem.of(
                         NOT_KNOWN_TO_ALL,
                         "a server in the cluster runs an older version that does not "
-                                + "support this operation, or keys above 480 bytes; upgrade all servers first");
+                                + "support this operation, or keys above 480 bytes; upgrade all servers first, "
+                                + "and start any that has been down since before the upgrade");
             case STOPPING -> withLeader(Problem.stopping(), leader);
         };
     }
@@ -214,7 +215,10 @@ public final class Problems {
     }
 
     static Problem dataMissing() {
-        return retryable(NO_LEADER, "this server's data files were deleted or moved; use another server, or take a backup before you stop it", null);
+        return retryable(
+                NO_LEADER,
+                "this server's data files were deleted or moved; use another server, or take a backup before you stop it",
+                null);
     }
 
     static Problem stuck() {

@@ -17,6 +17,9 @@ enum PeerRequestType {
     ETCD_URL(-1, 2),
     /** Asks for the server IDs that the peer has seen two processes use at the same time. */
     DUPLICATES(-1, 3),
+
+    /** Asks for the command versions that other servers have announced to the peer. */
+    COMMAND_VERSIONS(-1, 4),
     /** Carries a write forwarded by a follower that runs an older release; see {@link SingleWrites}. */
     SINGLE_WRITE(SingleWrites.KIND),
     /**

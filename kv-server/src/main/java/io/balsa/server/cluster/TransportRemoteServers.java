@@ -70,6 +70,13 @@ public record TransportRemoteServers(
                 .onSuccess(reply::accept);
     }
 
+    static Future<List<String>> commandVersions(TcpTransport transport, NodeId server) {
+        return transport
+                .sendRequest(server, PeerRequestType.COMMAND_VERSIONS.request(), REPORT_MILLIS_MAX)
+                .map(response ->
+                        new String(response, StandardCharsets.UTF_8).lines().toList());
+    }
+
     /** Returns the URL of {@code server}'s etcd port, or an empty string if it has none. */
     public static Future<String> etcdUrl(TcpTransport transport, NodeId server) {
         return transport
@@ -87,6 +94,8 @@ public record TransportRemoteServers(
                 case REPORT -> api.report();
                 case ETCD_URL -> etcdUrl.getBytes(StandardCharsets.UTF_8);
                 case DUPLICATES -> DuplicatesJson.write(duplicates(transport));
+                case COMMAND_VERSIONS ->
+                    String.join("\n", transport.versions().lines()).getBytes(StandardCharsets.UTF_8);
                 case SINGLE_WRITE -> writes.serve(api.cluster().node(), request);
                 case JOURNAL -> TransportJournals.handleRequest(journal, request);
             };

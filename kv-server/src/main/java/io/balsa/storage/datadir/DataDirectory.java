@@ -1,6 +1,5 @@
 package io.balsa.storage.datadir;
 
-import java.util.stream.Stream;
 import io.balsa.node.StorageException;
 import io.balsa.raft.Membership;
 import io.balsa.raft.NodeId;
@@ -15,6 +14,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.lmdbjava.Meta;
 
@@ -29,6 +29,7 @@ import org.lmdbjava.Meta;
  *   state/      an LMDB environment: the keys and values, as of the last checkpoint
  *   state.new/  a snapshot that is being received; cleared at each start
  *   journal/    an LMDB environment: the recent elections, for diagnostics only
+ *   peer-versions, outdated-peers  what this server has learned about the other members; optional
  *   reserve     reserved space, released so that deletes succeed on a full disk
  *   native/     the libraries of LMDB and Netty, unpacked from the jar; cleared at each start
  *   set-aside-TIME/  quarantined corrupt stores, with their identity and the reason; never deleted
@@ -265,7 +266,11 @@ public final class DataDirectory implements AutoCloseable {
 
     /** Returns a file of the open store that has been deleted or moved, or null if all are in place. */
     public @Nullable Path missingFile() {
-        return Stream.of("identity", "log/data.mdb", "log/tail", "state/data.mdb").map(path::resolve).filter(Files::notExists).findFirst().orElse(null);
+        return Stream.of("identity", "log/data.mdb", "log/tail", "state/data.mdb")
+                .map(path::resolve)
+                .filter(Files::notExists)
+                .findFirst()
+                .orElse(null);
     }
 
     /** Returns the directory in which an incoming snapshot is assembled. */

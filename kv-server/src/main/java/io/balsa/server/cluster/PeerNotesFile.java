@@ -9,14 +9,14 @@ import java.nio.file.StandardCopyOption;
 import java.util.List;
 
 /**
- * Remembers across restarts which addresses in {@code --peers} are outdated because the member has moved. Losing the
- * file is harmless: this server then finds the member again when the member connects to it.
+ * Keeps lines of text about the other members across restarts. Losing the file is harmless: this server learns the same
+ * facts again when the member connects to it.
  */
-final class OutdatedPeersFile {
+final class PeerNotesFile {
     private final Path file;
 
-    OutdatedPeersFile(Path dataDirectory) {
-        this.file = dataDirectory.resolve("outdated-peers");
+    PeerNotesFile(Path file) {
+        this.file = file;
     }
 
     List<String> read() {
@@ -33,7 +33,7 @@ final class OutdatedPeersFile {
             Path next = Files.write(file.resolveSibling(file.getFileName() + ".new"), entries);
             Files.move(next, file, StandardCopyOption.ATOMIC_MOVE);
         } catch (IOException failed) {
-            LOG.warn("cannot write {}: {}; update or remove --peers before the next restart", file, failed.toString());
+            LOG.warn("cannot write {}: {}", file, failed.toString());
         }
     }
 }
