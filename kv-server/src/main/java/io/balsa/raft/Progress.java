@@ -37,6 +37,9 @@ final class Progress {
     @Nullable
     SnapshotTransfer transfer;
 
+    /** Whether the follower was sent a snapshot, and has not caught up since. */
+    boolean isAfterSnapshot;
+
     /** For how many consecutive ticks the follower has been caught up; 0 if it is behind or unresponsive. */
     long caughtUpTicks;
 
@@ -67,6 +70,7 @@ final class Progress {
             keepsUp = false;
         }
         caughtUpTicks = keepsUp && ticksSinceContact <= timeoutTicks ? caughtUpTicks + 1 : 0;
+        isAfterSnapshot &= matchIndex < lastIndex && caughtUpTicks < timeoutTicks;
     }
 
     long elapsedTicksSinceContact() {

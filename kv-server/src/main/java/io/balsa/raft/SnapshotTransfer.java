@@ -10,13 +10,26 @@ import org.jspecify.annotations.Nullable;
  * alone, because a follower rejects the transfer if a later chunk arrives before it.
  */
 final class SnapshotTransfer {
+    /** The longest wait before a retransmission, in election timeouts. */
+    private static final int RESEND_TIMEOUTS_MAX = 8;
+
     final SnapshotTransferId id;
     private final RaftConfig config;
     private final List<SnapshotChunk> unacked = new ArrayList<>();
     private @Nullable EntryId lastIncluded;
     private int sent;
     private long ackedOffset;
+    private long sentOffset;
+
+    /**
+     * The end of the data that was in flight at the last retransmission. A repeated offset up to it may be the response to
+     * a duplicate, and resending for it would cause further duplicates without end (RFC 6582).
+     */
     private long resentOffset = -1;
+
+    /** How long the last acknowledged chunk took. A slow link may need more than an election timeout for each. */
+    private int chunkTicks;
+
     private boolean reading;
     private boolean allRead;
     private boolean stalled;
@@ -58,6 +71,7 @@ final class SnapshotTransfer {
             return null;
         }
         ticksSinceSent = 0;
+        sentOffset = Math.max(sentOffset, unacked.get(sent).endOffset());
         return unacked.get(sent++);
     }
 
@@ -71,20 +85,31 @@ final class SnapshotTransfer {
         }
         if (progress) {
             stalled = false;
+            chunkTicks = ticksSinceProgress;
             ticksSinceSent = 0;
             ticksSinceProgress = 0;
-        } else if (offset == ackedOffset && sent > 1 && resentOffset != offset) {
-            resentOffset = offset; // A chunk was lost or reordered. Resend from this offset, but only once.
-            sent = 0;
+        } else if (offset == ackedOffset) {
+            ticksSinceSent = 0; // Chunks are still arriving.
+            if (allRead && unacked.size() == 1) {
+                ticksSinceProgress = 0; // The follower verifies the entire snapshot before it acknowledges the end.
+            } else if (sent > 1 && offset > resentOffset) {
+                resend(); // A chunk was lost or reordered.
+            }
         }
+    }
+
+    private void resend() {
+        resentOffset = sentOffset;
+        sent = 0;
     }
 
     void tick() {
         ticksSinceProgress++;
         ticksSinceSent++;
-        if (sent > 0 && ticksSinceSent >= config.electionTicksMin()) {
+        int timeout = config.electionTicksMin();
+        if (sent > 0 && ticksSinceSent >= Math.min(timeout + chunkTicks, RESEND_TIMEOUTS_MAX * timeout)) {
             stalled = true;
-            sent = 0;
+            resend();
         }
     }
 

@@ -25,6 +25,7 @@ final class SnapshotTransfers {
             }
             transfer = new SnapshotTransfer(new SnapshotTransferId(raft.currentTerm(), ++count), raft.config());
             progress.transfer = transfer;
+            progress.isAfterSnapshot = true;
         }
         if (transfer.startReading()) {
             raft.startSnapshotTask(new SnapshotTask.Read(transfer.id));
@@ -96,7 +97,11 @@ final class SnapshotTransfers {
     long neededIndex() {
         long needed = Long.MAX_VALUE;
         for (Progress progress : peers.values()) {
-            if (progress.ticksSinceContact < raft.config().electionTicksMin()) {
+            // A brief interruption must not waste a long transfer.
+            int timeoutTicks = progress.isAfterSnapshot
+                    ? raft.config().snapshotTimeoutTicks()
+                    : raft.config().electionTicksMin();
+            if (progress.ticksSinceContact < timeoutTicks) {
                 needed = Math.min(needed, progress.neededIndex(raft.log().lastCompacted()));
             }
         }
