@@ -1241,6 +1241,20 @@ public final class BalsaClient implements AutoCloseable {
     }
 
     /**
+     * Takes part in a leader election for as long as a health check passes.
+     *
+     * @param name the election name, which is also the name of the underlying lock
+     * @param value the value to publish while this process is the leader, such as its address
+     * @param check the condition for becoming and remaining the leader
+     * @param work the task to run while this process is the leader
+     * @return the election; close it to resign and leave
+     * @throws NotAppliedException if the client is closed
+     */
+    public LeaderElection elect(String name, String value, HealthCheck check, Leadership work) {
+        return lock(name).value(value).elect(check, work);
+    }
+
+    /**
      * Reads the cluster's members, leader and health.
      *
      * @param options overrides of the client's defaults for this call

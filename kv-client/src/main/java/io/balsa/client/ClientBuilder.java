@@ -7,6 +7,9 @@ import io.balsa.client.internal.net.NettyTransport;
 import io.balsa.client.internal.net.PlaintextPolicy;
 import io.balsa.client.internal.net.Tls;
 import io.balsa.client.internal.net.TlsFiles;
+import io.balsa.client.internal.net.TlsSource;
+import io.balsa.client.internal.net.TlsStores;
+import io.balsa.client.internal.net.TlsSupplier;
 import io.balsa.client.internal.net.TokenSource;
 import io.balsa.client.internal.routing.Endpoints;
 import io.balsa.client.internal.support.Scheduler;
@@ -14,12 +17,15 @@ import io.balsa.client.internal.support.TimerThread;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.nio.file.Path;
+import java.security.KeyStore;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.Executor;
+import java.util.function.Supplier;
+import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 
 /** Configures and creates a {@link BalsaClient}. Only the endpoints are required. This class is not thread-safe. */
@@ -31,6 +37,8 @@ public final class ClientBuilder {
 
     private List<String> endpoints = List.of();
     private TlsFiles tlsFiles = TlsFiles.NONE;
+    private TlsStores tlsStores = TlsStores.NONE;
+    private @Nullable TlsSupplier tlsSupplier;
     private @Nullable String token;
     private @Nullable Path tokenFile;
     private Duration deadline = DEADLINE;
@@ -102,6 +110,58 @@ public final class ClientBuilder {
                 tlsFiles.authorities(),
                 Objects.requireNonNull(pem, "pem is null"),
                 Objects.requireNonNull(key, "key is null"));
+        return this;
+    }
+
+    /**
+     * Sets the CAs used to verify servers, like {@link #trust}. Key stores cannot be combined with PEM files.
+     *
+     * @param store a loaded store with the CA certificates
+     * @return this builder
+     * @throws IllegalArgumentException if the store is empty or not loaded
+     */
+    public ClientBuilder trustStore(KeyStore store) {
+        tlsStores = tlsStores.withTrustStore(Objects.requireNonNull(store, "store is null"));
+        return this;
+    }
+
+    /**
+     * Sets the client certificate, like {@link #certificate}. Key stores cannot be combined with PEM files.
+     *
+     * @param store a loaded store with a private key and its certificate chain
+     * @param keyPassword the password of the private key
+     * @return this builder
+     * @throws IllegalArgumentException if the store has no private key, or the password is wrong
+     */
+    public ClientBuilder keyStore(KeyStore store, char[] keyPassword) {
+        tlsStores = tlsStores.withKeyStore(
+                Objects.requireNonNull(store, "store is null"),
+                Objects.requireNonNull(keyPassword, "keyPassword is null"));
+        return this;
+    }
+
+    /**
+     * Sets the TLS context, as an alternative to PEM files and key stores. The client enables host name verification,
+     * and TLS 1.2 and 1.3.
+     *
+     * @param context an initialized context
+     * @return this builder
+     */
+    public ClientBuilder sslContext(SSLContext context) {
+        Objects.requireNonNull(context, "context is null");
+        return sslContext(() -> context);
+    }
+
+    /**
+     * Sets a replaceable TLS context, for rotating certificates. New connections use a new context within a second. If
+     * the supplier throws, the previous context remains in use.
+     *
+     * @param contexts returns the current context, which should be the same instance until the certificates change
+     * @return this builder
+     * @see #sslContext(SSLContext)
+     */
+    public ClientBuilder sslContext(Supplier<SSLContext> contexts) {
+        tlsSupplier = new TlsSupplier(Objects.requireNonNull(contexts, "contexts is null"));
         return this;
     }
 
@@ -275,7 +335,7 @@ public final class ClientBuilder {
      * Creates the client. Connections are opened on first use.
      *
      * @return the client, which the caller must close
-     * @throws IllegalArgumentException if there is no endpoint, or an endpoint, token or file is invalid
+     * @throws IllegalArgumentException if there is no endpoint, or an endpoint, token, file or TLS setting is invalid
      */
     public BalsaClient build() {
         if (endpoints.isEmpty()) {
@@ -322,9 +382,23 @@ public final class ClientBuilder {
     }
 
     private Tls tls(PlaintextPolicy plainText) {
-        Tls tls = new Tls(tlsFiles, plainText);
+        List<TlsSource> given = new ArrayList<>();
+        if (!tlsFiles.isEmpty()) {
+            given.add(tlsFiles);
+        }
+        if (!tlsStores.equals(TlsStores.NONE)) {
+            given.add(tlsStores);
+        }
+        if (tlsSupplier != null) {
+            given.add(tlsSupplier);
+        }
+        if (given.size() > 1) {
+            throw new IllegalArgumentException(
+                    "configure TLS with only one of PEM files, key stores and an SSLContext");
+        }
+        Tls tls = new Tls(given.isEmpty() ? TlsFiles.NONE : given.get(0), plainText);
         // Load the TLS context now if it will be needed. Otherwise, it is loaded on the first redirect to HTTPS.
-        if (!tlsFiles.isEmpty() || plainText.configured().stream().anyMatch(Endpoint::isTls)) {
+        if (!given.isEmpty() || plainText.configured().stream().anyMatch(Endpoint::isTls)) {
             try {
                 tls.read();
             } catch (UncheckedIOException unusable) {

@@ -104,12 +104,14 @@ public final class DistributedLock {
         if (Objects.requireNonNull(wait, "wait is null").isNegative()) {
             throw new IllegalArgumentException("wait must not be negative; got " + wait);
         }
-        return new LockAcquisition(this, calls.leases(), wait, LeaseLoss.Kind.LOCK, () -> {}).start();
+        return new LockAcquisition(this, calls.leases(), wait, LeaseLoss.Kind.LOCK, LockAcquisition.Progress.IGNORED)
+                .start();
     }
 
-    /** Acquires the lock for an election, without a timeout. Runs {@code queued} whenever it joins the lock's queue. */
-    CompletableFuture<Held> lead(Runnable queued) {
-        return new LockAcquisition(this, calls.leases(), TimeLimit.FOREVER, LeaseLoss.Kind.LEADERSHIP, queued).start();
+    /** Acquires the lock for an election, without a timeout. */
+    CompletableFuture<Held> lead(LockAcquisition.Progress progress) {
+        return new LockAcquisition(this, calls.leases(), TimeLimit.FOREVER, LeaseLoss.Kind.LEADERSHIP, progress)
+                .start();
     }
 
     /**
@@ -178,7 +180,19 @@ public final class DistributedLock {
      * @throws NotAppliedException if the client is closed
      */
     public LeaderElection elect(Leadership work) {
-        return new LeaderElection(this, calls.leases().lifecycle(), Objects.requireNonNull(work, "work is null"));
+        return new LeaderElection(this, calls.leases(), null, work);
+    }
+
+    /**
+     * Takes part in a leader election for as long as a health check passes.
+     *
+     * @param check the condition for becoming and remaining the leader
+     * @param work the task to run while this process is the leader
+     * @return the election; close it to resign and leave
+     * @throws NotAppliedException if the client is closed
+     */
+    public LeaderElection elect(HealthCheck check, Leadership work) {
+        return new LeaderElection(this, calls.leases(), Objects.requireNonNull(check, "check is null"), work);
     }
 
     /** {@return a human-readable description, whose format may change} */

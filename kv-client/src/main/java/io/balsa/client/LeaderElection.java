@@ -4,7 +4,9 @@ import io.balsa.client.internal.call.Futures;
 import io.balsa.client.internal.support.DaemonThreads;
 import io.balsa.client.internal.support.OneLine;
 import java.time.Duration;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.function.Consumer;
@@ -26,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The candidate resigns only after {@link Leadership#lead} has returned or thrown, and then rejoins at the end of
  * the queue. If leadership is lost, the task is interrupted and must stop promptly, or it may overlap with the next
- * leader. Closing the client also closes its elections.
+ * leader. Closing the client also closes its elections. To replace a leader that hangs, add a {@link HealthCheck}.
  */
 public final class LeaderElection implements AutoCloseable {
     private static final Logger LOG = Logger.getLogger(LeaderElection.class.getName());
@@ -36,40 +38,80 @@ public final class LeaderElection implements AutoCloseable {
     private final Leadership work;
     private final Thread thread;
     private final Lifecycle lifecycle;
-    private volatile @Nullable BalsaException rejection;
+    private final CampaignErrors errors;
 
     // Guarded by this.
     private boolean isClosed;
+    private boolean isHealthy;
+    private @Nullable String checkFailure;
     private @Nullable CompletableFuture<Held> acquisition;
     private @Nullable Held held;
     /** Whether the election thread is running {@link Leadership#lead} and may be interrupted. */
     private boolean isRunningTask;
 
-    LeaderElection(DistributedLock lock, Lifecycle lifecycle, Leadership work) {
+    LeaderElection(DistributedLock lock, Leases leases, @Nullable HealthCheck check, Leadership work) {
+        this.work = Objects.requireNonNull(work, "work is null");
+        this.lifecycle = leases.lifecycle();
         if (lifecycle.isClosed()) {
             throw Lifecycle.closed("elect " + OneLine.of(lock.name()));
         }
         this.lock = lock;
-        this.lifecycle = lifecycle;
-        this.work = work;
+        this.errors =
+                new CampaignErrors(leases::nowNanos, text -> leases.runCallback(() -> LOG.warning(lock + ": " + text)));
+        this.isHealthy = check == null;
+        HealthMonitor monitor = check == null
+                ? null
+                : new HealthMonitor(check, OneLine.of(lock.name()), this::checkPassed, this::checkFailed);
         CompletableFuture<Boolean> stopped = new CompletableFuture<>();
         this.thread = new DaemonThreads("balsa-leader-" + OneLine.of(lock.name())).newThread(() -> {
-            try {
+            try (monitor) {
                 runElectionLoop();
             } finally {
                 stopped.complete(true);
             }
         });
-        lifecycle.track(stopped, this::clientClosed);
+        lifecycle.track(stopped, () -> clientClosed(monitor));
+        if (monitor != null) {
+            monitor.start();
+        }
         thread.start();
     }
 
     /**
-     * Wakes the election thread if it is waiting to retry. A pending lock acquisition and a running leader task are
-     * stopped elsewhere during the client's shutdown.
+     * Stops the health check, and wakes the election thread if it is waiting. A pending lock acquisition and a running
+     * leader task are stopped elsewhere during the client's shutdown.
      */
-    private synchronized void clientClosed() {
+    private synchronized void clientClosed(@Nullable HealthMonitor monitor) {
+        if (monitor != null) {
+            monitor.close();
+        }
         notifyAll();
+    }
+
+    private void checkPassed() {
+        if (updateHealth(null)) {
+            LOG.info(lock + ": the health check passed; joining the election");
+        }
+    }
+
+    private void checkFailed(String reason) {
+        boolean isNew = updateHealth(reason);
+        stepDown("the health check failed: " + reason);
+        if (isNew) {
+            LOG.warning(lock + ": not a candidate until the health check passes: " + reason);
+        }
+    }
+
+    /** Joins or leaves the queue. Returns whether the check has begun or ceased to fail. */
+    private synchronized boolean updateHealth(@Nullable String failure) {
+        boolean hasChanged = (checkFailure == null) != (failure == null);
+        checkFailure = failure;
+        isHealthy = failure == null;
+        if (!isHealthy && acquisition != null) {
+            acquisition.cancel(false); // Has no effect once the lock is held.
+        }
+        notifyAll();
+        return hasChanged && !isClosed();
     }
 
     /** Runs the election loop until it is closed. Survives any failure, including one in the error handling. */
@@ -86,24 +128,31 @@ public final class LeaderElection implements AutoCloseable {
     }
 
     /** Waits for leadership and runs the task once. Returns false if the election is closed. */
-    private boolean campaignOnce() {
+    private boolean campaignOnce() throws InterruptedException, ExecutionException {
         CompletableFuture<Held> next;
         synchronized (this) {
             withdraw();
+            while (!isHealthy && !isClosed()) {
+                errors.clear();
+                wait();
+            }
             if (isClosed()) {
                 return false;
             }
-            next = lock.lead(() -> rejection = null);
+            next = lock.lead(errors);
             acquisition = next;
         }
         try {
             lead(next.get());
-        } catch (InterruptedException closed) {
+        } catch (InterruptedException | CancellationException closedOrUnhealthy) {
             // The next iteration cancels the acquisition.
-        } catch (ExecutionException | RuntimeException failed) {
+        } catch (ExecutionException failed) {
+            if (!(failed.getCause() instanceof BalsaException rejection)) {
+                throw failed;
+            }
             withdraw();
             if (!isClosed()) {
-                report(failed);
+                errors.rejected(rejection);
                 pause();
             }
         }
@@ -128,20 +177,10 @@ public final class LeaderElection implements AutoCloseable {
         }
     }
 
-    /** Records why joining the election failed, and logs it unless the error code is the same as last time. */
-    private void report(Exception failed) {
-        BalsaException before = rejection;
-        BalsaException now = failed.getCause() instanceof BalsaException known ? known : null;
-        rejection = now;
-        if (now == null || before == null || !now.code().equals(before.code())) {
-            LOG.log(Level.WARNING, lock + ": cannot join the election; retrying every second", failed);
-        }
-    }
-
     private void lead(Held won) {
         RenewingLease lease = ((HeldLock) won).lease();
         synchronized (this) {
-            if (isClosed()) {
+            if (isClosed() || !isHealthy) {
                 return;
             }
             held = won;
@@ -188,10 +227,7 @@ public final class LeaderElection implements AutoCloseable {
 
     /** {@return whether this candidate is the leader, based on the local clock and without sending a request} */
     public boolean isLeader() {
-        Held now;
-        synchronized (this) {
-            now = held;
-        }
+        Held now = currentLock();
         return now != null && now.isAlive();
     }
 
@@ -202,7 +238,42 @@ public final class LeaderElection implements AutoCloseable {
      * @return the error, or empty if the candidate is not being rejected
      */
     public Optional<BalsaException> rejection() {
-        return Optional.ofNullable(rejection);
+        return errors.rejection();
+    }
+
+    /**
+     * Returns the error that keeps this candidate out of the queue: an outage, a TLS failure or a {@link #rejection}.
+     * The candidate keeps retrying, and logs a warning about every 30 seconds. A candidate that is already queued or
+     * leading may notice an outage only after two thirds of the TTL.
+     *
+     * @return the latest error, or empty if there has been none since the servers last confirmed the candidacy
+     */
+    public Optional<BalsaException> lastError() {
+        return errors.last();
+    }
+
+    /** {@return the reason why the {@link HealthCheck} keeps this candidate out of the election, if it does} */
+    public synchronized Optional<String> checkFailure() {
+        return Optional.ofNullable(checkFailure);
+    }
+
+    /**
+     * Ends this candidate's leadership, if it is the leader, without waiting. The lock counts as
+     * {@linkplain Held#lost lost} and is no longer renewed, and the task is interrupted. When the task returns, the
+     * candidate releases the lock and rejoins at the end of the queue. If the task does not return, the lock expires
+     * with its TTL.
+     *
+     * @param reason the reason for the loss, for {@link Held#lost} and observers
+     */
+    public void stepDown(String reason) {
+        Objects.requireNonNull(reason, "reason is null");
+        if (currentLock() instanceof HeldLock current) {
+            current.lease().lose(reason);
+        }
+    }
+
+    private synchronized @Nullable Held currentLock() {
+        return held;
     }
 
     /**

@@ -20,11 +20,22 @@ final class LockAcquisition {
     /** The longest wait of one long poll. A longer wait is split into several polls. */
     private static final Duration WAIT_MAX = Duration.ofSeconds(20);
 
+    /** Receives the state of a wait. The methods must not block. */
+    interface Progress {
+        Progress IGNORED = new Progress() {};
+
+        /** Reports that the servers have confirmed the queue entry. */
+        default void queued() {}
+
+        /** Reports a failed call, which the acquisition retries. */
+        default void retrying(BalsaException error) {}
+    }
+
     private final DistributedLock lock;
     private final Leases leases;
     private final TimeLimit limit;
     private final LeaseLoss.Kind kind;
-    private final Runnable queued;
+    private final Progress progress;
     private final CompletableFuture<Held> result = new CompletableFuture<>();
     /**
      * The action that reports the success or failure of the acquisition to the caller. It may run twice. Only the first
@@ -47,12 +58,12 @@ final class LockAcquisition {
     private String lastError = "";
 
     /** {@code kind} tells observers whether a loss concerns a lock or a leadership. */
-    LockAcquisition(DistributedLock lock, Leases leases, Duration wait, LeaseLoss.Kind kind, Runnable queued) {
+    LockAcquisition(DistributedLock lock, Leases leases, Duration wait, LeaseLoss.Kind kind, Progress progress) {
         this.lock = lock;
         this.leases = leases;
         this.limit = new TimeLimit(wait);
         this.kind = kind;
-        this.queued = queued;
+        this.progress = progress;
         this.options = leases.newIdempotentOptions();
         this.requestedAtNanos = leases.nowNanos();
         this.steps = new StepChain(leases.supervisor(), this::recover);
@@ -154,7 +165,7 @@ final class LockAcquisition {
         RenewingLease entry =
                 leases.startRenewing(lockResponse.lease(), requestedAtNanos).forLock(lock.name());
         queueEntry = entry;
-        queued.run();
+        progress.queued();
         if (isFinished()) {
             leaveQueue(); // The acquisition ended before this queue entry arrived, so remove it here.
         } else if (!entry.isAlive()) {
@@ -210,10 +221,12 @@ final class LockAcquisition {
         if (!entry.isAlive()) {
             retry("its queue entry was lost: " + entry, this::replaceEntry);
         } else if (failure == null) {
+            progress.queued();
             hold(entry);
         } else if (failure instanceof CancellationException) {
             retry("no server responded", () -> await(entry));
         } else if (RecipeFailures.code(failure).equals("lock_held")) {
+            progress.queued();
             lastError = String.valueOf(failure.getMessage());
             await(entry);
         } else {
@@ -225,6 +238,9 @@ final class LockAcquisition {
         if (RecipeFailures.isEntryLost(failure)) {
             retry(String.valueOf(failure.getMessage()), this::replaceEntry);
         } else if (RecipeFailures.isTransient(failure)) {
+            if (failure instanceof BalsaException error && !isFinished()) {
+                progress.retrying(error);
+            }
             retry(String.valueOf(failure.getMessage()), again);
         } else {
             fail(failure);

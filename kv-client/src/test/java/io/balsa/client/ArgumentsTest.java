@@ -3,6 +3,7 @@ package io.balsa.client;
 import static java.util.Map.entry;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
@@ -10,6 +11,7 @@ import java.lang.reflect.Modifier;
 import java.lang.reflect.Parameter;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.security.KeyStore;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -36,6 +38,8 @@ final class ArgumentsTest {
             entry(TypedValue.class, TypedValue.of(KeyValue.of("k", "v", 1), Codec.text())),
             entry(NewMember.class, NewMember.of("n4", "h:1")),
             entry(CallOption[].class, new CallOption[0]),
+            entry(HealthCheck.class, HealthCheck.of(() -> true)),
+            entry(KeyStore.class, assertDoesNotThrow(() -> KeyStore.getInstance("PKCS12"))),
             entry(Path.class, Path.of("a.pem")),
             entry(Duration.class, Duration.ofMillis(1)));
 
@@ -50,6 +54,7 @@ final class ArgumentsTest {
                     client,
                     client.typed(Codec.text()),
                     BalsaClient.builder(),
+                    HealthCheck.of(() -> true),
                     Key.of("k"),
                     ListQuery.all(),
                     CallOption.exactlyOnce())) {

@@ -16,7 +16,7 @@ import javax.net.ssl.TrustManagerFactory;
 
 /** An authority and certificates of it, which the JDK's keytool makes in a directory of the test. */
 final class TestCertificates {
-    private static final String PASSWORD = "of a test";
+    static final String PASSWORD = "of a test";
 
     private final Path directory;
     private final Path store;
@@ -94,20 +94,29 @@ final class TestCertificates {
                         + type + "-----\n");
     }
 
-    /** Of a server with that certificate, which trusts the authority. */
-    SSLContext server(String name) throws IOException, GeneralSecurityException {
+    /** Returns a store with only that certificate and its key. */
+    KeyStore keyStore(String name) throws IOException, GeneralSecurityException {
         KeyStore all = open();
         KeyStore own = KeyStore.getInstance("PKCS12");
         own.load(null, null);
         own.setKeyEntry(
                 name, all.getKey(name, PASSWORD.toCharArray()), PASSWORD.toCharArray(), all.getCertificateChain(name));
-        KeyManagerFactory keys = KeyManagerFactory.getInstance(KeyManagerFactory.getDefaultAlgorithm());
-        keys.init(own, PASSWORD.toCharArray());
+        return own;
+    }
+
+    KeyStore trustStore() throws IOException, GeneralSecurityException {
         KeyStore authorities = KeyStore.getInstance("PKCS12");
         authorities.load(null, null);
-        authorities.setCertificateEntry("ca", all.getCertificate("ca"));
+        authorities.setCertificateEntry("ca", open().getCertificate("ca"));
+        return authorities;
+    }
+
+    /** Returns a context that presents that certificate and trusts the CA. */
+    SSLContext context(String name) throws IOException, GeneralSecurityException {
+        KeyManagerFactory keys = KeyManagerFactory.getInstance(KeyManagerFactory.getDefaultAlgorithm());
+        keys.init(keyStore(name), PASSWORD.toCharArray());
         TrustManagerFactory trusted = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
-        trusted.init(authorities);
+        trusted.init(trustStore());
         SSLContext context = SSLContext.getInstance("TLS");
         context.init(keys.getKeyManagers(), trusted.getTrustManagers(), null);
         return context;

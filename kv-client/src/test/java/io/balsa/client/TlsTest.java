@@ -1,6 +1,7 @@
 package io.balsa.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.balsa.client.FakeServer.Answer;
@@ -8,9 +9,14 @@ import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.security.KeyStore;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
+import javax.net.ssl.SSLContext;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -43,7 +49,7 @@ final class TlsTest {
     }
 
     private static FakeTls tls(String name, boolean wantsCertificate, String protocol) throws Exception {
-        return new FakeTls(certificates.server(name), wantsCertificate, protocol);
+        return new FakeTls(certificates.context(name), wantsCertificate, protocol);
     }
 
     private static FakeTls tls(String name) throws Exception {
@@ -51,11 +57,11 @@ final class TlsTest {
     }
 
     private static ClientBuilder client(String... urls) {
-        return BalsaClient.builder()
-                .endpoints(urls)
-                .trust(authority)
-                .deadline(LONG)
-                .connectTimeout(Duration.ofSeconds(20));
+        return withoutTrust(urls).trust(authority);
+    }
+
+    private static ClientBuilder withoutTrust(String... urls) {
+        return BalsaClient.builder().endpoints(urls).deadline(LONG).connectTimeout(Duration.ofSeconds(20));
     }
 
     private static Answer found(FakeServer.Seen request) {
@@ -139,6 +145,60 @@ final class TlsTest {
                 assertThat(with.get("k")).isPresent();
             }
         }
+    }
+
+    @Test
+    void keyStoresAndContextsProvideMutualTlsAndVerifyTheHostName() throws Exception {
+        try (FakeServer server = new FakeServer(TlsTest::found, tls("server", true, "TLSv1.3"));
+                FakeServer misnamed = new FakeServer(TlsTest::found, tls("elsewhere"))) {
+            for (ClientBuilder builder : List.of(
+                    withoutTrust().sslContext(certificates.context("client")),
+                    withoutTrust()
+                            .trustStore(certificates.trustStore())
+                            .keyStore(certificates.keyStore("client"), TestCertificates.PASSWORD.toCharArray()))) {
+                try (BalsaClient right = builder.endpoints(server.url()).build();
+                        BalsaClient wrong = builder.endpoints(misnamed.url()).build()) {
+                    assertThat(right.get("k")).isPresent();
+                    assertThatThrownBy(() -> wrong.get("k")).hasMessageContaining("is not valid for 127.0.0.1");
+                }
+            }
+        }
+    }
+
+    @Test
+    void candidateReportsAFailedHandshakeUntilItsContextIsReplaced() throws Exception {
+        AtomicReference<SSLContext> context = new AtomicReference<>(SSLContext.getDefault());
+        try (FakeServer server = new FakeServer(new FakeLocks(), tls("server"));
+                BalsaClient client =
+                        withoutTrust(server.url()).sslContext(context::get).build();
+                LeaderElection election = client.elect("job", "", held -> new CountDownLatch(1).await())) {
+            Await.until(() -> election.lastError().isPresent());
+            assertThat(election.lastError().orElseThrow())
+                    .hasMessageContainingAll(server.url(), "not signed by a CA in the client's SSLContext");
+            context.set(certificates.context("client"));
+            Await.until(election::isLeader);
+            assertThat(election.lastError()).isEmpty();
+        }
+    }
+
+    @Test
+    void unusableStoresAndContextsAreRejected() throws Exception {
+        String url = "https://127.0.0.1:1";
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> withoutTrust().keyStore(certificates.keyStore("client"), "wrong".toCharArray()))
+                .withMessageContaining("the key store cannot be used");
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> withoutTrust().keyStore(certificates.trustStore(), new char[0]))
+                .withMessageContaining("no private key");
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> withoutTrust().trustStore(KeyStore.getInstance("PKCS12")))
+                .withMessageContaining("the trust store cannot be used");
+        assertThatIllegalArgumentException()
+                .isThrownBy(withoutTrust(url).sslContext(SSLContext.getInstance("TLS"))::build)
+                .withMessageContaining("not initialized");
+        assertThatIllegalArgumentException()
+                .isThrownBy(client(url).trustStore(certificates.trustStore())::build)
+                .withMessageContaining("only one of");
     }
 
     @Test

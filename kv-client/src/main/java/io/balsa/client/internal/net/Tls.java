@@ -4,7 +4,6 @@ import io.balsa.client.internal.support.DaemonThreads;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
-import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
@@ -15,14 +14,14 @@ import javax.net.ssl.SSLParameters;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Holds the client's TLS context, and reloads it for new connections when its files change. If the new files are
+ * Holds the client's TLS context, and reloads it for new connections when its source changes. If the new version is
  * invalid, the previous context stays in use. Thread-safe.
  */
 public final class Tls {
     private static final long CHECK_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(1);
     private static final String[] PROTOCOLS = {"TLSv1.3", "TLSv1.2"};
 
-    private final TlsFiles files;
+    private final TlsSource source;
     private final PlaintextPolicy plainText;
     /** Performs the blocking file reads. Its thread exits when idle, so the executor needs no shutdown. */
     private final ThreadPoolExecutor reader = new ThreadPoolExecutor(
@@ -31,19 +30,19 @@ public final class Tls {
     private volatile @Nullable Loaded loaded;
 
     /**
-     * The result of the last check of the files.
+     * The result of the last check of the source.
      *
-     * @param versions the file versions from which {@code context} was built
-     * @param problem the reason why the current files could not be loaded, or empty
+     * @param version the version from which {@code context} was built
+     * @param problem the reason why the current version could not be loaded, or empty
      */
-    private record Loaded(SSLContext context, List<String> versions, String problem, long checkedAtNanos) {
+    private record Loaded(SSLContext context, Object version, String problem, long checkedAtNanos) {
         boolean isFresh() {
             return System.nanoTime() - checkedAtNanos < CHECK_INTERVAL_NANOS;
         }
     }
 
-    public Tls(TlsFiles files, PlaintextPolicy plainText) {
-        this.files = files;
+    public Tls(TlsSource source, PlaintextPolicy plainText) {
+        this.source = source;
         this.plainText = plainText;
         reader.allowCoreThreadTimeOut(true);
     }
@@ -69,23 +68,23 @@ public final class Tls {
             return last.context;
         }
         long now = System.nanoTime();
-        // Take the versions before reading, so that a concurrent write is detected by the next check.
-        List<String> present = files.versions();
         Loaded next;
-        if (last != null && present.equals(last.versions)) {
-            next = new Loaded(last.context, present, "", now);
-        } else {
-            try {
-                SSLContext read = files.read();
+        try {
+            // Take the version before reading, so that a concurrent write is detected by the next check.
+            Object present = source.version();
+            if (last != null && present.equals(last.version)) {
+                next = new Loaded(last.context, present, "", now);
+            } else {
+                SSLContext read = source.read();
                 loadClasses(read);
                 next = new Loaded(read, present, "", now);
-            } catch (IOException unusable) {
-                String why = String.valueOf(unusable.getMessage());
-                if (last == null) {
-                    throw new UncheckedIOException(why, unusable);
-                }
-                next = new Loaded(last.context, last.versions, why, now);
             }
+        } catch (IOException unusable) {
+            String why = String.valueOf(unusable.getMessage());
+            if (last == null) {
+                throw new UncheckedIOException(why, unusable);
+            }
+            next = new Loaded(last.context, last.version, why, now);
         }
         loaded = next;
         return next.context;
@@ -114,14 +113,6 @@ public final class Tls {
     /** Returns a descriptive exception for a TLS failure, and any other failure unchanged. */
     Throwable explained(Throwable failure, Endpoint endpoint) {
         Loaded last = loaded;
-        String trusted = files.authorities() == null
-                ? "the JVM's trust store"
-                : files.authorities().toString();
-        return TlsException.of(
-                failure,
-                endpoint.certifiedHost(),
-                trusted,
-                files.certificate() != null,
-                last == null ? "" : last.problem);
+        return TlsException.of(failure, endpoint.certifiedHost(), source, last == null ? "" : last.problem);
     }
 }

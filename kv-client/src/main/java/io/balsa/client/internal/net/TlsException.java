@@ -40,14 +40,12 @@ final class TlsException extends IOException {
     /**
      * Returns a descriptive exception for a TLS failure, and any other failure unchanged.
      *
-     * @param trusted names the source of the trusted CAs: a file or the JVM's trust store
-     * @param hasCertificate whether a client certificate is configured
      * @param problem the reason why the client's TLS files could not be reloaded, or empty
      */
-    static Throwable of(Throwable failure, String host, String trusted, boolean hasCertificate, String problem) {
+    static Throwable of(Throwable failure, String host, TlsSource source, String problem) {
         String why = null;
         for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
-            String describe = describe(cause, host, trusted, hasCertificate);
+            String describe = describe(cause, host, source);
             why = describe == null ? why : describe; // The innermost cause is the most specific.
         }
         if (why != null) {
@@ -64,7 +62,7 @@ final class TlsException extends IOException {
         return failure;
     }
 
-    private static @Nullable String describe(Throwable cause, String host, String trusted, boolean hasCertificate) {
+    private static @Nullable String describe(Throwable cause, String host, TlsSource source) {
         String message = String.valueOf(cause.getMessage());
         if (cause instanceof NotSslRecordException) {
             return "the server uses plain HTTP, not TLS; use an http:// URL";
@@ -76,7 +74,7 @@ final class TlsException extends IOException {
             return "the server's certificate is not valid yet (" + message + ")";
         }
         if (cause instanceof CertPathBuilderException) {
-            return "the server's certificate is not signed by a CA in " + trusted;
+            return "the server's certificate is not signed by a CA in " + source.trusted();
         }
         // The JDK has no dedicated exception class for a host name mismatch.
         if (cause.getClass() == CertificateException.class) {
@@ -84,17 +82,21 @@ final class TlsException extends IOException {
         }
         int alert = message.indexOf(ALERT); // Newer JDKs add a prefix to the message.
         if (cause instanceof SSLHandshakeException && alert >= 0) {
-            return alert(message.substring(alert + ALERT.length()), hasCertificate);
+            return alert(message.substring(alert + ALERT.length()), source.clientCertificate());
         }
         return null;
     }
 
-    private static String alert(String alert, boolean hasCertificate) {
-        if (!hasCertificate && WANTS_CERTIFICATE.contains(alert)) {
+    private static String alert(String alert, TlsSource.ClientCertificate own) {
+        if (own == TlsSource.ClientCertificate.ABSENT && WANTS_CERTIFICATE.contains(alert)) {
             return "the server requires a client certificate, but none is configured (" + alert + ")";
         }
-        return hasCertificate && ABOUT_CERTIFICATES.matcher(ALERT + alert).matches()
+        if (own == TlsSource.ClientCertificate.ABSENT
+                || !ABOUT_CERTIFICATES.matcher(ALERT + alert).matches()) {
+            return "the server rejected the TLS handshake (" + alert + ")";
+        }
+        return own == TlsSource.ClientCertificate.PRESENT
                 ? "the server rejected the client certificate (" + alert + ")"
-                : "the server rejected the TLS handshake (" + alert + ")";
+                : "the SSLContext has no client certificate that the server accepts (" + alert + ")";
     }
 }

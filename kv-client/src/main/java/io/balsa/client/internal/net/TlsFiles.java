@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 public record TlsFiles(
         @Nullable Path authorities,
         @Nullable Path certificate,
-        @Nullable Path key) {
+        @Nullable Path key) implements TlsSource {
 
     public static final TlsFiles NONE = new TlsFiles(null, null, null);
 
@@ -34,7 +34,8 @@ public record TlsFiles(
      * Returns a fingerprint of each file for change detection. It follows symbolic links, because Kubernetes updates a
      * secret by replacing a link.
      */
-    List<String> versions() {
+    @Override
+    public List<String> version() {
         List<String> versions = new ArrayList<>();
         Stream.of(authorities, certificate, key).filter(Objects::nonNull).forEach(file -> {
             try {
@@ -47,8 +48,18 @@ public record TlsFiles(
         return versions;
     }
 
-    /** Builds a TLS context from the files. Throws an IOException that names the file if one is invalid. */
+    @Override
     public SSLContext read() throws IOException {
         return ClientContext.read(authorities, certificate, key);
+    }
+
+    @Override
+    public String trusted() {
+        return authorities == null ? "the JVM's trust store" : authorities.toString();
+    }
+
+    @Override
+    public ClientCertificate clientCertificate() {
+        return certificate == null ? ClientCertificate.ABSENT : ClientCertificate.PRESENT;
     }
 }

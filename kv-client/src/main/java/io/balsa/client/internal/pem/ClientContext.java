@@ -28,6 +28,11 @@ public final class ClientContext {
             throws IOException {
         TrustManager[] trusted = authorities == null ? null : trusting(authorities);
         KeyManager[] own = certificate == null ? null : presenting(certificate, key == null ? certificate : key);
+        return of(own, trusted);
+    }
+
+    /** Builds a context that presents {@code own}, if given, and trusts {@code trusted} or else the JVM's CAs. */
+    public static SSLContext of(KeyManager @Nullable [] own, TrustManager @Nullable [] trusted) throws IOException {
         try {
             SSLContext context = SSLContext.getInstance("TLS");
             context.init(own, trusted, null);

@@ -1,0 +1,60 @@
+package io.balsa.client;
+
+import java.time.Duration;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+
+/** Remembers why a candidate cannot join its election, and warns periodically while that lasts. Thread-safe. */
+final class CampaignErrors implements LockAcquisition.Progress {
+    static final Duration WARNING_INTERVAL = Duration.ofSeconds(30);
+
+    private final LongSupplier nanos;
+    private final Consumer<String> warn;
+
+    // Guarded by this.
+    private @Nullable BalsaException last;
+    private @Nullable BalsaException rejection;
+    private long warnedAtNanos;
+
+    /** Creates an instance without errors. {@code warn} must not block. */
+    CampaignErrors(LongSupplier nanos, Consumer<String> warn) {
+        this.nanos = nanos;
+        this.warn = warn;
+    }
+
+    @Override
+    public void queued() {
+        clear();
+    }
+
+    synchronized void clear() {
+        last = null;
+        rejection = null;
+    }
+
+    @Override
+    public synchronized void retrying(BalsaException error) {
+        long now = nanos.getAsLong();
+        boolean isNew = last == null || !last.code().equals(error.code());
+        last = error;
+        if (isNew || now - warnedAtNanos >= WARNING_INTERVAL.toNanos()) {
+            warnedAtNanos = now;
+            warn.accept("cannot join the election; retrying: " + error.getMessage());
+        }
+    }
+
+    synchronized void rejected(BalsaException error) {
+        rejection = error;
+        retrying(error);
+    }
+
+    synchronized Optional<BalsaException> last() {
+        return Optional.ofNullable(last);
+    }
+
+    synchronized Optional<BalsaException> rejection() {
+        return Optional.ofNullable(rejection);
+    }
+}

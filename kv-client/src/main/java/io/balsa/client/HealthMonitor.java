@@ -1,0 +1,86 @@
+package io.balsa.client;
+
+import io.balsa.client.internal.support.DaemonThreads;
+import io.balsa.client.internal.support.OneLine;
+import java.util.Objects;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** Runs a {@link HealthCheck} periodically. One thread calls the probe, which may hang, and another times it. */
+final class HealthMonitor implements AutoCloseable {
+    private final HealthCheck check;
+    private final Runnable healthy;
+    private final Consumer<String> unhealthy;
+    private final ThreadPoolExecutor prober;
+    private final Thread timer;
+    private volatile boolean isClosed;
+
+    /** How many more failures are tolerated: none until the probe has passed. Confined to {@link #timer}. */
+    private int toleratedFailures;
+
+    /** Creates a monitor that calls one of the two listeners after each probe, except after a tolerated failure. */
+    HealthMonitor(HealthCheck check, String election, Runnable healthy, Consumer<String> unhealthy) {
+        DaemonThreads threads = new DaemonThreads("balsa-check-" + election);
+        this.check = check;
+        this.healthy = healthy;
+        this.unhealthy = unhealthy;
+        this.prober = new ThreadPoolExecutor(1, 1, 0, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), threads);
+        this.timer = threads.newThread(this::run);
+    }
+
+    void start() {
+        timer.start();
+    }
+
+    private void run() {
+        for (long pauseNanos = 0; !isClosed; pauseNanos = check.interval.toNanos()) {
+            try {
+                TimeUnit.NANOSECONDS.sleep(pauseNanos);
+                report(probe());
+            } catch (InterruptedException | RuntimeException | Error retried) {
+                // The monitor was closed, or memory ran out. In that case, the next probe repeats the report.
+            }
+        }
+        prober.shutdownNow();
+    }
+
+    private void report(@Nullable String failure) {
+        if (failure == null) {
+            toleratedFailures = check.failureThreshold - 1;
+            healthy.run();
+        } else if (toleratedFailures > 0) {
+            toleratedFailures--;
+        } else {
+            unhealthy.accept(failure);
+        }
+    }
+
+    /** Runs the probe, and returns why it failed, or null if it passed. */
+    private @Nullable String probe() throws InterruptedException {
+        Future<Boolean> result = prober.submit(check.probe);
+        try {
+            Boolean passed = result.get(check.timeout.toNanos(), TimeUnit.NANOSECONDS);
+            return Objects.equals(passed, true) ? null : "it returned " + passed;
+        } catch (ExecutionException failed) {
+            Throwable cause = Objects.requireNonNullElse(failed.getCause(), failed);
+            return OneLine.of(Objects.requireNonNullElse(cause.getMessage(), cause.toString()));
+        } catch (TimeoutException hung) {
+            result.cancel(true);
+            prober.purge();
+            return "it timed out after " + check.timeout.toMillis() + " ms";
+        }
+    }
+
+    /** Stops probing, and interrupts a running probe without waiting for it. */
+    @Override
+    public void close() {
+        isClosed = true;
+        timer.interrupt();
+    }
+}

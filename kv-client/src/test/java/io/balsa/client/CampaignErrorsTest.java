@@ -1,0 +1,53 @@
+package io.balsa.client;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.logging.Logger;
+import org.junit.jupiter.api.Test;
+
+/** A candidate that cannot join its election reports the cause. */
+final class CampaignErrorsTest {
+    private static final Logger LOG = Logger.getLogger(LeaderElection.class.getName());
+
+    @Test
+    void outageIsLoggedWithEachEndpointAndItsError() throws Exception {
+        String first = FakeServer.refusedUrl();
+        String second = FakeServer.refusedUrl();
+        List<String> logged = new CopyOnWriteArrayList<>();
+        LOG.setFilter(entry -> logged.add(entry.getLevel() + " " + entry.getMessage()));
+        try (BalsaClient client = BalsaClient.builder()
+                        .endpoints(first, second)
+                        .deadline(Duration.ofMillis(500))
+                        .build();
+                LeaderElection election = client.elect("job", "", held -> {})) {
+            Await.until(() -> !logged.isEmpty());
+            assertThat(logged.get(0)).startsWith("WARNING lock job: cannot join the election; retrying: ");
+            Await.until(() -> List.of(first, second, "refused").stream()
+                    .allMatch(election.lastError().toString()::contains));
+            assertThat(election.rejection()).isEmpty();
+        } finally {
+            LOG.setFilter(null);
+        }
+    }
+
+    @Test
+    void warningIsRepeatedPeriodicallyAndForANewCause() {
+        ManualClock clock = new ManualClock();
+        List<String> warnings = new ArrayList<>();
+        CampaignErrors errors = new CampaignErrors(clock::nanoTime, warnings::add);
+        errors.retrying(new NotAppliedException("deadline", "first"));
+        errors.retrying(new NotAppliedException("deadline", "suppressed"));
+        clock.advance(CampaignErrors.WARNING_INTERVAL);
+        errors.retrying(new NotAppliedException("deadline", "later"));
+        errors.rejected(new NotAppliedException("forbidden", "different"));
+        assertThat(warnings).map(text -> text.replaceFirst(".*: ", "")).containsExactly("first", "later", "different");
+        assertThat(errors.rejection()).isPresent().isEqualTo(errors.last());
+        errors.queued();
+        assertThat(errors.rejection()).isEmpty();
+        assertThat(errors.last()).isEmpty();
+    }
+}
