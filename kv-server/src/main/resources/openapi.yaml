@@ -703,7 +703,8 @@ paths:
         lease with `POST /v1/leases/{fence}/keepalive`.
 
         With `wait`, the request joins the lock's queue and blocks until the lock is acquired. If the wait times out, it fails
-        with 409 `lock_held`. Without an `Idempotency-Key`, the queue entry is removed on timeout or when the connection closes.
+        with 409 `lock_held`. Without an `Idempotency-Key`, the queue entry is removed on timeout, when the connection closes,
+        or when the Raft leader changes.
         With an `Idempotency-Key`, the entry is kept for one more TTL, so a retry keeps its position even after a leader change.
         To leave the queue, pass the `lease` field of the error to `DELETE /v1/leases/{id}`.
 

@@ -26,6 +26,9 @@ public sealed interface LeaseCommand extends Command {
     /** The longest time that one request may wait for a lock. */
     long WAIT_MILLIS_MAX = 60_000;
 
+    /** The wait of an {@link Acquire} that only joins the queue. Its client receives the entry's lease, and renews it. */
+    long QUEUE_ONLY_WAIT_MILLIS = 1;
+
     int LOCK_BYTES_MAX = 255;
     int HOLDER_BYTES_MAX = 1_024;
 

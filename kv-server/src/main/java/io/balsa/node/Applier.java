@@ -19,6 +19,7 @@ final class Applier {
     private final PendingWrites writes;
     private final WritePacer pacer;
     private final ReadyReads reads;
+    private final AbandonedWaiters waiters;
     private final TurnBudget budget;
     private final LongSupplier nanoClock;
     private final ArrayDeque<LogEntry> backlog = new ArrayDeque<>();
@@ -39,6 +40,7 @@ final class Applier {
             PendingWrites writes,
             WritePacer pacer,
             ReadyReads reads,
+            AbandonedWaiters waiters,
             TurnBudget budget,
             LongSupplier nanoClock) {
         this.raft = raft;
@@ -46,6 +48,7 @@ final class Applier {
         this.writes = writes;
         this.pacer = pacer;
         this.reads = reads;
+        this.waiters = waiters;
         this.budget = budget;
         this.nanoClock = nanoClock;
     }
@@ -94,6 +97,7 @@ final class Applier {
             continueEntry(Long.MAX_VALUE);
         }
         backlog.clear();
+        waiters.clear();
     }
 
     private boolean prepare(LogEntry entry) {
@@ -126,6 +130,9 @@ final class Applier {
         raft.digests().applied(entry.index(), stateMachine.stateHash());
         pacer.applied(entry.index(), earlierWork + stateMachine.work() - workBeforeEntry);
         earlierWork = 0;
+        if (outcome instanceof Outcome.Waiting waiting) {
+            waiters.queued(entry.command(), waiting.lease());
+        }
         if (outcome == null) {
             writes.noOpApplied(entry.id(), raft.leader());
         } else {

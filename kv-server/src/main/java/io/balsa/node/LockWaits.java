@@ -25,6 +25,7 @@ final class LockWaits implements LockListener {
     private final Raft raft;
     private final KvStateMachine stateMachine;
     private final Proposals proposals;
+    private final AbandonedWaiters abandoned;
     private final Map<Long, Wait> waits = new HashMap<>();
     /**
      * The leases in {@link #waits} whose requests still need a response because they have acquired the lock or left its
@@ -32,10 +33,11 @@ final class LockWaits implements LockListener {
      */
     private final List<Long> moved = new ArrayList<>();
 
-    LockWaits(Raft raft, KvStateMachine stateMachine, Proposals proposals) {
+    LockWaits(Raft raft, KvStateMachine stateMachine, Proposals proposals, AbandonedWaiters abandoned) {
         this.raft = raft;
         this.stateMachine = stateMachine;
         this.proposals = proposals;
+        this.abandoned = abandoned;
         stateMachine.setLockListener(this);
     }
 
@@ -83,6 +85,7 @@ final class LockWaits implements LockListener {
 
     @Override
     public void queueEntryChanged(long lease) {
+        abandoned.forget(lease);
         if (waits.containsKey(lease)) {
             moved.add(lease);
         }
@@ -103,8 +106,9 @@ final class LockWaits implements LockListener {
         moved.clear();
     }
 
-    /** Responds to each request that has timed out with the current status of its queue entry. */
+    /** Removes abandoned queue entries, and responds to each timed-out request with the status of its entry. */
     void expire(long tick) {
+        abandoned.sweep(tick, raft.isLeader(), waits::containsKey);
         waits.entrySet().removeIf(wait -> {
             boolean isExpired = wait.getValue().deadlineTick() <= tick;
             if (isExpired) {

@@ -111,11 +111,12 @@ public final class RaftLoop {
         this.writes = new PendingWrites(observer);
         this.admission = new WriteAdmission(raft, proposals, writes, observer, nanoClock, timeouts, budget);
         this.readyReads = new ReadyReads(raft, stateMachine, observer, budget);
-        this.applier = new Applier(raft, stateMachine, writes, admission.pacer, readyReads, budget, nanoClock);
+        AbandonedWaiters waiters = new AbandonedWaiters(stateMachine, proposals);
+        this.applier = new Applier(raft, stateMachine, writes, admission.pacer, readyReads, waiters, budget, nanoClock);
         this.reads = new WaitingReads(
                 raft, readyReads, observer, 2 * timeouts.heartbeatMillis() / Timeouts.TICK_MILLIS, firstReadId);
         this.catchUp = new CatchUp(timeouts);
-        this.lockWaits = new LockWaits(raft, stateMachine, proposals);
+        this.lockWaits = new LockWaits(raft, stateMachine, proposals, waiters);
         raft.digests().applied(stateMachine.lastApplied(), stateMachine.stateHash());
     }
 

@@ -2,10 +2,13 @@ package io.balsa.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.kv.Command;
+import io.balsa.kv.IdempotencyKey;
 import io.balsa.kv.Key;
 import io.balsa.kv.LeaseCommand;
 import io.balsa.kv.MemoryState;
 import io.balsa.kv.Outcome;
+import io.balsa.kv.Query;
 import io.balsa.kv.QueryResult;
 import io.balsa.kv.codec.CommandCodec;
 import io.balsa.kv.machine.KvStateMachine;
@@ -57,7 +60,7 @@ final class LockWaitsTest {
         loop.turn(List.of(RaftLoop::tick));
     }
 
-    private Outcome write(LeaseCommand command) {
+    private Outcome write(Command command) {
         List<WriteResult> results = new ArrayList<>();
         loop.turn(List.of(loop -> loop.write(CommandCodec.encode(command), 1_000, results::add)));
         loop.turn(List.of());
@@ -150,5 +153,50 @@ final class LockWaitsTest {
         List<ReadResult> told = await(acquire(), 1_000);
         loop.stop();
         assertThat(((ReadResult.Refused) told.get(0)).reason()).isEqualTo(Refusal.STOPPING);
+    }
+
+    private boolean exists(long lease) {
+        return ((QueryResult.QueueEntry) stateMachine.query(new Query.QueueEntry(lease))).ttlMillis() > 0;
+    }
+
+    private void pass(int ticks) {
+        for (int i = 0; i < ticks; i++) {
+            tick();
+        }
+    }
+
+    @Test
+    void onlyAnEntryThatNoClientCanLearnOfIsRemoved() {
+        ByteBuffer value = ByteBuffer.allocate(0);
+        long first = acquire();
+        long holder = acquire();
+        long abandoned = acquire();
+        long awaited = acquire();
+        await(awaited, 1_000);
+        Outcome.Waiting queued = (Outcome.Waiting)
+                write(new LeaseCommand.Acquire(JOB, 10_000, LeaseCommand.QUEUE_ONLY_WAIT_MILLIS, value));
+        Outcome.Waiting keyed = (Outcome.Waiting) write(new Command.Idempotent(
+                new IdempotencyKey("retry"), new LeaseCommand.Acquire(JOB, 10_000, 10_000, value)));
+        write(new LeaseCommand.Revoke(first));
+        pass(AbandonedWaiters.GRACE_TICKS - 10);
+        assertThat(exists(abandoned)).isTrue();
+        pass(20);
+        assertThat(exists(abandoned)).isFalse();
+        assertThat(List.of(holder, awaited, queued.lease(), keyed.lease())).allMatch(this::exists);
+    }
+
+    @Test
+    void entryIsKeptIfItAcquiresTheLockBeforeItsRemovalIsApplied() {
+        long first = acquire();
+        long second = acquire();
+        pass(AbandonedWaiters.GRACE_TICKS - 10);
+        loop.turn(List.of(loop -> {
+            loop.write(CommandCodec.encode(new LeaseCommand.Revoke(first)), 1_000, result -> {});
+            for (int i = 0; i < 20; i++) {
+                loop.tick();
+            }
+        }));
+        pass(20);
+        assertThat(place(await(second, 1_000)).holds()).isTrue();
     }
 }

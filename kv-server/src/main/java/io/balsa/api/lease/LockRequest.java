@@ -43,9 +43,8 @@ final class LockRequest {
                     Problem.badRequest("the parameter 'queue' cannot be combined with 'wait'; join the queue first, "
                             + "then wait with a GET request and the parameter 'place'"));
         }
-        // The lock command joins the queue only if its wait is positive, so "queue" uses the minimum of 1 ms. The queue
-        // entry then expires after its TTL unless the client renews it.
-        this.waitMillis = queues ? 1 : parameters.millis(WAIT, 0, LeaseCommand.WAIT_MILLIS_MAX);
+        this.waitMillis =
+                queues ? LeaseCommand.QUEUE_ONLY_WAIT_MILLIS : parameters.millis(WAIT, 0, LeaseCommand.WAIT_MILLIS_MAX);
     }
 
     /** Parses {@code body} and requests the lock. Throws {@link Refused} if the request is invalid. */

@@ -17,7 +17,9 @@ import io.balsa.node.Node;
 import io.balsa.node.ReadResult;
 import io.balsa.node.Refusal;
 import io.balsa.node.Uncertainty;
+import io.balsa.node.WriteResult;
 import io.balsa.raft.NodeId;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 
 /** A request that waits until its queue entry holds the lock. Owned by the event loop of its exchange. */
@@ -32,6 +34,9 @@ final class LockWaiter {
         CLIENT_RENEWED
     }
 
+    /** The longest that a response waits for the removal of its queue entry. */
+    private static final long REMOVAL_MILLIS_MAX = 2_000;
+
     private final NodeGateway gateway;
     private final Responses responses;
     private final Exchange exchange;
@@ -39,6 +44,10 @@ final class LockWaiter {
     private final long lease;
     private final EntryLifetime lifetime;
     private final Consumer<QueryResult.QueueEntry> holds;
+    /** Set by the node's result, on any thread, or by the cancellation. Only the first of the two responds. */
+    private final AtomicBoolean isEnded = new AtomicBoolean();
+
+    private boolean isCancelled;
 
     /**
      * Creates a waiter; {@link #start} begins the wait.
@@ -65,7 +74,11 @@ final class LockWaiter {
     void start(long waitMillis) {
         exchange.beginLongWait(this::cancel);
         Node node = gateway.node(exchange);
-        Consumer<ReadResult> reply = exchange.then(this::respond);
+        Consumer<ReadResult> reply = result -> {
+            if (!isEnded.getAndSet(true)) {
+                exchange.resume(() -> respond(result));
+            }
+        };
         if (lifetime != EntryLifetime.CLIENT_RENEWED) {
             node.awaitLock(lease, lifetime == EntryLifetime.IDEMPOTENCY_KEY, waitMillis, reply);
             return;
@@ -89,13 +102,17 @@ final class LockWaiter {
     }
 
     private void respond(ReadResult result) {
+        if (isCancelled) {
+            removeEntryBefore(this::stopped);
+            return;
+        }
         if (result instanceof ReadResult.Refused refused) {
-            refused(refused);
+            removeEntryBefore(() -> refused(refused));
             return;
         }
         ReadResult.Served served = (ReadResult.Served) result;
         if (served.result() instanceof QueryResult.Denied denied) {
-            removeEntry();
+            removeEntry(ignored -> {});
             responses.denied(exchange, denied.authenticated());
             return;
         }
@@ -107,7 +124,7 @@ final class LockWaiter {
         } else if (found.holds()) {
             holds.accept(found);
         } else if (found.waits()) {
-            removeEntry();
+            removeEntry(ignored -> {});
             Problem held = Problems.lockHeld(name, found.holder());
             exchange.response().send(lifetime == EntryLifetime.REQUEST ? held : held.with("lease", lease));
         } else {
@@ -116,7 +133,6 @@ final class LockWaiter {
     }
 
     private void refused(ReadResult.Refused refused) {
-        removeEntry();
         boolean lostLeadership = refused.reason() == Refusal.NOT_LEADER || refused.reason() == Refusal.NO_LEADER;
         if (lifetime == EntryLifetime.CLIENT_RENEWED || (lifetime == EntryLifetime.REQUEST && !lostLeadership)) {
             responses.refused(exchange, refused.reason(), refused.leader(), refused.term());
@@ -129,9 +145,18 @@ final class LockWaiter {
         exchange.response().send(Problems.of(reason, refused.leader(), repeatable));
     }
 
-    /** Ends the wait because the client has disconnected or this server is stopping. */
+    /**
+     * Ends the wait because the client has disconnected or this server is stopping. Has no effect after
+     * {@link #respond}, because the client may then know that it holds the lock.
+     */
     private void cancel() {
-        removeEntry();
+        isCancelled = true;
+        if (!isEnded.getAndSet(true)) {
+            removeEntryBefore(this::stopped);
+        }
+    }
+
+    private void stopped() {
         NodeId leader = responses.node.status().leader();
         exchange.response()
                 .send(
@@ -140,15 +165,20 @@ final class LockWaiter {
                                 : responses.problem(Refusal.STOPPING, leader));
     }
 
-    /** Removes this request's queue entry without waiting for the result. If that fails, the entry expires. */
-    private void removeEntry() {
+    /** Delays the response until the removal has ended, so that a stopping server stays up to forward it. */
+    private void removeEntryBefore(Runnable respond) {
+        if (lifetime == EntryLifetime.REQUEST) {
+            removeEntry(exchange.then(result -> respond.run()));
+        } else {
+            respond.run();
+        }
+    }
+
+    /** Removes the queue entry if it ends with this request. If that fails, the leader removes it, or it expires. */
+    private void removeEntry(Consumer<WriteResult> then) {
         if (lifetime == EntryLifetime.REQUEST) {
             // Use the server's permissions, because the caller may have lost the permission to remove its entry.
-            gateway.nodeAsServer(exchange)
-                    .write(
-                            CommandCodec.encode(new LeaseCommand.Revoke(lease)),
-                            CommonParameters.TIMEOUT_MILLIS_DEFAULT,
-                            result -> {});
+            gateway.nodeAsServer().write(CommandCodec.encode(new LeaseCommand.Revoke(lease)), REMOVAL_MILLIS_MAX, then);
         }
     }
 }

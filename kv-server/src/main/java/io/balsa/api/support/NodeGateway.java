@@ -78,9 +78,9 @@ public final class NodeGateway {
         return caller.equals(Credential.ANONYMOUS) ? anonymous : new AuthenticatedNode(node, caller);
     }
 
-    /** Returns the node with the server's own permissions, for cleaning up after this request. */
-    public Node nodeAsServer(Exchange exchange) {
-        return new AuthenticatedNode(exchange.wantsForwarding() ? forwarding.get() : node, Credential.SERVER);
+    /** Returns the forwarding node with the server's own permissions, for cleaning up after a request. */
+    public Node nodeAsServer() {
+        return new AuthenticatedNode(forwarding.get(), Credential.SERVER);
     }
 
     /** Redirects the client if another server is the leader, and returns whether it did. */

@@ -71,7 +71,7 @@ public final class Problems {
                 : Problem.of(
                         UNAUTHENTICATED,
                         "send a valid token in the header 'Authorization: Bearer TOKEN'; many clients drop "
-                                + "this header on a redirect (curl keeps it with --location-trusted)");
+                                + "this header on a redirect, which the header 'Raft-Forward: true' avoids");
     }
 
     /**
