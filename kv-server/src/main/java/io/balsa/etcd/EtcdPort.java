@@ -53,13 +53,19 @@ public final class EtcdPort {
     private volatile Runnable cancelTimers = () -> {};
 
     /** Creates the port without opening it. {@code tls} is null for plaintext. */
-    public EtcdPort(Backend backend, Budgets budgets, @Nullable TlsPort tls, AuditLog audit, Metrics metrics) {
+    public EtcdPort(
+            Backend backend,
+            Budgets budgets,
+            @Nullable TlsPort tls,
+            AuditLog audit,
+            Metrics metrics,
+            int tokenSeconds) {
         this.backend = backend;
         Node node = backend.node();
         setup = new StoreSetup(node);
         this.budgets = budgets;
         this.metrics = metrics;
-        sessions = new Sessions(node::access, System::currentTimeMillis);
+        sessions = new Sessions(node::access, System::currentTimeMillis, tokenSeconds);
         ServerState state =
                 new NodeState(new EtcdNode(node, backend.clusterId(), setup), sessions, backend.isRemoved());
         server = new EtcdServer(new ServerEnvironment(budgets, tls, audit, metrics, counts, state), this::register);

@@ -22,7 +22,17 @@ final class EtcdOptions {
                     + " list. Default: the host of --advertise-http with --etcd-port")
     private @Nullable String url;
 
+    @Option(
+            names = "--etcd-token-seconds",
+            paramLabel = "SECONDS",
+            description = "Time after which the unused token of an etcd client with a password expires, like"
+                    + " etcd's --auth-token-ttl. Default: ${DEFAULT-VALUE}")
+    private int tokenSeconds = ServerConfig.Etcd.TOKEN_SECONDS;
+
     ServerConfig.Etcd config() {
+        if (tokenSeconds < 1) {
+            throw new IllegalArgumentException("--etcd-token-seconds must be at least 1, not " + tokenSeconds);
+        }
         if (port != null && (port < 0 || port > PORT_MAX)) {
             throw new IllegalArgumentException("--etcd-port must be between 0 and " + PORT_MAX + ", not " + port);
         }
@@ -30,6 +40,6 @@ final class EtcdOptions {
             throw new IllegalArgumentException("--advertise-etcd: '" + url
                     + "' is not a valid URL; expected http://HOST:PORT or https://HOST:PORT");
         }
-        return new ServerConfig.Etcd(port, url);
+        return new ServerConfig.Etcd(port, url, tokenSeconds);
     }
 }

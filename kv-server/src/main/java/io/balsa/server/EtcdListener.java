@@ -23,6 +23,7 @@ final class EtcdListener {
     private final NodeId id;
     private final @Nullable HostAndPort address;
     private final String url;
+    private final int tokenSeconds;
     private volatile @Nullable EtcdPort port;
 
     /**
@@ -31,6 +32,7 @@ final class EtcdListener {
     EtcdListener(ServerConfig config, @Nullable HostAndPort address) {
         this.id = config.id();
         this.address = address;
+        this.tokenSeconds = config.addresses().etcd().tokenSeconds();
         this.url = address == null ? "" : Listeners.etcdUrl(config, address.port());
     }
 
@@ -62,7 +64,7 @@ final class EtcdListener {
                 api.backups(),
                 api.others().forwardingTransfer(),
                 urls);
-        EtcdPort opened = new EtcdPort(backend, http.budgets(), tls, audit, api.metrics());
+        EtcdPort opened = new EtcdPort(backend, http.budgets(), tls, audit, api.metrics(), tokenSeconds);
         port = opened;
         return opened.start(vertx, address, eventLoops)
                 .onSuccess(listening ->

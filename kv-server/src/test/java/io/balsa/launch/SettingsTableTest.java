@@ -93,6 +93,7 @@ final class SettingsTableTest {
             case "--tls-cert", "--raft-tls-cert" -> file("copy/other.crt");
             case "--tls-key", "--raft-tls-key" -> file("copy/other.key");
             case "--tls-ca", "--raft-tls-ca" -> file("copy/ca.crt");
+            case "--etcd-token-seconds" -> "30";
             case "--log-format" -> "json";
             case "--preset" -> "wan";
             case "--election-ms" -> "700-900";
@@ -189,7 +190,7 @@ final class SettingsTableTest {
                 ? tlsOptions()
                 : switch (setting) {
                     case "--operator-token" -> List.of("--auth");
-                    case "--advertise-etcd" -> List.of("--etcd-port=0");
+                    case "--advertise-etcd", "--etcd-token-seconds" -> List.of("--etcd-port=0");
                     default -> List.of();
                 };
         List<String> changed = new ArrayList<>(base);

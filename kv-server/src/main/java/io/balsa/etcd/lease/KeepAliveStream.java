@@ -68,6 +68,7 @@ final class KeepAliveStream implements RequestStream<LeaseKeepAliveRequest> {
             return;
         }
         count(-1);
+        call.extendSession();
         call.send(LeaseKeepAliveResponse.newBuilder()
                 .setHeader(node.header(outcome.revision()))
                 .setID(id)

@@ -18,6 +18,9 @@ public interface Call<R extends Message> {
      */
     Credential credential();
 
+    /** Counts as another use of the caller's session token, if it has one that has not expired. */
+    void extendSession();
+
     /**
      * Returns the client's address.
      *

@@ -9,9 +9,9 @@ public interface ServerState {
     @Nullable
     String userOf(Credential credential);
 
-    /** Returns the credential for an unexpired token that {@code Authenticate} issued for a password, or else null. */
+    /** Returns the credential for a valid token that {@code Authenticate} issued for a password, or else null. */
     @Nullable
-    Credential sessionOf(String token);
+    Credential sessionOf(String token, boolean acceptsExpired);
 
     /** Returns whether, by this server's own state, authentication is off or the caller is a valid user. */
     boolean accepts(Call<?> call);

@@ -103,7 +103,7 @@ final class ClientConnection {
     }
 
     /** Identifies the caller by a token, with or without "Bearer", or else by the client certificate. */
-    Credential credential(@Nullable String token) {
+    Credential credential(@Nullable String token, boolean acceptsExpiredSession) {
         if (token == null || token.isEmpty()) {
             PeerCertificate certificate = certificate();
             return certificate == null || certificate.names().isEmpty()
@@ -112,7 +112,7 @@ final class ClientConnection {
         }
         boolean hasScheme = token.regionMatches(true, 0, BEARER, 0, BEARER.length());
         String bare = token.substring(hasScheme ? BEARER.length() : 0).strip();
-        Credential session = dispatcher.environment.server().sessionOf(bare);
+        Credential session = dispatcher.environment.server().sessionOf(bare, acceptsExpiredSession);
         if (session != null) {
             return session;
         }

@@ -211,10 +211,28 @@ final class ServerCall<Q extends Message, R extends Message> implements Call<R> 
     public Credential credential() {
         // Resolved only once, so that a stream outlives the session token with which it was opened.
         if (credential == null) {
-            String token = request.getHeader(TOKEN);
-            credential = connection.credential(token != null ? token : request.getHeader(HttpHeaders.AUTHORIZATION));
+            credential = presentToken();
         }
         return credential;
+    }
+
+    /**
+     * Resolves the caller's token, which extends its session. An expired session can still renew leases: etcd's clients
+     * reopen that stream without authenticating again, and after a failover no other server has seen their token.
+     */
+    private Credential presentToken() {
+        String token = request.getHeader(TOKEN);
+        return connection.credential(
+                token != null ? token : request.getHeader(HttpHeaders.AUTHORIZATION), renewsLeases());
+    }
+
+    @Override
+    public void extendSession() {
+        Credential unused = presentToken();
+    }
+
+    private boolean renewsLeases() {
+        return method.name().equals(Methods.LEASE_KEEP_ALIVE.name());
     }
 
     @Override

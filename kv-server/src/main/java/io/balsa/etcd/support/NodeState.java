@@ -25,8 +25,8 @@ public final class NodeState implements ServerState {
     }
 
     @Override
-    public @Nullable Credential sessionOf(String token) {
-        return sessions.use(token);
+    public @Nullable Credential sessionOf(String token, boolean acceptsExpired) {
+        return sessions.use(token, acceptsExpired);
     }
 
     @Override

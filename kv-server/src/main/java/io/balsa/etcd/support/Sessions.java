@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Issues and verifies the tokens that {@code Authenticate} returns for a password. A token expires when this server has not seen it for
- * five minutes, counted from its creation. Thread-safe.
+ * some time, counted from its creation. Thread-safe.
  *
  * <p>Every server can verify a token without a write. Like a client proof in SCRAM (RFC 5802), it holds the password's secret, masked
  * with an HMAC whose key is the stored hash of that secret. Neither a token nor a copy of the state suffices to create another token.
@@ -29,29 +29,24 @@ import org.jspecify.annotations.Nullable;
  * </pre>
  */
 public final class Sessions {
-    /** The default lifetime of etcd's tokens. */
-    static final long IDLE_SECONDS_MAX = 300;
-
     private static final String PREFIX = "balsa.";
     private static final int SECRET_BYTES = 32;
 
     /** Further tokens are still accepted, but using them does not extend their lifetime. */
     private static final int REMEMBERED_MAX = 50_000;
 
-    private record Session(Credential credential, long usedSeconds) {
-        boolean hasExpired(long nowSeconds) {
-            return usedSeconds < nowSeconds - IDLE_SECONDS_MAX;
-        }
-    }
+    private record Session(Credential credential, long usedSeconds) {}
 
     private final Supplier<Access> access;
     private final LongSupplier epochMillis;
+    private final long idleSecondsMax;
     private final Map<String, Session> used = new ConcurrentHashMap<>();
     private volatile long sweptSeconds;
 
-    public Sessions(Supplier<Access> access, LongSupplier epochMillis) {
+    public Sessions(Supplier<Access> access, LongSupplier epochMillis, long idleSecondsMax) {
         this.access = access;
         this.epochMillis = epochMillis;
+        this.idleSecondsMax = idleSecondsMax;
     }
 
     /** Returns a new token, or null if {@code secret} was not derived from the user's current password. */
@@ -75,17 +70,21 @@ public final class Sessions {
     /**
      * Returns the credential of the password for which this token was issued, and extends the token's lifetime.
      *
-     * @return null if the text is not such a token, or if it has expired
+     * @param acceptsExpired whether to accept an expired token, which nevertheless stays expired
+     * @return null if the text is not such a token, or if it is rejected as expired
      */
-    public @Nullable Credential use(String token) {
+    public @Nullable Credential use(String token, boolean acceptsExpired) {
         if (!token.startsWith(PREFIX)) {
             return null;
         }
         long now = nowSeconds();
         Session known = used.get(token);
         Session session = known != null ? known : verify(token);
-        if (session == null || session.hasExpired(now)) {
+        if (session == null) {
             return null;
+        }
+        if (hasExpired(session, now)) {
+            return acceptsExpired ? session.credential : null;
         }
         if (known == null ? hasSpace(now) : known.usedSeconds < now) {
             used.put(token, new Session(session.credential, Math.max(now, session.usedSeconds)));
@@ -113,10 +112,14 @@ public final class Sessions {
                 : null;
     }
 
+    private boolean hasExpired(Session session, long now) {
+        return session.usedSeconds < now - idleSecondsMax;
+    }
+
     private boolean hasSpace(long now) {
-        if (Math.abs(now - sweptSeconds) >= IDLE_SECONDS_MAX) {
+        if (Math.abs(now - sweptSeconds) >= idleSecondsMax) {
             sweptSeconds = now;
-            used.values().removeIf(session -> session.hasExpired(now));
+            used.values().removeIf(session -> hasExpired(session, now));
         }
         return used.size() < REMEMBERED_MAX;
     }

@@ -40,6 +40,9 @@ final class AddressCheck {
             if (addresses.etcd().url() != null) {
                 report.ignored("--advertise-etcd", "the etcd port is off", "Set --etcd-port.");
             }
+            if (addresses.etcd().tokenSeconds() != ServerConfig.Etcd.TOKEN_SECONDS) {
+                report.ignored("--etcd-token-seconds", "the etcd port is off", "Set --etcd-port.");
+            }
             return;
         }
         checkPort("--etcd-port", "etcd clients", etcd);

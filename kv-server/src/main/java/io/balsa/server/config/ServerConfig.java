@@ -115,9 +115,13 @@ public record ServerConfig(
      *
      * @param port the port number, 0 to pick a free one, or null if the port is off
      * @param url the URL advertised to etcd clients, or null for the HTTP URL with this port
+     * @param tokenSeconds how long the token for a password stays valid without being used
      */
-    public record Etcd(@Nullable Integer port, @Nullable String url) {
-        public static final Etcd OFF = new Etcd(null, null);
+    public record Etcd(@Nullable Integer port, @Nullable String url, int tokenSeconds) {
+        /** The default lifetime of etcd's tokens. */
+        public static final int TOKEN_SECONDS = 300;
+
+        public static final Etcd OFF = new Etcd(null, null, TOKEN_SECONDS);
     }
 
     /** The TLS settings of the client port and the peer port. Each is null if that port uses plain text. */

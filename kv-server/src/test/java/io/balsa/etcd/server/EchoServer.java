@@ -199,7 +199,7 @@ final class EchoServer implements Service, ServerState, AutoCloseable {
     }
 
     @Override
-    public @Nullable Credential sessionOf(String token) {
+    public @Nullable Credential sessionOf(String token, boolean acceptsExpired) {
         return token.equals(SESSION) && hasSession.get() ? Credential.SERVER : null;
     }
 

@@ -8,12 +8,14 @@ import io.balsa.kv.Credential;
 import io.balsa.kv.Password;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
+import java.util.List;
 import java.util.Objects;
 import org.junit.jupiter.api.Test;
 
 final class SessionsTest {
     private static final byte[] SECRET = "0123456789abcdef0123456789abcdef".getBytes(StandardCharsets.US_ASCII);
     private static final Credential STORED = Tokens.credentialOfSecret(SECRET);
+    private static final long IDLE_SECONDS_MAX = 300;
     private static final String PREFIX = "balsa.";
 
     private long seconds = 1_800_000_000;
@@ -23,7 +25,7 @@ final class SessionsTest {
     private final String token = Objects.requireNonNull(issuer.issue("app", SECRET));
 
     private Sessions server() {
-        return new Sessions(() -> access, () -> 1_000 * seconds);
+        return new Sessions(() -> access, () -> 1_000 * seconds, IDLE_SECONDS_MAX);
     }
 
     @Test
@@ -34,24 +36,36 @@ final class SessionsTest {
 
     @Test
     void newTokenIsValidOnEveryServerForFiveMinutes() {
-        seconds += Sessions.IDLE_SECONDS_MAX;
-        assertThat(server().use(token)).isEqualTo(STORED);
+        seconds += IDLE_SECONDS_MAX;
+        assertThat(server().use(token, false)).isEqualTo(STORED);
         seconds++;
-        assertThat(server().use(token)).isNull();
-        assertThat(issuer.use(token)).isNull();
+        assertThat(server().use(token, false)).isNull();
+        assertThat(issuer.use(token, false)).isNull();
     }
 
     @Test
     void tokenStaysValidWhileItIsUsed() {
         for (int i = 0; i < 10; i++) {
-            seconds += Sessions.IDLE_SECONDS_MAX;
-            assertThat(issuer.use(Objects.requireNonNull(issuer.issue("app", SECRET))))
+            seconds += IDLE_SECONDS_MAX;
+            assertThat(issuer.use(Objects.requireNonNull(issuer.issue("app", SECRET)), false))
                     .isEqualTo(STORED);
-            assertThat(issuer.use(token)).isEqualTo(STORED);
+            assertThat(issuer.use(token, false)).isEqualTo(STORED);
         }
-        seconds += Sessions.IDLE_SECONDS_MAX + 1;
-        assertThat(issuer.use(token)).isNull();
-        assertThat(issuer.use(token)).as("a rejected use does not renew it").isNull();
+        seconds += IDLE_SECONDS_MAX + 1;
+        assertThat(issuer.use(token, false)).isNull();
+        assertThat(issuer.use(token, false))
+                .as("a rejected use does not renew it")
+                .isNull();
+    }
+
+    @Test
+    void acceptingAnExpiredTokenDoesNotReviveIt() {
+        assertThat(issuer.use(token, false)).isEqualTo(STORED);
+        seconds += IDLE_SECONDS_MAX + 1;
+        for (Sessions server : List.of(issuer, server())) {
+            assertThat(server.use(token, true)).isEqualTo(STORED);
+            assertThat(server.use(token, false)).isNull();
+        }
     }
 
     @Test
@@ -64,20 +78,20 @@ final class SessionsTest {
         for (int i = 0; i < decoded().length; i++) {
             byte[] altered = decoded();
             altered[i]++;
-            assertThat(issuer.use(PREFIX + Base64.getUrlEncoder().encodeToString(altered)))
+            assertThat(issuer.use(PREFIX + Base64.getUrlEncoder().encodeToString(altered), true))
                     .as("byte %d", i)
                     .isNull();
         }
         for (int length = 0; length < token.length(); length++) {
-            assertThat(issuer.use(token.substring(0, length))).isNull();
+            assertThat(issuer.use(token.substring(0, length), true)).isNull();
         }
-        assertThat(issuer.use(PREFIX + "not base64")).isNull();
+        assertThat(issuer.use(PREFIX + "not base64", true)).isNull();
     }
 
     @Test
     void tokenOfARemovedPasswordIsRejected() {
         access = Access.OFF;
-        assertThat(issuer.use(token)).isNull();
+        assertThat(issuer.use(token, true)).isNull();
     }
 
     private byte[] decoded() {
