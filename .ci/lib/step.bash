@@ -79,6 +79,7 @@ need_test_tools() {
   need curl
   need strace
   need node nodejs
+  need_python json python3
   need cc build-essential
 }
 

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.balsa.client.BalsaClient;
+import io.balsa.client.DistributedLock;
 import io.balsa.client.Holder;
 import io.balsa.client.KeyValue;
 import java.io.IOException;
@@ -172,6 +173,69 @@ final class LockCommandTest {
                 family.stream().filter(ProcessHandle::isAlive).toList();
         left.forEach(ProcessHandle::destroyForcibly); // Nobody else would ever end them.
         assertThat(left).isEmpty();
+    }
+
+    private void awaitOutput(String text) {
+        await().atMost(LATE_MAX).untilAsserted(() -> assertThat(said()).contains(text));
+    }
+
+    @Test
+    void serviceRunsOnlyWhileTheCheckPassesAndStopsBeforeTheLockIsReleased() throws Exception {
+        String cd = "cd '" + directory + "'; ";
+        String check = cd + "touch leader-$BALSA_LEADER; [ ! -e hang ] || timeout 300 sleep 300; cat healthy";
+        String service = cd + "trap 'echo stopping; until [ -e stop ]; do sleep 0.1; done; exit' TERM;"
+                + " echo serving $BALSA_FENCE; while :; do sleep 0.1; done";
+        DistributedLock lock = client.lock("checked");
+        Process balsa = balsa(
+                "elect",
+                "checked",
+                "--ttl=10m",
+                "--check=" + check,
+                "--check-interval=50ms",
+                "--check-timeout=1s",
+                "--check-failures=2",
+                "--",
+                "sh",
+                "-c",
+                service);
+        awaitOutput("not a candidate until the health check passes");
+        assertThat(lock.holder()).isEmpty();
+        assertThat(directory.resolve("leader-true")).doesNotExist();
+
+        Path healthy = Files.createFile(directory.resolve("healthy"));
+        awaitOutput("serving");
+        Files.delete(healthy);
+        awaitOutput("stopping\n");
+        assertThat(directory.resolve("leader-true")).exists();
+        assertThat(lock.holder()).isPresent();
+        Files.createFile(directory.resolve("stop"));
+        awaitOutput("cause: the health check failed: exit code 1: cat: healthy");
+        await().atMost(LATE_MAX).until(() -> lock.holder().isEmpty());
+
+        Files.createFile(healthy);
+        await().atMost(LATE_MAX).until(() -> lock.holder().isPresent());
+        awaitOutput("serving " + lock.holder().orElseThrow().fence());
+        Files.createFile(directory.resolve("hang"));
+        awaitOutput("cause: the health check failed: it timed out after 1000 ms");
+        await().atMost(LATE_MAX).until(() -> lock.holder().isEmpty());
+
+        // Java counts zombies as alive, so this also shows that a killed check is reaped.
+        List<ProcessHandle> hung =
+                await().atMost(LATE_MAX).until(() -> balsa.descendants().toList(), processes -> processes.size() >= 4);
+        await().atMost(LATE_MAX).until(() -> hung.stream().noneMatch(ProcessHandle::isAlive));
+        signal("TERM", balsa.pid());
+        assertThat(exit(balsa)).isEqualTo(143);
+    }
+
+    @Test
+    void electReportsAnOutageAndExitsOnARejectionOrAUsageError() throws Exception {
+        String down = "http://127.0.0.1:" + Ports.free();
+        balsa("elect", "outage", "--endpoints=" + down, "--timeout=500ms", "--", "true");
+        awaitOutput("balsa: lock outage: cannot join the election; retrying: ");
+        assertThat(exit(balsa("elect", "rejected", "--value=" + "x".repeat(2_000), "--", "true")))
+                .isEqualTo(125);
+        assertThat(exit(balsa("elect", "usage", "--check-timeout=1s", "--", "true")))
+                .isEqualTo(2);
     }
 
     /** Which servers stand still together with the old leader's machine. */

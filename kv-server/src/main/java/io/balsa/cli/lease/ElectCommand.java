@@ -9,6 +9,7 @@ import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 
 /** {@code balsa elect}. */
 @Command(
@@ -16,7 +17,7 @@ import picocli.CommandLine.Command;
         mixinStandardHelpOptions = true,
         description = {
             "Join a leader election, and run a service while elected.",
-            "If leadership is lost, balsa stops the service in the same way as"
+            "If leadership is lost or --check fails, balsa stops the service in the same way as"
                     + " 'balsa lock', and rejoins the election after a delay. If the"
                     + " service exits, balsa stops its remaining processes and exits."
         },
@@ -34,6 +35,9 @@ public final class ElectCommand extends LockedCommand {
     /** If the command ran this long before it lost the lock, the backoff for rejoining the election is reset. */
     private static final long STABLE_NANOS = TimeUnit.MINUTES.toNanos(1);
 
+    @Mixin
+    private final CheckOptions check = new CheckOptions();
+
     @Override
     boolean needsServers() {
         return false;
@@ -41,9 +45,15 @@ public final class ElectCommand extends LockedCommand {
 
     @Override
     int run(DistributedLock lock, Supervisor supervisor) throws InterruptedException {
+        try (Candidate candidate = new Candidate(lock, check, connectionVariables())) {
+            return serveTerms(candidate, supervisor);
+        }
+    }
+
+    private int serveTerms(Candidate candidate, Supervisor supervisor) throws InterruptedException {
         long delayMillis = DELAY_MILLIS_MIN;
         while (supervisor.requestedExit().isEmpty()) {
-            try (Held held = acquire(lock, FOREVER, supervisor)) {
+            try (Held held = candidate.nextTerm(supervisor, this::printError)) {
                 if (held == null) {
                     break;
                 }

@@ -4,9 +4,14 @@ import io.balsa.cli.supervisor.Supervisor;
 import io.balsa.cli.supervisor.Supervisor.Leftovers;
 import io.balsa.cli.support.DurationConverter;
 import io.balsa.cli.support.ExitCodes;
+import io.balsa.client.BalsaException;
 import io.balsa.client.DistributedLock;
 import io.balsa.client.Held;
 import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -31,6 +36,9 @@ import picocli.CommandLine.Option;
                     + " executable, 127 command not found, 128+N terminated by signal N."
         })
 public final class LockCommand extends LockedCommand {
+    /** Effectively no timeout. */
+    private static final Duration FOREVER = Duration.ofDays(36_500);
+
     @Option(
             names = "--wait",
             paramLabel = "TIME",
@@ -45,11 +53,29 @@ public final class LockCommand extends LockedCommand {
 
     @Override
     int run(DistributedLock lock, Supervisor supervisor) throws InterruptedException {
-        try (Held held = acquire(lock, wait == null ? FOREVER : wait, supervisor)) {
+        try (Held held = acquire(lock, supervisor)) {
             if (held == null) {
                 return supervisor.requestedExit().orElse(ExitCodes.NOT_HELD);
             }
             return runUnder(held, supervisor, Leftovers.AWAIT).orElse(ExitCodes.LOST);
+        }
+    }
+
+    /** Acquires the lock. Returns null if the wait timed out or a signal ended it. */
+    private @Nullable Held acquire(DistributedLock lock, Supervisor supervisor) throws InterruptedException {
+        CompletableFuture<Held> pending = lock.acquireAsync(wait == null ? FOREVER : wait);
+        supervisor.cancelOnExitRequest(pending);
+        try {
+            return pending.get();
+        } catch (CancellationException signalled) {
+            return null;
+        } catch (ExecutionException failed) {
+            if (failed.getCause() instanceof BalsaException failure
+                    && !List.of("lock_held", "deadline").contains(failure.code())) {
+                throw failure;
+            }
+            printError(failed.getCause() == null ? null : failed.getCause().getMessage());
+            return null;
         }
     }
 }

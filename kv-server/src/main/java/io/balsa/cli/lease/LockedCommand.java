@@ -20,9 +20,6 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.Callable;
-import java.util.concurrent.CancellationException;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -32,9 +29,6 @@ import picocli.CommandLine.Spec;
 
 /** Runs a command while a lock is held, for {@code balsa lock} and {@code balsa elect}. */
 abstract class LockedCommand implements Callable<Integer> {
-    /** Effectively no timeout. */
-    static final Duration FOREVER = Duration.ofDays(36_500);
-
     @Spec
     private @Nullable CommandSpec spec;
 
@@ -106,23 +100,9 @@ abstract class LockedCommand implements Callable<Integer> {
         err.println("balsa: " + ExitCodes.oneLine(message));
     }
 
-    /** Acquires the lock. Returns null if the wait timed out or a signal ended it. */
-    final @Nullable Held acquire(DistributedLock lock, Duration wait, Supervisor supervisor)
-            throws InterruptedException {
-        CompletableFuture<Held> pending = lock.acquireAsync(wait);
-        supervisor.cancelOnExitRequest(pending);
-        try {
-            return pending.get();
-        } catch (CancellationException signalled) {
-            return null;
-        } catch (ExecutionException failed) {
-            if (failed.getCause() instanceof BalsaException failure
-                    && !List.of("lock_held", "deadline").contains(failure.code())) {
-                throw failure;
-            }
-            printError(failed.getCause() == null ? null : failed.getCause().getMessage());
-            return null;
-        }
+    /** Returns the environment variables with which a child process reaches the same cluster. */
+    final Map<String, String> connectionVariables() {
+        return options.environment();
     }
 
     /**
@@ -130,7 +110,7 @@ abstract class LockedCommand implements Callable<Integer> {
      * exited.
      */
     final OptionalInt runUnder(Held held, Supervisor supervisor, Leftovers leftovers) throws InterruptedException {
-        Map<String, String> variables = new HashMap<>(options.environment());
+        Map<String, String> variables = new HashMap<>(connectionVariables());
         variables.put(FenceOptions.LOCK, held.name());
         variables.put(FenceOptions.FENCE, Long.toString(held.fence()));
         return supervisor.run(command, variables, held, leftovers);

@@ -18,6 +18,7 @@ final class Posix {
     static final String SHELL = "/bin/sh";
 
     private static final int PR_SET_CHILD_SUBREAPER = 36;
+    private static final int WNOHANG = 1;
     private static final long SIG_DFL = 0;
     private static final long SIG_IGN = 1;
 
@@ -84,6 +85,12 @@ final class Posix {
         libc.kill(target, SIGKILL.intValue());
         while (libc.waitpid(target, new int[1], 0) > 0) {
             // Reap until no such child is left.
+        }
+    }
+
+    void reapExited() {
+        while (libc.waitpid(-1, new int[1], WNOHANG) > 0) {
+            // Reap until only running children are left.
         }
     }
 

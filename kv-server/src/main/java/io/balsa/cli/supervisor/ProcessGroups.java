@@ -38,7 +38,10 @@ final class ProcessGroups {
     void scan(int watchdog) {
         Set<Integer> excluded = new HashSet<>(List.of(watchdog, posix.libc.getpgid(0)));
         List<ProcessHandle> descendants = ProcessHandle.current().descendants().toList();
-        unrelated.stream()
+        // A health check starts in this process's own group, and the groups that it creates are not part of the job.
+        Stream<ProcessHandle> checks = descendants.stream()
+                .filter(process -> posix.libc.getpgid((int) process.pid()) == posix.libc.getpgid(0));
+        Stream.concat(unrelated.stream(), checks)
                 .filter(ProcessHandle::isAlive)
                 .flatMap(child -> Stream.concat(Stream.of(child), child.descendants()))
                 .forEach(process -> excluded.add(posix.libc.getpgid((int) process.pid())));

@@ -62,6 +62,13 @@ public final class Supervisor implements AutoCloseable {
         signals.cancelOnExitRequest(wait);
     }
 
+    /** Reaps the exited processes that this one has adopted, such as those of a killed check. Call it between runs. */
+    public void reapOrphans() {
+        if (posix != null) {
+            posix.reapExited();
+        }
+    }
+
     /** Returns 128 + N if signal N has asked this process to exit. */
     public OptionalInt requestedExit() {
         Signal signal = signals.exitRequest();
