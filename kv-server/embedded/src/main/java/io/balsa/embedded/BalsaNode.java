@@ -152,8 +152,10 @@ public final class BalsaNode implements AutoCloseable {
     }
 
     /**
-     * Stops the node. It first closes the client, which interrupts the tasks of its elections and releases its locks
-     * and permits. If the node is the Raft leader, it then transfers leadership. When this method returns, the ports
+     * Stops the node. It first closes the client, which interrupts the tasks of its elections. Locks and permits
+     * that are still held expire with their TTL, because their holders may still be working.
+     *
+     * <p>If the node is the Raft leader, it then transfers leadership. When this method returns, the ports
      * and the data directory are free. An interrupt does not cut it short, and further calls have no effect.
      */
     @Override

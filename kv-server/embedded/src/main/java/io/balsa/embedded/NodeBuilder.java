@@ -255,10 +255,7 @@ public final class NodeBuilder {
         IsolatedServer server = IsolatedServer.start(id, (long) memoryMib << 20, arguments);
         try {
             // The client uses only its own node, so it needs no route to the other nodes' HTTP ports.
-            ClientBuilder client = BalsaClient.builder()
-                    .endpoints(server.url())
-                    .discovery(false)
-                    .releaseLocksOnClose(true);
+            ClientBuilder client = BalsaClient.builder().endpoints(server.url()).discovery(false);
             settings.addCredentials(client);
             customizers.forEach(customizer -> customizer.accept(client));
             BalsaNode node = new BalsaNode(id, server, client.build());

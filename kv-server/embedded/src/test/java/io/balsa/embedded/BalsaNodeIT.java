@@ -101,11 +101,16 @@ final class BalsaNodeIT {
     }
 
     @Test
-    void aSingleNodeKeepsItsDataAndReleasesItsLocksEvenOnAnInterruptedThread() {
+    void aSingleNodeKeepsItsDataAndReleasesOnlyClosedLocksEvenOnAnInterruptedThread() {
         BalsaNode first = start(node("n1"));
         first.client().put("greeting", "hello");
         Held held = first.client().lock("job").ttl(LONG_TTL).acquire(PATIENCE);
-        first.client().semaphore("slots", 1).ttl(LONG_TTL).acquire(PATIENCE);
+        long permit = first.client()
+                .semaphore("slots", 1)
+                .ttl(LONG_TTL)
+                .acquire(PATIENCE)
+                .id();
+        first.client().lock("finished").ttl(LONG_TTL).acquire(PATIENCE).close();
         Thread.currentThread().interrupt();
         first.close();
         assertThat(held.isAlive()).isFalse();
@@ -115,6 +120,19 @@ final class BalsaNodeIT {
         BalsaNode second = start(node("n1"));
         assertThat(Thread.interrupted()).isTrue();
         assertThat(value(second, "greeting")).isEqualTo("hello");
+        assertThat(second.client().lock("finished").holder()).isEmpty();
+        assertThat(second.client().lock("job").holder()).isPresent();
+        assertThat(second.client().leaseInfo(permit).keys()).isPositive();
+    }
+
+    @Test
+    void releasingHeldLocksOnCloseIsOptional() {
+        BalsaNode first = start(node("n1").client(client -> client.releaseLocksOnClose(true)));
+        first.client().lock("job").ttl(LONG_TTL).acquire(PATIENCE);
+        first.client().semaphore("slots", 1).ttl(LONG_TTL).acquire(PATIENCE);
+        first.close();
+
+        BalsaNode second = start(node("n1"));
         assertThat(second.client().lock("job").holder()).isEmpty();
         second.client().semaphore("slots", 1).acquire(PATIENCE).close();
     }
