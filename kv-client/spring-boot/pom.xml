@@ -17,6 +17,8 @@
     <maven.deploy.skip>false</maven.deploy.skip>
     <spring-boot-3.version>3.5.16</spring-boot-3.version>
     <shedlock.version>6.9.2</shedlock.version>
+    <!-- The newest version on Maven Central. -->
+    <shedlock-test-support.version>6.6.1</shedlock-test-support.version>
     <!-- The version that Spring Boot 4 manages. -->
     <spring-integration-7.version>7.2.0</spring-integration-7.version>
   </properties>
@@ -101,6 +103,18 @@
       <artifactId>shedlock-core</artifactId>
       <version>${shedlock.version}</version>
       <optional>true</optional>
+    </dependency>
+    <dependency>
+      <groupId>net.javacrumbs.shedlock</groupId>
+      <artifactId>shedlock-test-support</artifactId>
+      <version>${shedlock-test-support.version}</version>
+      <scope>test</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
     </dependency>
     <dependency>
       <groupId>net.javacrumbs.shedlock</groupId>
@@ -256,6 +270,10 @@
             <includes>
               <include>io.balsa.spring</include>
             </includes>
+            <!-- japicmp mistakes a new annotation element with a default for an abstract method. -->
+            <excludes>
+              <exclude>io.balsa.spring.LeaderOnly#timeout()</exclude>
+            </excludes>
             <onlyModified>true</onlyModified>
             <ignoreMissingClasses>true</ignoreMissingClasses>
             <breakBuildOnBinaryIncompatibleModifications>true</breakBuildOnBinaryIncompatibleModifications>

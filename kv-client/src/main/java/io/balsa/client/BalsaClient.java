@@ -1155,7 +1155,9 @@ public final class BalsaClient implements AutoCloseable {
      * @throws UnknownOutcomeException if the write may have been applied
      */
     public long endLease(long lease, CallOption... options) {
-        return calls.await(LeaseCalls.revoke(lease, calls.options(options)));
+        long deleted = calls.await(LeaseCalls.revoke(lease, calls.options(options)));
+        calls.leases().revoked(lease);
+        return deleted;
     }
 
     /**

@@ -164,6 +164,11 @@ final class Leases implements AutoCloseable {
         lease.lose("the client was closed");
     }
 
+    /** Notes that the servers have revoked a lease, so that closing it sends no second request. */
+    void revoked(long id) {
+        renewing.stream().filter(lease -> lease.id() == id).forEach(RenewingLease::markGone);
+    }
+
     void ended(RenewingLease lease) {
         renewing.remove(lease);
     }

@@ -244,9 +244,7 @@ final class RenewingLease extends Supervisor.Task implements Lease {
     private void failed(Throwable failure) {
         String why = OneLine.of(String.valueOf(failure.getMessage()));
         if (failure instanceof BalsaException refused && refused.code().equals("lease_not_found")) {
-            synchronized (this) {
-                isGone = true;
-            }
+            markGone();
             lose(why);
             return;
         }
@@ -377,6 +375,10 @@ final class RenewingLease extends Supervisor.Task implements Lease {
         if (!isGone()) {
             leases.releases().release(id, Duration.ofNanos(4 * quarterNanos), lock);
         }
+    }
+
+    synchronized void markGone() {
+        isGone = true;
     }
 
     private synchronized boolean isGone() {

@@ -10,12 +10,21 @@ import io.balsa.client.CallOption;
 import io.balsa.client.Right;
 import io.balsa.client.Role;
 import io.balsa.client.Txn;
+import io.balsa.client.UnknownOutcomeException;
 import io.balsa.junit.BalsaCluster;
 import io.balsa.junit.TestCluster;
 import io.balsa.spring.lock.BalsaLock;
 import io.balsa.spring.lock.BalsaLockAutoConfiguration;
 import io.balsa.spring.lock.BalsaLockProvider;
 import io.balsa.spring.lock.BalsaLockRegistry;
+import io.balsa.telemetry.ClientMetrics;
+import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.Timer;
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import java.net.URL;
+import java.net.URLClassLoader;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ConcurrentModificationException;
@@ -27,17 +36,20 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import javax.tools.ToolProvider;
 import net.javacrumbs.shedlock.core.LockAssert;
 import net.javacrumbs.shedlock.core.LockConfiguration;
 import net.javacrumbs.shedlock.core.LockProvider;
 import net.javacrumbs.shedlock.core.SimpleLock;
 import net.javacrumbs.shedlock.spring.annotation.EnableSchedulerLock;
 import net.javacrumbs.shedlock.spring.annotation.SchedulerLock;
+import net.javacrumbs.shedlock.support.LockException;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInfo;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
 import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
 import org.springframework.dao.CannotAcquireLockException;
 import org.springframework.integration.support.locks.DefaultLockRegistry;
@@ -171,6 +183,111 @@ class LocksIT {
         lock(HOUR, Duration.ofMinutes(30)).orElseThrow().unlock();
         assertThat(lock(HOUR, Duration.ZERO)).isEmpty();
         assertThat(remaining()).isBetween(Duration.ofMinutes(25), Duration.ofMinutes(30));
+    }
+
+    @Test
+    @Tag("slow")
+    void shedLockIsReleasedAfterAnOutageDuringUnlockOrLock() {
+        try (BalsaClient impatient = BalsaClient.builder()
+                .endpoints(cluster.urls())
+                .deadline(Duration.ofSeconds(2))
+                .build()) {
+            provider = new BalsaLockProvider(impatient, prefix);
+            SimpleLock held = lock(HOUR, Duration.ZERO).orElseThrow();
+            cluster.kill("n1");
+            held.unlock();
+            cluster.restart("n1");
+            eventually(() -> client.get(prefix + "job").isEmpty());
+
+            provider = new BalsaLockProvider(impatient, prefix);
+            cluster.pause("n1");
+            assertThatThrownBy(() -> lock(HOUR, Duration.ZERO))
+                    .isInstanceOf(LockException.class)
+                    .hasCauseInstanceOf(UnknownOutcomeException.class);
+            cluster.resume("n1");
+            eventually(() -> client.get(prefix + "job").isEmpty());
+            assertThat(lock(HOUR, Duration.ZERO)).isPresent();
+        }
+    }
+
+    @Test
+    void shedLockIsReleasedAfterAnExtensionWhoseResponseWasLost() {
+        SimpleLock first = lock(HOUR, Duration.ZERO).orElseThrow();
+        extendUnnoticed();
+        first.unlock();
+        SimpleLock second = lock(HOUR, Duration.ofMinutes(30)).orElseThrow();
+        extendUnnoticed();
+        second.unlock();
+        assertThat(remaining()).isBetween(Duration.ofMinutes(25), Duration.ofMinutes(30));
+    }
+
+    private void extendUnnoticed() {
+        client.put(prefix + "job", client.get(prefix + "job").orElseThrow().valueText(), CallOption.ttl(HOUR));
+    }
+
+    @Test
+    void registryKeysMayBeLongButNeedAStableText() throws Exception {
+        String key = "\u9375".repeat(90);
+        registry.executeLocked(key, () -> {
+            assertThat(inOtherThread(() -> registry.obtain(key).tryLock())).isFalse();
+            assertThat(inOtherThread(() -> registry.obtain(key + "2").tryLock()))
+                    .isTrue();
+        });
+        String longest = "x".repeat(255 - prefix.length());
+        assertThat(registry.executeLocked(
+                        longest, HOUR, () -> client.lock(prefix + longest).holder()))
+                .isPresent();
+        assertThat(registry.obtain(42L)).isEqualTo(registry.obtain("42"));
+        assertThatThrownBy(() -> registry.obtain(new byte[1]))
+                .isInstanceOf(IllegalArgumentException.class)
+                .hasMessageContaining("byte[]");
+    }
+
+    /** Compiles its bean at run time, because slow tests are built with Spring Integration 6 but run with 7. */
+    @Test
+    @Tag("slow")
+    void integration7KeepsResultTypesAndWarnsOfAnotherLockType(@TempDir Path directory) throws Exception {
+        Path source = Files.writeString(directory.resolve("Billing.java"), """
+                import org.springframework.integration.support.locks.*;
+                class Billing {
+                    LockRegistry<DistributedLock> typed;
+                    LockRegistry<?> any;
+                    Billing(LockRegistry<DistributedLock> registry) {}
+                    long count(io.balsa.spring.lock.BalsaLockRegistry locks) throws InterruptedException {
+                        return locks.executeLocked("a", () -> 1L);
+                    }
+                }
+                """);
+        assertThat(ToolProvider.getSystemJavaCompiler().run(null, null, null, "-proc:none", source.toString()))
+                .isZero();
+        Warnings warnings = new Warnings();
+        List<String> properties = List.of("balsa.endpoints=" + cluster.url("n1"));
+        try (URLClassLoader loader =
+                new URLClassLoader(new URL[] {directory.toUri().toURL()})) {
+            new Instance(properties, warnings, Adapters.class, loader.loadClass("Billing")).close();
+        }
+        assertThat(warnings.messages)
+                .filteredOn(message -> message.contains("Billing"))
+                .singleElement()
+                .asString()
+                .contains("Billing.typed as a LockRegistry<?>");
+    }
+
+    @Test
+    void unlockingRevokesOnce() throws Exception {
+        MeterRegistry meters = new SimpleMeterRegistry();
+        ClientMetrics metrics = new ClientMetrics();
+        metrics.bindTo(meters);
+        try (BalsaClient measured = BalsaClient.builder()
+                .endpoints(cluster.urls())
+                .deadline(Duration.ofMinutes(1))
+                .observer(metrics)
+                .build()) {
+            new BalsaLockRegistry(measured, prefix, HOUR).executeLocked("a", () -> {});
+        }
+        assertThat(meters.get("balsa.client.calls").tag("kind", "endLease").timers())
+                .extracting(Timer::count)
+                .containsExactly(1L);
     }
 
     @Test

@@ -69,14 +69,7 @@ public final class BalsaLock implements Lock {
 
     @Override
     public boolean tryLock() {
-        boolean interrupted = Thread.interrupted();
-        try {
-            return enter(lock::tryAcquire);
-        } finally {
-            if (interrupted) {
-                Thread.currentThread().interrupt();
-            }
-        }
+        return Calls.withInterruptCleared(() -> enter(lock::tryAcquire));
     }
 
     @Override
@@ -154,7 +147,7 @@ public final class BalsaLock implements Lock {
     /** Returns false if the lease no longer existed. */
     private boolean revoke(Held held) {
         try {
-            var unused = Calls.uninterruptibly(client.endLeaseAsync(held.id()));
+            var unused = Calls.withInterruptCleared(() -> client.endLease(held.id()));
             return true;
         } catch (BalsaException failure) {
             // After a retry, the lease may be missing because the first attempt revoked it.

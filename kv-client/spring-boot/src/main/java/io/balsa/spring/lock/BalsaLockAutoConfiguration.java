@@ -3,6 +3,7 @@ package io.balsa.spring.lock;
 import io.balsa.client.BalsaClient;
 import io.balsa.spring.BalsaAutoConfiguration;
 import net.javacrumbs.shedlock.core.LockProvider;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBooleanProperty;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
@@ -48,6 +49,11 @@ public class BalsaLockAutoConfiguration {
         @ConditionalOnMissingBean(LockRegistry.class)
         BalsaLockRegistry balsaLockRegistry(BalsaClient client, LockProperties properties, Environment environment) {
             return new BalsaLockRegistry(client, namespace(properties, environment) + "/", properties.ttl());
+        }
+
+        @Bean
+        RegistryTypeCheck balsaRegistryTypeCheck(ConfigurableListableBeanFactory beans) {
+            return new RegistryTypeCheck(beans);
         }
     }
 }

@@ -2,18 +2,14 @@ package io.balsa.spring.lock;
 
 import io.balsa.client.BalsaClient;
 import io.balsa.client.BalsaException;
-import io.balsa.client.CallOption;
-import io.balsa.client.PreconditionFailedException;
-import io.balsa.client.PutResult;
 import io.balsa.client.Txn;
 import io.balsa.client.TxnCondition;
+import io.balsa.client.UnknownOutcomeException;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.TimeUnit;
 import net.javacrumbs.shedlock.core.AbstractSimpleLock;
 import net.javacrumbs.shedlock.core.ClockProvider;
 import net.javacrumbs.shedlock.core.ExtensibleLockProvider;
@@ -26,15 +22,14 @@ import net.javacrumbs.shedlock.support.LockException;
  *
  * <p>A lock is a key whose lease expires after {@code lockAtMostFor}, limited to between 1 second and 365 days. The
  * servers measure that time and {@code lockAtLeastFor}, so neither depends on synchronized clocks or on the holder
- * staying alive. A request that fails throws a {@link LockException}.
+ * staying alive. If locking or extending fails, it throws a {@link LockException}. A failed release is retried in
+ * the background, which also removes a lock that was created after its request had timed out.
  */
 public final class BalsaLockProvider implements ExtensibleLockProvider {
-    private static final Duration TTL_MIN = Duration.ofSeconds(1);
-    private static final Duration TTL_MAX = Duration.ofDays(365);
-
     private final BalsaClient client;
     private final String prefix;
     private final Map<Owner, Long> fences = new ConcurrentHashMap<>();
+    private final Releases releases = new Releases();
 
     /**
      * Creates a provider.
@@ -50,12 +45,25 @@ public final class BalsaLockProvider implements ExtensibleLockProvider {
     @Override
     public Optional<SimpleLock> lock(LockConfiguration configuration) {
         Owner owner = Owner.current(prefix + configuration.getName());
-        CallOption ttl = ttl(configuration.getLockAtMostFor());
-        return ifUnchanged(owner, client.createAsync(owner.lock(), Owner.PROCESS, ttl, CallOption.exactlyOnce()))
-                .map(created -> {
-                    fences.put(owner, created.createRevision());
-                    return new KeyLock(configuration, owner, created);
-                });
+        LockKey key = new LockKey(client, owner.lock(), configuration.getLockAtMostFor());
+        try {
+            releases.completePending(owner.lock());
+            return create(owner, key).map(fence -> {
+                fences.put(owner, fence);
+                return new KeyLock(configuration, owner, key, fence);
+            });
+        } catch (BalsaException failure) {
+            throw cannotWrite(owner, failure);
+        }
+    }
+
+    private Optional<Long> create(Owner owner, LockKey key) {
+        try {
+            return key.create();
+        } catch (UnknownOutcomeException unknown) {
+            releases.retry(owner.lock(), key::undoCreate, unknown);
+            throw unknown;
+        }
     }
 
     /**
@@ -85,65 +93,51 @@ public final class BalsaLockProvider implements ExtensibleLockProvider {
         return Txn.createRevision(prefix + name, fence(name));
     }
 
-    private static CallOption ttl(Duration time) {
-        Duration millis = time.compareTo(TTL_MAX) > 0 ? TTL_MAX : Duration.ofMillis(time.toMillis());
-        return CallOption.ttl(millis.compareTo(TTL_MIN) < 0 ? TTL_MIN : millis);
-    }
-
-    /** Waits for a conditional write. Returns empty if another holder has the lock, or if it has expired. */
-    private static <T> Optional<T> ifUnchanged(Owner owner, CompletableFuture<T> write) {
-        try {
-            return Optional.of(Calls.uninterruptibly(write));
-        } catch (PreconditionFailedException changed) {
-            return Optional.empty();
-        } catch (BalsaException failure) {
-            throw new LockException("Cannot write the lock '" + owner.lock() + "'", failure);
-        }
+    private static LockException cannotWrite(Owner owner, BalsaException cause) {
+        return new LockException("Cannot write the lock '" + owner.lock() + "'", cause);
     }
 
     private final class KeyLock extends AbstractSimpleLock {
         private final Owner owner;
-        private final PutResult written;
+        private final LockKey key;
+        private final long fence;
 
-        KeyLock(LockConfiguration configuration, Owner owner, PutResult written) {
+        KeyLock(LockConfiguration configuration, Owner owner, LockKey key, long fence) {
             super(configuration);
             this.owner = owner;
-            this.written = written;
+            this.key = key;
+            this.fence = fence;
         }
 
         @Override
         protected Optional<SimpleLock> doExtend(LockConfiguration extension) {
-            return expireAfter(extension.getLockAtMostFor()).map(result -> new KeyLock(extension, owner, result));
+            try {
+                return key.expireAfter(extension.getLockAtMostFor())
+                        ? Optional.of(new KeyLock(extension, owner, key, fence))
+                        : Optional.empty();
+            } catch (BalsaException failure) {
+                throw cannotWrite(owner, failure);
+            }
         }
 
         @Override
         protected void doUnlock() {
-            fences.remove(owner, written.createRevision());
-            Duration left = Duration.between(ClockProvider.now(), lockConfiguration.getLockAtLeastUntil());
+            fences.remove(owner, fence);
+            releases.run(owner.lock(), this::release);
+        }
+
+        private void release() {
+            Duration left = minimumTimeLeft();
             if (left.compareTo(Duration.ZERO) <= 0) {
-                var unused = ifUnchanged(owner, delete(written));
-                return;
-            }
-            long start = System.nanoTime();
-            Optional<PutResult> kept = expireAfter(left);
-            if (kept.isPresent() && left.compareTo(TTL_MIN) < 0) {
-                // No lease is that short. If this process exits first, the lease expires slightly later instead.
-                CompletableFuture.delayedExecutor(left.toNanos() - (System.nanoTime() - start), TimeUnit.NANOSECONDS)
-                        .execute(() -> {
-                            var unused = delete(kept.get());
-                        });
+                key.delete();
+            } else if (key.expireAfter(left)) {
+                // The lease alone can expire too late: it lasts at least a second, and outages prolong it.
+                releases.runAfter(minimumTimeLeft(), owner.lock(), key::delete);
             }
         }
 
-        private Optional<PutResult> expireAfter(Duration time) {
-            return ifUnchanged(
-                    owner,
-                    client.compareAndSetAsync(
-                            owner.lock(), Owner.PROCESS, written.modRevision(), ttl(time), CallOption.exactlyOnce()));
-        }
-
-        private CompletableFuture<Boolean> delete(PutResult version) {
-            return client.deleteIfAsync(owner.lock(), version.modRevision(), CallOption.exactlyOnce());
+        private Duration minimumTimeLeft() {
+            return Duration.between(ClockProvider.now(), lockConfiguration.getLockAtLeastUntil());
         }
     }
 }
