@@ -13,6 +13,7 @@ import org.springframework.boot.autoconfigure.availability.ApplicationAvailabili
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
+import org.springframework.boot.ssl.SslBundles;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Import;
@@ -38,10 +39,11 @@ public class BalsaAutoConfiguration {
     @ConditionalOnMissingBean
     BalsaClient balsaClient(
             BalsaProperties properties,
+            ObjectProvider<SslBundles> bundles,
             ObjectProvider<ClientObserver> observers,
             ObjectProvider<BalsaClientCustomizer> customizers) {
         ClientBuilder builder = BalsaClient.builder().endpoints(properties.endpoints());
-        new ClientSettings(properties, observers, customizers).applyTo(builder);
+        new ClientSettings(properties, bundles, observers, customizers).applyTo(builder);
         return builder.build();
     }
 

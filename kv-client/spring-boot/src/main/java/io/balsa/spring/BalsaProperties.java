@@ -5,8 +5,11 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+import org.springframework.beans.propertyeditors.PathEditor;
 import org.springframework.boot.context.properties.ConfigurationProperties;
+import org.springframework.boot.context.properties.bind.ConstructorBinding;
 import org.springframework.boot.context.properties.bind.DefaultValue;
+import org.springframework.boot.context.properties.bind.Name;
 
 /**
  * The {@code balsa.*} configuration properties of the client.
@@ -30,16 +33,67 @@ public record BalsaProperties(
         @DefaultValue Tls tls) {
 
     /**
-     * The PEM files for TLS. They are reloaded when they change.
+     * The TLS settings: either an SSL bundle, or PEM files as paths or {@code classpath:} locations.
      *
-     * @param trust CA certificates used to verify servers. Defaults to the JVM's trust store.
-     * @param certificate Client certificate for mutual TLS.
-     * @param key Unencrypted private key of the client certificate. Defaults to the certificate file.
+     * @param trustLocation CA certificates used to verify servers. Defaults to the JVM's trust store.
+     * @param certificateLocation Client certificate for mutual TLS.
+     * @param keyLocation Unencrypted private key of the client certificate. Defaults to the certificate file.
+     * @param bundle Name of an SSL bundle to use instead of PEM files.
      */
     public record Tls(
-            @Nullable Path trust,
-            @Nullable Path certificate,
-            @Nullable Path key) {}
+            @Name("trust") @Nullable String trustLocation,
+            @Name("certificate") @Nullable String certificateLocation,
+            @Name("key") @Nullable String keyLocation,
+            @Nullable String bundle) {
+
+        /** Treats blank values as absent. */
+        @ConstructorBinding
+        public Tls {
+            trustLocation = text(trustLocation);
+            certificateLocation = text(certificateLocation);
+            keyLocation = text(keyLocation);
+            bundle = text(bundle);
+        }
+
+        /**
+         * Creates settings for PEM files.
+         *
+         * @param trust the CA certificates
+         * @param certificate the client certificate
+         * @param key its private key
+         */
+        public Tls(@Nullable Path trust, @Nullable Path certificate, @Nullable Path key) {
+            this(text(trust), text(certificate), text(key), null);
+        }
+
+        /** {@return the CA certificates, which must not be inside a jar, or null} */
+        public @Nullable Path trust() {
+            return path(trustLocation);
+        }
+
+        /** {@return the client certificate, which must not be inside a jar, or null} */
+        public @Nullable Path certificate() {
+            return path(certificateLocation);
+        }
+
+        /** {@return the private key, which must not be inside a jar, or null} */
+        public @Nullable Path key() {
+            return path(keyLocation);
+        }
+
+        private static @Nullable String text(@Nullable Object value) {
+            return value == null || value.toString().isBlank() ? null : value.toString();
+        }
+
+        private static @Nullable Path path(@Nullable String location) {
+            if (location == null) {
+                return null;
+            }
+            PathEditor editor = new PathEditor();
+            editor.setAsText(location);
+            return (Path) editor.getValue();
+        }
+    }
 
     /** {@return a description that omits the token} */
     @Override

@@ -16,6 +16,7 @@ import org.springframework.boot.availability.AvailabilityChangeEvent;
 import org.springframework.boot.availability.LivenessState;
 import org.springframework.boot.context.event.ApplicationReadyEvent;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
+import org.springframework.boot.ssl.SslBundles;
 import org.springframework.context.ApplicationEventPublisher;
 import org.springframework.context.ApplicationListener;
 import org.springframework.context.annotation.Bean;
@@ -34,11 +35,12 @@ class EmbeddedConfiguration {
     BalsaNode balsaNode(
             EmbeddedProperties embedded,
             BalsaProperties properties,
+            ObjectProvider<SslBundles> bundles,
             ObjectProvider<ClientObserver> observers,
             ObjectProvider<BalsaClientCustomizer> customizers,
             ApplicationEventPublisher events) {
         return builder(embedded)
-                .client(new ClientSettings(properties, observers, customizers)::applyTo)
+                .client(new ClientSettings(properties, bundles, observers, customizers)::applyTo)
                 .onFailure(failure -> AvailabilityChangeEvent.publish(events, failure, LivenessState.BROKEN))
                 .start();
     }
