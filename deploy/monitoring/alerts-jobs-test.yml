@@ -27,3 +27,20 @@ tests:
         exp_alerts:
           - exp_labels: {severity: critical, election: b}
             exp_annotations: {summary: "b: no instance is the leader, so no job runs"}
+  - name: a disabled schedule matters only on the leader
+    interval: 1m
+    input_series:
+      - {series: 'balsa_election_leader{election="a", instance="1"}', values: "0x10"}
+      - {series: 'balsa_election_leader{election="a", instance="2"}', values: "1x10"}
+      - {series: 'balsa_job_blocked{election="a", name="x", instance="1", reason="unscheduled"}', values: "1x10"}
+      - {series: 'balsa_job_blocked{election="a", name="x", instance="2", reason="unscheduled"}', values: "1x10"}
+      - {series: 'balsa_job_blocked{election="a", name="z", instance="1", reason="timeout"}', values: "1x10"}
+      - {series: 'balsa_job_blocked{election="a", name="z", instance="2", reason="timeout"}', values: "0x10"}
+    alert_rule_test:
+      - eval_time: 6m
+        alertname: BalsaJobIsBlocked
+        exp_alerts:
+          - exp_labels: {severity: warning, election: a, name: x, instance: "2", reason: unscheduled}
+            exp_annotations: {summary: "a: x is blocked on 2: unscheduled"}
+          - exp_labels: {severity: warning, election: a, name: z, instance: "1", reason: timeout}
+            exp_annotations: {summary: "a: z is blocked on 1: timeout"}

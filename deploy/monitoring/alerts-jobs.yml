@@ -13,3 +13,11 @@ groups:
         for: 5m
         labels: {severity: critical}
         annotations: {summary: "{{ $labels.election }}: no instance is the leader, so no job runs"}
+      - alert: BalsaJobIsBlocked
+        # A follower may be unscheduled or unhealthy on purpose. If all instances are, the election has no leader.
+        expr: >-
+          balsa_job_blocked{reason!~"unscheduled|unhealthy"} == 1
+          or (balsa_job_blocked == 1 and ignoring (name, reason) balsa_election_leader == 1)
+        for: 5m
+        labels: {severity: warning}
+        annotations: {summary: "{{ $labels.election }}: {{ $labels.name }} is blocked on {{ $labels.instance }}: {{ $labels.reason }}"}

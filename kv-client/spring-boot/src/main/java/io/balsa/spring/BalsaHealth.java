@@ -9,11 +9,13 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.function.BiConsumer;
 
 /**
- * The health check, independent of the Spring Boot version. It passes if the embedded node has not failed, no election
- * rejects this instance, and a majority of the servers responds and accepts the client's credentials.
+ * The health check, independent of the Spring Boot version. It passes if the embedded node has not failed, this instance
+ * can join its elections, no fault blocks a job, and a majority of the servers responds and accepts
+ * the client's credentials.
  */
 final class BalsaHealth {
     static final String FAILURE_MESSAGE = "Balsa health check failed";
@@ -28,12 +30,12 @@ final class BalsaHealth {
     }
 
     private final BalsaClient client;
-    private final LeaderElections elections;
+    private final JobRegistry jobs;
     private final List<Check> checks;
 
-    BalsaHealth(BalsaClient client, LeaderElections elections, List<Check> checks) {
+    BalsaHealth(BalsaClient client, JobRegistry jobs, List<Check> checks) {
         this.client = client;
-        this.elections = elections;
+        this.jobs = jobs;
         this.checks = checks;
     }
 
@@ -41,6 +43,7 @@ final class BalsaHealth {
     void check(BiConsumer<String, Object> details) {
         checks.forEach(check -> check.run(details));
         checkElections(details);
+        checkJobs(details);
         try {
             // The client may default to stale reads, which succeed without a majority.
             var unused = client.get(KEY, CallOption.consistency(Consistency.LINEARIZABLE));
@@ -50,18 +53,50 @@ final class BalsaHealth {
     }
 
     private void checkElections(BiConsumer<String, Object> details) {
-        Map<String, Candidate> candidates = elections.candidates();
+        Map<String, Candidate> candidates = jobs.elections().candidates();
         if (candidates.isEmpty()) {
             return;
         }
         Map<String, String> roles = new LinkedHashMap<>();
-        candidates.forEach((name, candidate) -> roles.put(name, candidate.term().isPresent() ? "leader" : "candidate"));
+        candidates.forEach((name, candidate) -> roles.put(name, role(candidate)));
         details.accept("elections", roles);
         for (Candidate candidate : candidates.values()) {
-            Optional<BalsaException> rejection = candidate.rejection();
-            if (rejection.isPresent()) {
-                throw rejection.get();
+            Optional<BalsaException> error = candidate.lastError();
+            if (error.isPresent()) {
+                throw error.get();
             }
+        }
+    }
+
+    private static String role(Candidate candidate) {
+        return candidate.term().isPresent()
+                ? "leader"
+                : candidate
+                        .checkFailure()
+                        .map(failure -> "ineligible: " + failure)
+                        .orElse("candidate");
+    }
+
+    private void checkJobs(BiConsumer<String, Object> details) {
+        Map<String, String> problems = new TreeMap<>();
+        String fault = null;
+        for (Job job : jobs.jobs()) {
+            String name = job.election() + "/" + job.name();
+            Blockage blockage = job.blockage().orElse(null);
+            if (blockage != null) {
+                problems.put(name, blockage.reason().label() + ": " + blockage.explanation());
+                if (blockage.reason().failsHealth()) {
+                    fault = "The " + job + " is blocked: " + blockage.explanation();
+                }
+            } else if (jobs.timers(job).stream().anyMatch(JobTimer::isUnrecorded)) {
+                problems.put(name, "unrecorded: the user lacks a permission on " + JobStore.prefix(job.election()));
+            }
+        }
+        if (!problems.isEmpty()) {
+            details.accept("jobs", problems);
+        }
+        if (fault != null) {
+            throw new IllegalStateException(fault);
         }
     }
 }

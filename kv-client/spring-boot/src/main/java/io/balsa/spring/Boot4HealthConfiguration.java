@@ -19,8 +19,8 @@ class Boot4HealthConfiguration {
     @ConditionalOnMissingBean(name = "balsaHealthIndicator")
     @ConditionalOnEnabledHealthIndicator("balsa")
     HealthIndicator balsaHealthIndicator(
-            BalsaClient client, LeaderElections elections, ObjectProvider<BalsaHealth.Check> checks) {
-        BalsaHealth balsa = new BalsaHealth(client, elections, checks.stream().toList());
+            BalsaClient client, JobRegistry jobs, ObjectProvider<BalsaHealth.Check> checks) {
+        BalsaHealth balsa = new BalsaHealth(client, jobs, checks.stream().toList());
         return new AbstractHealthIndicator(BalsaHealth.FAILURE_MESSAGE) {
             @Override
             protected void doHealthCheck(Health.Builder health) {

@@ -2,6 +2,7 @@ package io.balsa.spring;
 
 import io.balsa.client.BalsaException;
 import io.balsa.client.DistributedLock;
+import io.balsa.client.HealthCheck;
 import io.balsa.client.Held;
 import io.balsa.client.LeaderElection;
 import java.time.Duration;
@@ -33,19 +34,28 @@ final class Candidate {
     private boolean stopping;
 
     /** Joins the election in the background. */
-    Candidate(DistributedLock lock, ApplicationEventPublisher events, Runnable termBegan) {
+    Candidate(DistributedLock lock, @Nullable HealthCheck check, ApplicationEventPublisher events, Runnable termBegan) {
         this.name = lock.name();
         this.events = events;
         this.termBegan = termBegan;
-        this.election = lock.elect(this::lead);
+        this.election = check == null ? lock.elect(this::lead) : lock.elect(check, this::lead);
     }
 
     synchronized Optional<Term> term() {
         return Optional.ofNullable(term).filter(Term::isActive);
     }
 
-    Optional<BalsaException> rejection() {
-        return election.rejection();
+    Optional<BalsaException> lastError() {
+        return election.lastError();
+    }
+
+    Optional<String> checkFailure() {
+        return election.checkFailure();
+    }
+
+    /** Ends the current term like a lost lease. The lock is released when its tasks have ended, or else expires. */
+    void stepDown(String reason) {
+        election.stepDown(reason);
     }
 
     /** Stops admitting tasks. The future completes when the running tasks have ended and the candidate has resigned. */

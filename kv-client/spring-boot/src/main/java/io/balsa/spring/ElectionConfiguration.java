@@ -13,17 +13,28 @@ import org.springframework.context.ApplicationContext;
 import org.springframework.context.ApplicationListener;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.context.annotation.Lazy;
 import org.springframework.context.annotation.Role;
 import org.springframework.transaction.ConfigurableTransactionManager;
 
 /** The beans behind {@link LeaderOnly} and the leadership events. They are idle until an election is joined. */
 @Configuration(proxyBeanMethods = false)
-@EnableConfigurationProperties(ElectionProperties.class)
+@EnableConfigurationProperties({ElectionProperties.class, HealthCheckProperties.class, JobProperties.class})
 class ElectionConfiguration {
     @Bean
     LeaderElections balsaLeaderElections(
-            ElectionProperties properties, ObjectProvider<BalsaClient> client, ApplicationContext context) {
-        return new LeaderElections(properties, context.getEnvironment(), client::getObject, context);
+            ElectionProperties properties,
+            HealthCheckProperties checkProperties,
+            ObjectProvider<LeaderHealthCheck> checks,
+            ObjectProvider<BalsaClient> client,
+            ApplicationContext context) {
+        return new LeaderElections(
+                properties,
+                checkProperties,
+                () -> checks.orderedStream().toList(),
+                context.getEnvironment(),
+                client::getObject,
+                context);
     }
 
     @Bean
@@ -39,8 +50,14 @@ class ElectionConfiguration {
     }
 
     @Bean
-    JobRegistry balsaJobRegistry(LeaderElections elections) {
-        return new JobRegistry(elections);
+    JobRegistry balsaJobRegistry(LeaderElections elections, JobProperties properties) {
+        return new JobRegistry(elections, properties);
+    }
+
+    @Bean
+    @Lazy(false)
+    JobMonitor balsaJobMonitor(JobRegistry jobs) {
+        return new JobMonitor(jobs);
     }
 
     @Bean

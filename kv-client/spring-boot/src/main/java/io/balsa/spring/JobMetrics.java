@@ -7,8 +7,6 @@ import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Tags;
 import io.micrometer.core.instrument.binder.MeterBinder;
-import java.time.Duration;
-import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
@@ -53,6 +51,12 @@ final class JobMetrics implements MeterBinder {
                     .tags(tags.and("reason", reason.label()))
                     .register(registry);
         }
+        for (Blockage.Reason reason : Blockage.Reason.values()) {
+            Gauge.builder("balsa.job.blocked", job, measured -> isBlocked(measured, reason) ? 1 : 0)
+                    .description("Whether the job cannot run on this instance")
+                    .tags(tags.and("reason", reason.label()))
+                    .register(registry);
+        }
         Gauge.builder("balsa.job.last.success.age", job, JobMetrics::ageSeconds)
                 .description("Time since the last successful run on any instance")
                 .baseUnit("seconds")
@@ -61,9 +65,10 @@ final class JobMetrics implements MeterBinder {
     }
 
     private static double ageSeconds(Job job) {
-        Instant time = job.lastSuccessOrStart();
-        return time == null
-                ? Double.NaN
-                : Math.max(0, Duration.between(time, Instant.now()).toMillis()) / 1000.0;
+        return job.successAge().map(age -> age.toMillis() / 1000.0).orElse(Double.NaN);
+    }
+
+    private static boolean isBlocked(Job job, Blockage.Reason reason) {
+        return job.blockage().filter(blockage -> blockage.reason() == reason).isPresent();
     }
 }

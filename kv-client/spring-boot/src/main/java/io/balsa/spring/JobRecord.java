@@ -10,9 +10,11 @@ import org.jspecify.annotations.Nullable;
 /**
  * The latest run of one schedule. It is stored as lines of {@code name=value}; readers ignore unknown names.
  *
- * @param since when the schedule was first recorded; earlier times are never caught up
+ * @param since when the schedule was first recorded or last changed; earlier times are never caught up
  * @param scheduled the scheduled time of the latest run, or null before the first run
  * @param outcome the outcome of the latest run, or null while it is running and before the first run
+ * @param attempt the number of the latest run's attempt, from 1
+ * @param cron the cron expression and its time zone; null for other schedules, and if version 0.2.0 wrote the record
  */
 record JobRecord(
         Instant since,
@@ -20,7 +22,9 @@ record JobRecord(
         @Nullable Instant started,
         @Nullable Instant finished,
         @Nullable Outcome outcome,
-        @Nullable Instant lastSuccess) {
+        @Nullable Instant lastSuccess,
+        int attempt,
+        @Nullable String cron) {
 
     enum Outcome {
         SUCCESS,
@@ -35,15 +39,38 @@ record JobRecord(
     }
 
     static JobRecord empty(Instant since) {
-        return new JobRecord(since, null, null, null, null, null);
+        return new JobRecord(since, null, null, null, null, null, 1, null);
     }
 
+    /** Starts a run. An attempt that a shutdown interrupted does not count, or one deployment could use up all. */
     JobRecord start(Instant time, Instant now) {
-        return new JobRecord(since, time, now, null, null, lastSuccess);
+        int next = 1;
+        if (time.equals(unfinished())) {
+            next = outcome == null ? attempt + 1 : attempt;
+        }
+        return new JobRecord(since, time, now, null, null, lastSuccess, next, cron);
     }
 
     JobRecord finish(Outcome result, Instant now, @Nullable Instant success) {
-        return new JobRecord(since, scheduled, started, now, result, success);
+        return new JobRecord(since, scheduled, started, now, result, success, attempt, cron);
+    }
+
+    /** Marks the latest run as a failure without an end. Version 0.2.0 would reject a new kind of outcome. */
+    JobRecord abandon() {
+        return new JobRecord(since, scheduled, started, null, Outcome.FAILURE, lastSuccess, attempt, cron);
+    }
+
+    boolean isAbandoned() {
+        return outcome == Outcome.FAILURE && finished == null;
+    }
+
+    JobRecord withCron(@Nullable String expression, Instant validSince) {
+        return new JobRecord(validSince, scheduled, started, finished, outcome, lastSuccess, attempt, expression);
+    }
+
+    /** Returns the latest time that a writer has read from its clock. */
+    Instant written() {
+        return Schedule.later(Schedule.later(since, started), finished);
     }
 
     /** Returns the scheduled time of the latest run if it was interrupted or has no outcome, or else null. */
@@ -59,7 +86,9 @@ record JobRecord(
         append(text, "started", started);
         append(text, "finished", finished);
         append(text, "outcome", outcome == null ? null : outcome.label());
+        append(text, "attempt", attempt == 1 ? null : attempt);
         append(text, "last-success", lastSuccess);
+        append(text, "cron", cron);
         append(text, "since", since);
         append(text, "instance", instance.replaceAll("[\r\n]", " "));
         append(text, "fence", fence);
@@ -94,7 +123,9 @@ record JobRecord(
                 time(fields.get("started")),
                 time(fields.get("finished")),
                 outcome == null ? null : Outcome.valueOf(outcome.toUpperCase(Locale.ROOT)),
-                time(fields.get("last-success")));
+                time(fields.get("last-success")),
+                Integer.parseInt(fields.getOrDefault("attempt", "1")),
+                fields.get("cron"));
     }
 
     private static Map<String, String> fields(String text) {

@@ -2,6 +2,7 @@ package io.balsa.spring;
 
 import java.time.Duration;
 import java.time.Instant;
+import java.time.ZoneId;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -27,8 +28,12 @@ final class JobRegistrar extends ScheduledTaskRegistrar {
     private boolean started;
 
     /** Treats the task that {@code registration} schedules as a schedule of {@code job}. */
-    void register(JobRegistry registry, Job job, Runnable registration) {
-        TIMERS.set((schedule, task) -> new JobTimer(registry, job, schedule, task));
+    void register(JobRegistry registry, Job job, @Nullable ZoneId cronZone, Runnable registration) {
+        TIMERS.set((schedule, task) -> {
+            JobTimer timer = new JobTimer(registry, job, schedule, cronZone, task);
+            registry.add(timer);
+            return timer;
+        });
         try {
             registration.run();
         } finally {

@@ -1,11 +1,13 @@
 package io.balsa.spring;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 import org.apache.commons.logging.Log;
 import org.apache.commons.logging.LogFactory;
@@ -17,14 +19,22 @@ final class JobRegistry {
     private record Entry(Job job, String method) {}
 
     private final LeaderElections elections;
+    private final JobProperties properties;
+    private final List<JobTimer> timers = new CopyOnWriteArrayList<>();
+    private volatile boolean knowsSchedules = true;
 
     // Guarded by this.
     private final Map<List<String>, Entry> jobs = new HashMap<>();
     private final List<Consumer<Job>> listeners = new ArrayList<>();
     private final Set<String> deniedElections = new HashSet<>();
 
-    JobRegistry(LeaderElections elections) {
+    JobRegistry(LeaderElections elections, JobProperties properties) {
         this.elections = elections;
+        this.properties = properties;
+    }
+
+    JobProperties properties() {
+        return properties;
     }
 
     LeaderElections elections() {
@@ -37,10 +47,10 @@ final class JobRegistry {
      * @param method the names of the bean and the method
      * @throws IllegalStateException if another method has the same job name
      */
-    synchronized Job register(String election, String name, boolean catchUp, String method) {
+    synchronized Job register(String election, String name, boolean catchUp, Duration timeout, String method) {
         Entry entry = jobs.get(List.of(election, name));
         if (entry == null) {
-            Job job = new Job(election, name, catchUp);
+            Job job = new Job(election, name, catchUp, timeout);
             jobs.put(List.of(election, name), new Entry(job, method));
             listeners.forEach(listener -> listener.accept(job));
             return job;
@@ -50,6 +60,35 @@ final class JobRegistry {
                     + " must not both have the name '" + name + "'");
         }
         return entry.job();
+    }
+
+    synchronized List<Job> jobs() {
+        return jobs.values().stream().map(Entry::job).toList();
+    }
+
+    void add(JobTimer timer) {
+        timers.add(timer);
+        elections.scheduleAdded(timer.job().election());
+    }
+
+    void remove(JobTimer timer) {
+        elections.scheduleRemoved(timer.job().election());
+        timers.remove(timer);
+    }
+
+    /** Returns the job's active schedules. A cancelled one remains active until its last run has ended. */
+    List<JobTimer> timers(Job job) {
+        return timers.stream().filter(timer -> timer.job() == job).toList();
+    }
+
+    /** Joins the election of a job that the application's own post-processor schedules, so that it has no timer. */
+    void joinWithUnknownSchedule(String election) {
+        knowsSchedules = false;
+        elections.join(election);
+    }
+
+    boolean knowsSchedules() {
+        return knowsSchedules;
     }
 
     /** Reports all current and future jobs. */

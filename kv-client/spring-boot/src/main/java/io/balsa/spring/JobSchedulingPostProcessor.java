@@ -1,6 +1,12 @@
 package io.balsa.spring;
 
 import java.lang.reflect.Method;
+import java.time.ZoneId;
+import java.util.Collections;
+import java.util.IdentityHashMap;
+import java.util.Map;
+import java.util.TimeZone;
+import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.config.BeanDefinition;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.beans.factory.config.RuntimeBeanReference;
@@ -9,6 +15,7 @@ import org.springframework.beans.factory.support.RootBeanDefinition;
 import org.springframework.scheduling.annotation.Scheduled;
 import org.springframework.scheduling.annotation.ScheduledAnnotationBeanPostProcessor;
 import org.springframework.scheduling.annotation.SchedulingConfiguration;
+import org.springframework.util.StringValueResolver;
 
 /**
  * Extends Spring's processor of {@code @Scheduled}, so that the stored record determines when a {@link LeaderOnly}
@@ -17,6 +24,10 @@ import org.springframework.scheduling.annotation.SchedulingConfiguration;
 final class JobSchedulingPostProcessor extends ScheduledAnnotationBeanPostProcessor {
     private final LeaderOnlyPostProcessor proxies;
     private final JobRegistrar registrar;
+    /** Spring 6 files a bean's tasks under its proxy but destroys the target, so it would never cancel them. */
+    private final Map<Object, Object> proxiesByTarget = Collections.synchronizedMap(new IdentityHashMap<>());
+
+    private StringValueResolver placeholders = text -> text;
 
     JobSchedulingPostProcessor(LeaderOnlyPostProcessor proxies, JobRegistrar registrar) {
         super(registrar);
@@ -60,7 +71,39 @@ final class JobSchedulingPostProcessor extends ScheduledAnnotationBeanPostProces
     @Override
     protected void processScheduled(Scheduled scheduled, Method method, Object bean) {
         Runnable registration = () -> super.processScheduled(scheduled, method, bean);
-        proxies.job(bean, method)
-                .ifPresentOrElse(job -> registrar.register(proxies.registry(), job, registration), registration);
+        Job job = proxies.job(bean, method).orElse(null);
+        if (job == null) {
+            registration.run();
+        } else {
+            proxiesByTarget.put(LeaderOnlyPostProcessor.target(bean), bean);
+            registrar.register(proxies.registry(), job, cronZone(scheduled), registration);
+        }
+    }
+
+    private @Nullable ZoneId cronZone(Scheduled scheduled) {
+        String zone = scheduled.cron().isEmpty() ? null : placeholders.resolveStringValue(scheduled.zone());
+        return zone == null || zone.isBlank()
+                ? null
+                : TimeZone.getTimeZone(zone).toZoneId();
+    }
+
+    @Override
+    public void setEmbeddedValueResolver(StringValueResolver resolver) {
+        super.setEmbeddedValueResolver(resolver);
+        placeholders = resolver;
+    }
+
+    @Override
+    public boolean requiresDestruction(Object bean) {
+        return proxiesByTarget.containsKey(LeaderOnlyPostProcessor.target(bean)) || super.requiresDestruction(bean);
+    }
+
+    @Override
+    public void postProcessBeforeDestruction(Object bean, String beanName) {
+        Object proxy = proxiesByTarget.remove(LeaderOnlyPostProcessor.target(bean));
+        if (proxy != null) {
+            super.postProcessBeforeDestruction(proxy, beanName);
+        }
+        super.postProcessBeforeDestruction(bean, beanName);
     }
 }

@@ -3,7 +3,6 @@ package io.balsa.spring;
 import io.balsa.client.BalsaException;
 import io.balsa.client.CallOption;
 import io.balsa.client.Consistency;
-import io.balsa.client.FenceLostException;
 import io.balsa.client.ForbiddenException;
 import io.balsa.client.Held;
 import io.balsa.client.KeyValue;
@@ -14,12 +13,14 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
 import java.util.concurrent.CompletionException;
+import java.util.function.UnaryOperator;
 import org.apache.commons.logging.Log;
 import org.apache.commons.logging.LogFactory;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads and writes the {@link JobRecord} of one schedule. Only one thread at a time may use it.
+ * Reads and writes the {@link JobRecord} of one schedule. Only one thread at a time may use it, apart from
+ * {@link #blockage} and {@link #isDenied}.
  *
  * <p>Writes carry the fencing token, so the record that a leader reads first contains every claim of its predecessors.
  * They also compare the revision, so that a delayed write cannot overwrite a later one of the same leader.
@@ -27,7 +28,6 @@ import org.jspecify.annotations.Nullable;
 final class JobStore {
     private static final Log LOG = LogFactory.getLog(JobStore.class);
     private static final long REFRESH_NANOS = Duration.ofSeconds(30).toNanos();
-    private static final Duration CLOCK_WARNING = Duration.ofMinutes(1);
 
     private final JobRegistry registry;
     private final Job job;
@@ -35,13 +35,14 @@ final class JobStore {
     private final Clock clock;
     private final JobRecord empty;
 
-    private JobRecord record;
+    private volatile JobRecord record;
     /** The key's last known revision: 0 if it is absent, and -1 if it has not been read in this term. */
     private long revision = -1;
 
     private long nextReadNanos = System.nanoTime();
     private boolean unsaved;
-    private boolean failing;
+    private volatile @Nullable String readFailure;
+    private volatile @Nullable String writeFailure;
     private volatile boolean denied;
 
     JobStore(JobRegistry registry, Job job, int schedule, Clock clock) {
@@ -66,15 +67,47 @@ final class JobStore {
         return denied;
     }
 
-    /** Returns whether the latest request failed. */
+    /** Returns whether the latest write failed. */
     boolean isFailing() {
-        return failing;
+        return writeFailure != null;
+    }
+
+    /** Returns why the record keeps the leader from running the job, if it does. */
+    Optional<Blockage> blockage() {
+        JobRecord last = record;
+        String failure = readFailure != null ? readFailure : writeFailure;
+        if (failure != null) {
+            return Optional.of(new Blockage(Blockage.Reason.RECORD_FAILED, failure));
+        }
+        if (isAhead(last)) {
+            return Optional.of(new Blockage(
+                    Blockage.Reason.CLOCK,
+                    "it was last recorded at " + last.written() + ", which is in the future."
+                            + " Synchronize the clocks. If that time is wrong, delete the key '" + key + "'."));
+        }
+        if (last.isAbandoned()) {
+            return Optional.of(
+                    new Blockage(
+                            Blockage.Reason.ABANDONED,
+                            "its run for " + last.scheduled() + " was abandoned after " + last.attempt()
+                                    + " attempts without an outcome. Check whether it crashes or hangs. The next run starts as scheduled."));
+        }
+        return Optional.empty();
+    }
+
+    /** Returns whether a clock that was ahead has written the record. */
+    boolean isAhead(JobRecord written) {
+        return written.written()
+                .isAfter(clock.instant().plus(registry.properties().warnAfter()));
     }
 
     void beginTerm() {
         revision = -1;
         unsaved = false;
         denied = false;
+        record = JobRecord.empty(clock.instant());
+        readFailure = null;
+        writeFailure = null;
     }
 
     /** Updates the job's last success in the background. Followers call this for their metrics. */
@@ -106,15 +139,22 @@ final class JobStore {
     /**
      * Reads the record when a term begins, and later to notice if an operator has deleted it. Also retries saving an
      * outcome. Returns false if a request fails.
+     *
+     * @param update a change to save before the next run is computed
      */
-    boolean synchronize(Held held) {
-        if (isReadDue() || revision < 0) {
+    boolean synchronize(Held held, UnaryOperator<JobRecord> update) {
+        if (isReadDue() || revision < 0 || readFailure != null || isAhead(record)) {
             try {
                 adopt(registry.elections().client().get(key, CallOption.consistency(Consistency.LINEARIZABLE)), held);
+                readFailure = null;
             } catch (BalsaException failure) {
-                return failed(failure, "read", held);
+                readFailure = failed(failure, "read");
+                return false;
             }
         }
+        JobRecord updated = update.apply(record);
+        unsaved |= !updated.equals(record);
+        record = updated;
         return !unsaved || write(record, held);
     }
 
@@ -139,7 +179,7 @@ final class JobStore {
                         .then(Txn.put(key, text))
                         .otherwise(Txn.get(key));
                 TxnResult result = registry.elections().client().commit(txn, CallOption.fence(held));
-                failing = false;
+                writeFailure = null;
                 if (result.succeeded()) {
                     revision = result.put(0).modRevision();
                     record = next;
@@ -151,7 +191,8 @@ final class JobStore {
                 }
             }
         } catch (BalsaException failure) {
-            return failed(failure, "write", held);
+            writeFailure = failed(failure, "write");
+            return false;
         }
     }
 
@@ -171,11 +212,7 @@ final class JobStore {
         record = parsed.orElseGet(() -> JobRecord.empty(now));
         unsaved = parsed.isEmpty(); // The next leader needs a record to know what it has missed.
         job.observe(record);
-        Instant written = Schedule.later(Schedule.later(record.since(), record.started()), record.finished());
-        if (written.isAfter(now.plus(CLOCK_WARNING))) {
-            LOG.warn("The " + job + " waits, because it was last recorded at " + written + ", which is in the future."
-                    + " Synchronize the clocks. If that time is wrong, delete the key '" + key + "'.");
-        }
+        writeFailure = null;
         return true;
     }
 
@@ -188,21 +225,13 @@ final class JobStore {
         }
     }
 
-    private boolean failed(BalsaException failure, String permission, Held held) {
+    /** Handles a failed request, and returns its description. */
+    private String failed(BalsaException failure, String permission) {
         if (failure instanceof ForbiddenException) {
             job.observe(record);
             registry.warnDenied(job.election(), permission);
             denied = true;
-            return false;
         }
-        boolean termEnded = failure instanceof FenceLostException
-                || !held.isAlive()
-                || Thread.currentThread().isInterrupted();
-        if (!failing && !termEnded) {
-            LOG.warn("The " + job + " waits, because the leader cannot " + permission + " its record '" + key + "': "
-                    + failure.getMessage());
-        }
-        failing = true;
-        return false;
+        return "the leader cannot " + permission + " its record '" + key + "': " + failure.getMessage();
     }
 }

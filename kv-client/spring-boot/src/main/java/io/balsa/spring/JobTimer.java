@@ -5,6 +5,7 @@ import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneId;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Delayed;
 import java.util.concurrent.ScheduledFuture;
@@ -26,21 +27,68 @@ final class JobTimer {
     /** The longest wait, after which the timer retries a failed request or notices a change of the wall clock. */
     private static final Duration POLL = Duration.ofSeconds(1);
 
+    private static final Blockage NO_THREAD = new Blockage(
+            Blockage.Reason.NO_THREAD,
+            "a due run is waiting for a scheduler thread. Look for a task that hangs, or raise"
+                    + " spring.task.scheduling.pool.size.");
+    private static final Blockage OVERRUN = new Blockage(
+            Blockage.Reason.OVERRUN,
+            "a run has not ended, and the next one is overdue. To limit its time, set @LeaderOnly(timeout = ...).");
+
+    /** A step of a run that blocks the job if it takes much longer than {@code expected}. */
+    private record Phase(Blockage blockage, long startNanos, Duration expected) {
+        boolean isLateBy(Duration time) {
+            return Duration.ofNanos(System.nanoTime() - startNanos).compareTo(expected.plus(time)) > 0;
+        }
+    }
+
     private final JobRegistry registry;
     private final Job job;
     private final int number;
     private final Schedule schedule;
+    private final @Nullable ZoneId cronZone;
     private final Runnable task;
     private final Handle handle = new Handle();
     private final Semaphore wakeUps = new Semaphore(0);
     private volatile Duration delay = Duration.ZERO;
+    private volatile @Nullable Phase phase;
+    private volatile @Nullable Loop loop;
 
-    JobTimer(JobRegistry registry, Job job, Schedule schedule, Runnable task) {
+    JobTimer(JobRegistry registry, Job job, Schedule schedule, @Nullable ZoneId cronZone, Runnable task) {
         this.registry = registry;
         this.job = job;
         this.number = job.addSchedule();
         this.schedule = schedule;
+        this.cronZone = cronZone;
         this.task = task;
+        var unused = handle.whenComplete((result, cancelled) -> {
+            job.removeSchedule(number);
+            wakeUps.release();
+        });
+    }
+
+    Job job() {
+        return job;
+    }
+
+    /** Returns why this schedule's runs do not start, if they do not. Thread-safe. */
+    Optional<Blockage> blockage() {
+        return Optional.ofNullable(phase)
+                .filter(current -> current.isLateBy(registry.properties().warnAfter()))
+                .map(Phase::blockage)
+                .or(() -> leadersStore().filter(store -> !store.isDenied()).flatMap(JobStore::blockage));
+    }
+
+    /** Returns whether this instance runs the job without the permission to record it. Thread-safe. */
+    boolean isUnrecorded() {
+        return leadersStore().filter(JobStore::isDenied).isPresent();
+    }
+
+    private Optional<JobStore> leadersStore() {
+        Loop current = loop;
+        return current != null && registry.elections().isLeader(job.election())
+                ? Optional.of(current.store)
+                : Optional.empty();
     }
 
     /** Returns the future through which Spring cancels the schedule and reports its next time, to within a second. */
@@ -49,14 +97,7 @@ final class JobTimer {
     }
 
     void start(TaskScheduler scheduler) {
-        Loop loop = new Loop(scheduler, startScheduler(scheduler));
-        Runnable wakeUp = wakeUps::release;
-        registry.elections().addTermListener(wakeUp);
-        var unused = handle.whenComplete((result, cancelled) -> {
-            registry.elections().removeTermListener(wakeUp);
-            job.removeSchedule(number);
-            wakeUp.run();
-        });
+        loop = new Loop(scheduler, startScheduler(scheduler));
         Thread thread = new Thread(loop, "balsa-job-" + job.name());
         thread.setDaemon(true);
         thread.start();
@@ -77,8 +118,8 @@ final class JobTimer {
     private final class Loop implements Runnable {
         private final TaskScheduler scheduler;
         private final Clock clock;
-        private final Instant start;
         private final JobStore store;
+        private Instant start;
         private JobRecord local;
         private @Nullable Term term;
         private Instant leaderSince;
@@ -94,6 +135,20 @@ final class JobTimer {
 
         @Override
         public void run() {
+            Runnable wakeUp = wakeUps::release;
+            Semaphore permit = job.recordPermit(number);
+            permit.acquireUninterruptibly();
+            try {
+                registry.elections().addTermListener(wakeUp);
+                runUntilCancelled();
+            } finally {
+                permit.release();
+                registry.remove(JobTimer.this);
+                registry.elections().removeTermListener(wakeUp);
+            }
+        }
+
+        private void runUntilCancelled() {
             while (!handle.isDone()) {
                 try {
                     step();
@@ -114,6 +169,7 @@ final class JobTimer {
 
         private void step() {
             wakeUps.drainPermits();
+            forgetFutureTimes();
             Term current = registry.elections().term(job.election()).orElse(null);
             if (current != null && current != term) {
                 leaderSince = Schedule.later(start, clock.instant().minus(current.age()));
@@ -122,15 +178,39 @@ final class JobTimer {
             term = current;
             if (current == null || store.isDenied()) {
                 followLocalSchedule(current);
-            } else if (store.synchronize(current.held())) {
+            } else if (store.synchronize(current.held(), this::takeOver)) {
                 followRecord(current);
             } else if (!store.isDenied()) {
                 pause(POLL);
             }
         }
 
+        /** Corrects the times that were read from the clock while it was ahead. */
+        private void forgetFutureTimes() {
+            Instant now = clock.instant();
+            start = start.isAfter(now) ? now : start;
+            leaderSince = leaderSince.isAfter(now) ? now : leaderSince;
+            if (store.isAhead(local)) {
+                local = JobRecord.empty(now);
+            }
+        }
+
+        private Schedule.Times times(Instant responsibleSince) {
+            return new Schedule.Times(
+                    start, responsibleSince, clock.instant(), cronZone != null ? cronZone : clock.getZone());
+        }
+
+        /** Adapts a record to this schedule, and abandons its run if that has used all attempts. */
+        private JobRecord takeOver(JobRecord last) {
+            boolean isExhausted = job.catchUp()
+                    && last.started() != null
+                    && last.outcome() == null
+                    && last.attempt() >= registry.properties().maxAttempts();
+            return schedule.takeOver(isExhausted ? last.abandon() : last, times(leaderSince));
+        }
+
         private void followRecord(Term current) {
-            Schedule.Times times = new Schedule.Times(start, leaderSince, clock.instant(), clock.getZone());
+            Schedule.Times times = times(leaderSince);
             JobRecord last = store.record();
             Instant due = awaitDue(job.catchUp() ? schedule.nextWithCatchUp(last, times) : schedule.next(last, times));
             if (due != null) {
@@ -145,8 +225,7 @@ final class JobTimer {
             if (current == null && registry.elections().isCandidate(job.election())) {
                 store.observe();
             }
-            Instant now = clock.instant();
-            Instant due = awaitDue(schedule.next(local, new Schedule.Times(start, start, now, clock.getZone())));
+            Instant due = awaitDue(schedule.next(local, times(start)));
             if (due != null && current != null) {
                 dispatch(current, due, false);
             } else if (due != null) {
@@ -157,7 +236,7 @@ final class JobTimer {
 
         private void advanceLocalSchedule(Instant due) {
             Instant now = clock.instant();
-            local = new JobRecord(start, due, now, now, null, null);
+            local = JobRecord.empty(start).start(due, now).finish(Outcome.SUCCESS, now, null);
         }
 
         /** Returns {@code time} if it has passed. Otherwise, waits briefly and returns null. */
@@ -186,15 +265,18 @@ final class JobTimer {
                 return;
             }
             try {
+                phase = new Phase(NO_THREAD, System.nanoTime(), Duration.ZERO);
                 new Handoff(task, () -> run.execute(() -> claimAndRun(current, run, due, recorded)))
                         .execute(scheduler, current::isDraining, () -> !current.isActive() || handle.isDone());
             } finally {
+                phase = null;
                 current.leave(run);
             }
         }
 
         private void claimAndRun(Term current, Term.Run run, Instant due, boolean recorded) {
-            if (run.isInterrupted()) {
+            phase = null;
+            if (run.isInterrupted() || handle.isDone()) {
                 return;
             }
             if (recorded && !store.claim(due, current.held())) {
@@ -203,15 +285,31 @@ final class JobTimer {
                 }
                 return;
             }
+            if (recorded && store.record().attempt() > 1) {
+                LOG.warn("Repeating the unfinished run of the " + job + " for " + due + ": attempt "
+                        + store.record().attempt() + " of "
+                        + registry.properties().maxAttempts());
+            }
             ScheduledRun scheduled = new ScheduledRun(job, due, run);
             try {
+                phase = running(due);
                 scheduled.execute(task);
             } finally {
+                phase = null;
                 if (recorded) {
                     record(scheduled.outcome(), current);
                 }
                 advanceLocalSchedule(due);
             }
+        }
+
+        /** Expects a run to end before the next one is due, unless the job has a time limit. */
+        private @Nullable Phase running(Instant due) {
+            Schedule.Times times = times(clock.instant());
+            Instant next = schedule.next(JobRecord.empty(start).start(due, times.now()), times);
+            return next == null || !job.timeout().isZero()
+                    ? null
+                    : new Phase(OVERRUN, System.nanoTime(), Duration.between(times.now(), next));
         }
 
         /** Records the outcome within the run, so that a stopping leader resigns only afterwards. */

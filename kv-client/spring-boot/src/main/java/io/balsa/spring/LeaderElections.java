@@ -2,6 +2,7 @@ package io.balsa.spring;
 
 import io.balsa.client.BalsaClient;
 import io.balsa.client.DistributedLock;
+import io.balsa.client.HealthCheck;
 import io.balsa.client.Held;
 import java.lang.management.ManagementFactory;
 import java.util.List;
@@ -19,6 +20,7 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.context.ApplicationEventPublisher;
 import org.springframework.context.SmartLifecycle;
 import org.springframework.core.env.Environment;
+import org.springframework.util.Assert;
 import org.springframework.util.StringUtils;
 
 /**
@@ -29,10 +31,16 @@ import org.springframework.util.StringUtils;
  */
 public final class LeaderElections implements SmartLifecycle {
     private final ElectionProperties properties;
+    private final HealthCheckProperties checkProperties;
+    private final Supplier<List<LeaderHealthCheck>> checks;
     private final Environment environment;
     private final Supplier<BalsaClient> client;
     private final ApplicationEventPublisher events;
     private final Set<String> names = ConcurrentHashMap.newKeySet();
+    /** The elections that were joined explicitly. The others require an active schedule. */
+    private final Set<String> joined = ConcurrentHashMap.newKeySet();
+
+    private final Map<String, Integer> activeSchedules = new ConcurrentHashMap<>();
     private final Map<String, Candidate> candidates = new ConcurrentHashMap<>();
     private final List<Runnable> termListeners = new CopyOnWriteArrayList<>();
     private final List<Consumer<String>> joinListeners = new CopyOnWriteArrayList<>();
@@ -46,36 +54,62 @@ public final class LeaderElections implements SmartLifecycle {
      */
     LeaderElections(
             ElectionProperties properties,
+            HealthCheckProperties checkProperties,
+            Supplier<List<LeaderHealthCheck>> checks,
             Environment environment,
             Supplier<BalsaClient> client,
             ApplicationEventPublisher events) {
         this.properties = properties;
+        this.checkProperties = checkProperties;
+        this.checks = checks;
         this.environment = environment;
         this.client = client;
         this.events = events;
         this.ready = !properties.awaitReadiness();
         if (StringUtils.hasText(properties.name())) {
-            names.add(defaultName());
+            join(defaultName());
         }
     }
 
     /**
      * Joins an election, now or when the application starts. Joining it again has no effect. The elections of
-     * {@link LeaderOnly} methods are joined automatically.
+     * {@link LeaderOnly} methods are joined automatically, while one of their schedules is active.
      *
      * @param election the name of the election
      * @throws IllegalArgumentException if the name is blank
      */
     public void join(String election) {
+        declare(election);
+        joined.add(election);
+        startCandidate(election);
+    }
+
+    /** Makes an election known, without joining it. */
+    void declare(String election) {
         if (!StringUtils.hasText(election)) {
             throw new IllegalArgumentException("The name of an election must not be blank");
         }
         if (names.add(election)) {
             joinListeners.forEach(listener -> listener.accept(election));
         }
-        if (running) {
-            startCandidate(election);
-        }
+    }
+
+    void scheduleAdded(String election) {
+        activeSchedules.merge(election, 1, Integer::sum);
+        startCandidate(election);
+    }
+
+    void scheduleRemoved(String election) {
+        activeSchedules.merge(election, -1, Integer::sum);
+    }
+
+    boolean wantsToLead(String election) {
+        return joined.contains(election) || activeSchedules.getOrDefault(election, 0) > 0;
+    }
+
+    /** Returns whether this instance takes part in elections now. */
+    boolean isActive() {
+        return running && ready && properties.enabled();
     }
 
     /**
@@ -136,7 +170,11 @@ public final class LeaderElections implements SmartLifecycle {
             throw new IllegalStateException("This instance has not joined the election '" + election
                     + "'. Call LeaderElections.join, or set balsa.election.name.");
         }
-        return Optional.ofNullable(candidates.get(election)).flatMap(Candidate::term);
+        return candidate(election).flatMap(Candidate::term);
+    }
+
+    Optional<Candidate> candidate(String election) {
+        return Optional.ofNullable(candidates.get(election));
     }
 
     /**
@@ -186,9 +224,7 @@ public final class LeaderElections implements SmartLifecycle {
     /** Starts the candidacies that {@code balsa.election.await-readiness} has delayed. */
     void applicationIsReady() {
         ready = true;
-        if (running) {
-            names.forEach(this::startCandidate);
-        }
+        names.forEach(this::startCandidate);
     }
 
     @Override
@@ -204,18 +240,41 @@ public final class LeaderElections implements SmartLifecycle {
     }
 
     private void startCandidate(String election) {
-        if (!properties.enabled() || !ready) {
+        if (!isActive() || !wantsToLead(election)) {
             return;
         }
         BalsaClient found = client.get(); // May create beans, so no lock must be held.
         balsa = found;
+        HealthCheck check = healthCheck(election, checks.get());
         synchronized (this) {
             if (running && !candidates.containsKey(election)) {
                 DistributedLock lock =
                         found.lock(election).ttl(properties.ttl()).value(value());
-                candidates.put(election, new Candidate(lock, events, this::termBegan));
+                candidates.put(election, new Candidate(lock, check, events, this::termBegan));
             }
         }
+    }
+
+    /** Returns the condition for being a candidate, or null if there is none. */
+    private @Nullable HealthCheck healthCheck(String election, List<LeaderHealthCheck> beans) {
+        if (beans.isEmpty() && joined.contains(election)) {
+            return null;
+        }
+        // A check that fails because the application is stopping must not shorten the grace period.
+        return HealthCheck.of(() -> !running || mayLead(election, beans))
+                .interval(checkProperties.interval())
+                .timeout(checkProperties.timeout())
+                .failureThreshold(checkProperties.failureThreshold());
+    }
+
+    private boolean mayLead(String election, List<LeaderHealthCheck> beans) throws Exception {
+        Assert.state(wantsToLead(election), "no job of this election has an active schedule on this instance");
+        for (LeaderHealthCheck bean : beans) {
+            if (!bean.isHealthy(election)) {
+                return false;
+            }
+        }
+        return true;
     }
 
     /** Synchronized, because a candidate can win before {@link #startCandidate} has registered it. */

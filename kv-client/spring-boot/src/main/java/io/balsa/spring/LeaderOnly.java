@@ -49,8 +49,18 @@ public @interface LeaderOnly {
     /**
      * Makes the leader catch up the latest run that was missed, was interrupted, or has no recorded outcome. A run can
      * then execute more than once, so the method must be idempotent. A run that threw an exception is not repeated.
+     * {@code balsa.jobs.max-attempts} limits the attempts.
      *
      * @return whether to catch up; not supported for {@code @Async} methods
      */
     boolean catchUp() default false;
+
+    /**
+     * Limits the time of a run. When it is exceeded, the instance interrupts all methods of the election and steps down.
+     * If the method ignores the interrupt, another instance takes over when the TTL expires.
+     *
+     * @return a duration such as {@code 10m}, or {@code 0} for no limit, which may contain {@code ${...}} placeholders;
+     *     the default is {@code balsa.jobs.timeout}
+     */
+    String timeout() default "";
 }

@@ -2,6 +2,7 @@ package io.balsa.spring;
 
 import io.balsa.spring.JobRecord.Outcome;
 import java.lang.reflect.Method;
+import java.time.Duration;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.IdentityHashMap;
@@ -21,11 +22,13 @@ import org.springframework.aop.support.AopUtils;
 import org.springframework.aop.support.DefaultPointcutAdvisor;
 import org.springframework.aop.support.annotation.AnnotationMatchingPointcut;
 import org.springframework.beans.factory.config.DestructionAwareBeanPostProcessor;
+import org.springframework.boot.convert.DurationStyle;
 import org.springframework.context.ApplicationContext;
 import org.springframework.scheduling.annotation.ScheduledAnnotationBeanPostProcessor;
+import org.springframework.util.Assert;
 
 /**
- * Proxies beans that have {@link LeaderOnly} methods, and joins their elections. The leadership check runs outside
+ * Proxies beans that have {@link LeaderOnly} methods, and registers their jobs. The leadership check runs outside
  * existing advice, so a transaction commits while the instance still leads. It runs inside {@code @Async}, on the
  * thread that does the work.
  */
@@ -94,7 +97,7 @@ final class LeaderOnlyPostProcessor extends AbstractBeanFactoryAwareAdvisingPost
                 jobsByTarget.getOrDefault(target(bean), Map.of()).get(specific));
     }
 
-    private static Object target(Object bean) {
+    static Object target(Object bean) {
         Object inner = AopProxyUtils.getSingletonTarget(bean);
         return inner == null ? bean : target(inner);
     }
@@ -106,9 +109,11 @@ final class LeaderOnlyPostProcessor extends AbstractBeanFactoryAwareAdvisingPost
     }
 
     private Object proxy(Object bean, String beanName) {
+        boolean hasOwnProcessor = false;
         if (isMissing(ScheduledAnnotationBeanPostProcessor.class)) {
             LOG.warn("The @LeaderOnly methods of bean '" + beanName + "' will not run without @EnableScheduling");
         } else if (isMissing(JobSchedulingPostProcessor.class)) {
+            hasOwnProcessor = true;
             LOG.warn("The runs of bean '" + beanName + "' are not recorded, because the application defines its own"
                     + " ScheduledAnnotationBeanPostProcessor. A handover can repeat or skip a run.");
         }
@@ -119,9 +124,12 @@ final class LeaderOnlyPostProcessor extends AbstractBeanFactoryAwareAdvisingPost
             String election = election(annotation);
             String defaultName = beanName + "." + method.getName();
             String name = annotation.name().isEmpty() ? defaultName : resolve(annotation.name());
-            found.elections().join(election);
-            jobs.put(method, found.register(election, name, annotation.catchUp(), defaultName));
+            found.elections().declare(election);
+            jobs.put(method, found.register(election, name, annotation.catchUp(), timeout(annotation), defaultName));
         });
+        if (hasOwnProcessor) {
+            jobs.values().forEach(job -> found.joinWithUnknownSchedule(job.election()));
+        }
         jobsByTarget.put(target(bean), jobs);
         return super.postProcessAfterInitialization(bean, beanName);
     }
@@ -134,6 +142,13 @@ final class LeaderOnlyPostProcessor extends AbstractBeanFactoryAwareAdvisingPost
         return annotation.value().isEmpty() ? registry().elections().defaultName() : resolve(annotation.value());
     }
 
+    private Duration timeout(LeaderOnly annotation) {
+        String text = resolve(annotation.timeout());
+        Duration timeout = text.isEmpty() ? registry().properties().timeout() : DurationStyle.detectAndParse(text);
+        Assert.state(!timeout.isNegative(), "The timeout of a @LeaderOnly method must not be negative");
+        return timeout;
+    }
+
     private String resolve(String text) {
         return context.getEnvironment().resolveRequiredPlaceholders(text);
     }
@@ -143,7 +158,7 @@ final class LeaderOnlyPostProcessor extends AbstractBeanFactoryAwareAdvisingPost
         Job job = job(bean, invocation.getMethod()).orElseGet(() -> unregisteredJob(bean, invocation.getMethod()));
         Optional<ScheduledRun> scheduled = ScheduledRun.ofCurrentThread().filter(run -> run.job() == job);
         if (scheduled.isPresent()) {
-            scheduled.get().intercept(invocation::proceed);
+            scheduled.get().intercept(() -> job.execute(invocation::proceed));
         } else if (!registry().elections().run(job.election(), () -> runUnscheduled(job, invocation))) {
             job.skips(Job.Skip.NOT_LEADER).increment();
             LOG.debug("Skipped the " + job + ": this instance is not the leader");
@@ -155,7 +170,7 @@ final class LeaderOnlyPostProcessor extends AbstractBeanFactoryAwareAdvisingPost
     private Job unregisteredJob(Object bean, Method method) {
         Method specific = AopUtils.getMostSpecificMethod(method, AopProxyUtils.ultimateTargetClass(bean));
         LeaderOnly annotation = Objects.requireNonNull(methods(bean).get(specific), () -> "no election for " + method);
-        return new Job(election(annotation), method.getName(), false);
+        return new Job(election(annotation), method.getName(), false, Duration.ZERO);
     }
 
     /** Runs a direct call, or the asynchronous part of an {@code @Async} method. */
@@ -164,7 +179,7 @@ final class LeaderOnlyPostProcessor extends AbstractBeanFactoryAwareAdvisingPost
         long start = System.nanoTime();
         Outcome outcome = Outcome.FAILURE;
         try {
-            invocation.proceed();
+            job.execute(invocation::proceed);
             outcome = Outcome.SUCCESS;
         } finally {
             if (run.isInterrupted()) {

@@ -4,7 +4,6 @@ import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneId;
-import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.springframework.scheduling.Trigger;
 import org.springframework.scheduling.support.SimpleTriggerContext;
@@ -17,7 +16,7 @@ sealed interface Schedule {
      *
      * @param start when this instance started scheduling the job
      * @param leaderSince when this instance became responsible for the job; not before {@code start}
-     * @param zone the scheduler's time zone, for a cron expression without its own
+     * @param zone the time zone of a cron expression: its own, or else the scheduler's
      */
     record Times(Instant start, Instant leaderSince, Instant now, ZoneId zone) {}
 
@@ -31,6 +30,11 @@ sealed interface Schedule {
         boolean isDue = next != null && !next.isAfter(times.now());
         boolean isDelayed = times.now().isBefore(times.start().plus(initialDelay()));
         return isDue || isDelayed || last.unfinished() == null ? next : last.unfinished();
+    }
+
+    /** Returns the record with which this schedule continues. A different schedule may have written {@code last}. */
+    default JobRecord takeOver(JobRecord last, Times times) {
+        return last.withCron(null, last.since());
     }
 
     default Duration initialDelay() {
@@ -55,7 +59,7 @@ sealed interface Schedule {
 
         @Override
         public @Nullable Instant nextWithCatchUp(JobRecord last, Times times) {
-            Instant low = Objects.requireNonNullElse(last.scheduled(), last.since());
+            Instant low = later(last.since(), last.scheduled());
             if (!hasPassed(after(low, times), times)) {
                 return last.unfinished() != null ? last.unfinished() : after(low, times);
             }
@@ -70,6 +74,19 @@ sealed interface Schedule {
                 }
             }
             return after(low, times);
+        }
+
+        /** Starts a changed schedule with this leadership, so that its earlier times do not count as missed. */
+        @Override
+        public JobRecord takeOver(JobRecord last, Times times) {
+            String cron = (trigger + " " + times.zone().normalized()).replaceAll("\\s+", " ");
+            boolean isSame = last.cron() == null ? couldHaveWritten(last, times) : cron.equals(last.cron());
+            return last.withCron(cron, isSame ? last.since() : later(last.since(), times.leaderSince()));
+        }
+
+        private boolean couldHaveWritten(JobRecord last, Times times) {
+            Instant scheduled = last.scheduled();
+            return scheduled == null || scheduled.equals(after(scheduled.minusSeconds(1), times));
         }
 
         private static boolean hasPassed(@Nullable Instant time, Times times) {

@@ -30,6 +30,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInfo;
 import org.junit.jupiter.api.Timeout;
 import org.springframework.beans.factory.annotation.Autowired;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.ApplicationArguments;
 import org.springframework.boot.ApplicationRunner;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
@@ -159,6 +160,65 @@ class JobsIT {
         }
         assertThat(job.runs).isEmpty();
         assertThat(plain.runs).isEmpty();
+    }
+
+    static class Movable {
+        final BlockingQueue<Instant> runs = new LinkedBlockingQueue<>();
+
+        @Scheduled(cron = "0 0 3 * * *", zone = "${zone}")
+        @LeaderOnly(name = "report", catchUp = true)
+        void report() {
+            runs.add(LeaderContext.scheduledTime());
+        }
+    }
+
+    @Test
+    void aChangedScheduleCatchesUpOnlyTimesAfterItsDeployment() throws Exception {
+        Movable job = new Movable();
+        cluster.client().put("balsa/jobs/" + election + "/report", "since=" + time("01T00:00"));
+        try (Instance instance = start(List.of("zone=UTC"), new ManualClock("01T11:00").scheduler(), job)) {
+            instance.nextEvent(LeadershipGainedEvent.class);
+            assertThat(next(job.runs)).isEqualTo(time("01T03:00"));
+        }
+        ManualClock clock = new ManualClock("01T12:00");
+        try (Instance instance = start(List.of("zone=GMT-01:00"), clock.scheduler(), job)) {
+            eventually(() -> record("report").contains("cron=0 0 3 * * * -01:00\nsince=" + time("01T12:00")));
+            awaitDueIn(instance, "report", 16 * 60);
+            clock.set("02T12:00");
+            assertThat(next(job.runs)).isEqualTo(time("02T04:00"));
+        }
+    }
+
+    @Test
+    void aRecreatedBeanContinuesItsPredecessorsRecordWithoutOverlap() throws Exception {
+        CatchingUp old = new CatchingUp();
+        CatchingUp fresh = new CatchingUp();
+        fresh.release.countDown();
+        ManualClock clock = new ManualClock("02T12:00");
+        ThreadPoolTaskScheduler scheduler = clock.scheduler();
+        scheduler.setPoolSize(2);
+        cluster.client().put("balsa/jobs/" + election + "/report", "since=" + time("01T12:00"));
+        try (Instance instance = start(List.of(), scheduler)) {
+            ConfigurableListableBeanFactory beans = instance.context.getBeanFactory();
+            beans.initializeBean(old, "report");
+            assertThat(next(old.runs)).isEqualTo(time("02T00:00"));
+            beans.destroyBean(old);
+            beans.initializeBean(fresh, "report");
+            assertThat(instance.context.getBean(ScheduledTaskHolder.class).getScheduledTasks())
+                    .hasSize(1);
+            eventually(() -> instance.context
+                    .getBean(JobRegistry.class)
+                    .jobs()
+                    .get(0)
+                    .recordPermit(1)
+                    .hasQueuedThreads());
+
+            old.release.countDown();
+            clock.set("03T00:00");
+            assertThat(next(fresh.runs)).isEqualTo(time("03T00:00"));
+        }
+        assertThat(old.runs).isEmpty();
+        assertThat(record("report#2")).isEmpty();
     }
 
     static class Intervals {
@@ -528,11 +588,14 @@ class JobsIT {
         String token = operator.access().newToken("app").secret();
         Jobs.Quick job = new Jobs.Quick();
         Warnings warnings = new Warnings();
-        try (Instance instance = start(List.of("balsa.token=" + token), warnings, job, new Daily())) {
+        try (Instance instance = start(List.of("balsa.token=" + token), Actuator.class, warnings, job, new Daily())) {
             for (int i = 0; i < 5; i++) {
                 assertThat(next(job.runs).name()).isEqualTo(election);
             }
             assertThat(instance.elections().isLeader()).isTrue();
+            assertThat(Health.of(instance.context).details().get("jobs"))
+                    .asString()
+                    .contains("unrecorded");
         }
         assertThat(warnings.messages)
                 .singleElement()

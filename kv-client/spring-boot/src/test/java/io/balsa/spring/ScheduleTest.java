@@ -8,6 +8,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneId;
 import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -60,6 +61,34 @@ class ScheduleTest {
         JobRecord ancient = JobRecord.empty(Instant.EPOCH);
         assertThat(new Schedule.Cron(new CronTrigger("* * * * * *")).nextWithCatchUp(ancient, later))
                 .isEqualTo(at("05:30"));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "0 0 3 * * * Z, 0 0 4 * * *, UTC, 2027-01-02T04:00:00Z",
+        "0 0 3 * * * Z, 0 0 3-4 * * *, UTC, 2027-01-02T03:00:00Z",
+        "0 0 3 * * * Z, 0 0 3 * * *, -02:00, 2027-01-02T05:00:00Z",
+        "0 0 3-4 * * * Z, 0 0 3-4 * * *, Etc/UTC, 2027-01-01T04:00:00Z",
+        ", 0 0 4 * * *, UTC, 2027-01-02T04:00:00Z",
+        ", 0 0 3-4 * * *, UTC, 2027-01-01T04:00:00Z"
+    })
+    void onlyAnUnchangedCronCatchesUp(@Nullable String recorded, String deployed, ZoneId zone, Instant expected) {
+        Schedule schedule = new Schedule.Cron(new CronTrigger(deployed));
+        Schedule.Times noon = new Schedule.Times(at("01:00"), at("12:00"), at("12:00"), zone);
+        JobRecord last = ran("03:00", "03:01", Outcome.SUCCESS).withCron(recorded, at("00:30"));
+        JobRecord saved = JobRecord.parse(schedule.takeOver(last, noon).format(1, "a"));
+        assertThat(schedule.nextWithCatchUp(saved, noon)).isEqualTo(expected);
+        assertThat(schedule.takeOver(saved, new Schedule.Times(at("13:00"), at("13:00"), at("13:00"), zone)))
+                .isEqualTo(saved);
+    }
+
+    @Test
+    void onlyAttemptsWithoutAnOutcomeCount() {
+        JobRecord second = NEVER_RAN.start(at("02:00"), at("02:00")).start(at("02:00"), at("02:01"));
+        assertThat(JobRecord.parse(second.format(1, "a")).attempt()).isEqualTo(2);
+        JobRecord shutDown = second.finish(Outcome.INTERRUPTED, at("02:02"), null);
+        assertThat(shutDown.start(at("02:00"), at("02:03")).attempt()).isEqualTo(2);
+        assertThat(second.start(at("03:00"), at("03:00")).attempt()).isOne();
     }
 
     /** Berlin's clocks skip 02:00 to 03:00 on 28 March 2027, and repeat that hour on 31 October. */
