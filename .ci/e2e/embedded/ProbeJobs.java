@@ -79,9 +79,13 @@ class ProbeJobs {
         }
     }
 
-    private static void logRun(String job) {
+    static void logRun(String job) {
         Instant scheduled = LeaderContext.scheduledTime();
-        LOG.info("Probe run {} {} {}", job, scheduled.getEpochSecond(), Instant.now().getEpochSecond());
+        LOG.info(
+                "Probe run {} {} {}",
+                job,
+                scheduled.getEpochSecond(),
+                Instant.now().getEpochSecond());
     }
 
     @Configuration(proxyBeanMethods = false)
@@ -89,7 +93,7 @@ class ProbeJobs {
         @Bean
         ThreadPoolTaskScheduler taskScheduler() {
             ThreadPoolTaskScheduler scheduler = new TriggerTimes();
-            scheduler.setPoolSize(3);
+            scheduler.setPoolSize(6);
             return scheduler;
         }
 

@@ -2,15 +2,17 @@
 # Steers the jobs of ProbeJobs.java and checks their runs. Sourced, not run.
 # shellcheck disable=SC2154 # The caller sets `work`.
 
-marks=() # By instance: the length of its log when the current handover began.
+marks=() # By instance: the length of its log when the current step began.
 
 mark_logs() {
   local i
   for i in "${INSTANCES[@]}"; do marks[i]=$(wc -l <"$work/n$i.log"); done
 }
 
+since_mark() { tail -n "+$((marks[$1] + 1))" "$work/n$1.log"; }
+
 # count_since_mark INSTANCE PATTERN
-count_since_mark() { tail -n "+$((marks[$1] + 1))" "$work/n$1.log" | grep -cP "$2" || true; }
+count_since_mark() { since_mark "$1" | grep -cP "$2" || true; }
 
 # has_logged INSTANCE PATTERN [COUNT]
 has_logged() { (($(count_since_mark "$1" "$2") >= ${3:-1})); }
@@ -23,9 +25,15 @@ repeated_runs() { runs | awk '$1 != "report" && seen[$1, $2]++ { print $1, $2 }'
 check_runs() {
   local found
   found=$(repeated_runs)
-  [[ -z $found ]] || fail "a scheduled time ran twice: $found"
+  [[ -z $found ]] || violation "a scheduled time ran twice: ${found//$'\n'/, }"
   found=$(runs | awk '$3 < $2')
   [[ -z $found ]] || fail "a run started before its scheduled time: $found"
+}
+
+check_shared_records() {
+  local i
+  for i in "${INSTANCES[@]}"; do grep -q 'Probe run' "$work/n$i.log" || fail "n$i never ran a job"; done
+  ! grep 'malformed job record' "$work"/n?.log || fail "one version cannot read the other's job records"
 }
 
 has_report_since() { [[ -n $(runs | awk -v time="$1" '$1 == "report" && $2 >= time') ]]; }
