@@ -110,6 +110,9 @@ fault_outage() {
   for i in "${INSTANCES[@]}"; do await "n$i to lose its leader" is_unready "$i"; done
   rm "$work/hold-shedlock"
   await "the release to time out" any_has_logged 'Probe unlocked'
+  # A node keeps a write for a while until there is a leader, so a shorter outage would apply the release late.
+  mark_logs
+  for i in "${INSTANCES[@]}"; do await "n$i to fail to lock" has_logged "$i" 'LockException: Cannot write' 4; done
   for i in "${INSTANCES[@]}"; do isolate "$i" off; done
   for i in "${INSTANCES[@]}"; do await "n$i to be ready" is_ready "$i"; done
   check_progress has_run shedlock
