@@ -65,7 +65,14 @@ final class LogLosses {
         if (random.nextBoolean()) {
             write(leader);
         }
-        await("replace its store", () -> !follower.directoryId.equals(damagedDirectory));
+        await(
+                "replace its store",
+                () -> !follower.directoryId.equals(damagedDirectory)
+                        || follower.disk.last().index() >= last);
+        if (follower.directoryId.equals(damagedDirectory)) {
+            world.count("lost log restored by a message in flight");
+            return;
+        }
         await("rejoin", () -> follower.life() != null && world.isIntact(world.committed.membership()));
         new Recovery(world).catchUp();
         await("become a voter", () -> world.committed.membership().isVoter(follower.id));
