@@ -36,7 +36,10 @@ final class AdviceCoverageTest {
     @Test
     void everyCommandInAFindingIsFollowedByATest() throws IOException {
         Stream<String> followed = Stream.of(
-                        MembershipAdviceTest.class, MissingDataAdviceTest.class, ServerAdviceTest.class, DiskAdviceTest.class)
+                        MembershipAdviceTest.class,
+                        MissingDataAdviceTest.class,
+                        ServerAdviceTest.class,
+                        DiskAdviceTest.class)
                 .flatMap(test -> Stream.of(test.getDeclaredMethods()))
                 .filter(method -> method.isAnnotationPresent(Follows.class) && method.isAnnotationPresent(Test.class))
                 .flatMap(method -> Stream.of(method.getAnnotation(Follows.class).value()));

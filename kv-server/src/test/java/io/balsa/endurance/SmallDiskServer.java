@@ -1,0 +1,110 @@
+package io.balsa.endurance;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import io.balsa.process.Ports;
+import io.balsa.process.ServerProcess;
+import io.balsa.process.TcpProxy;
+import java.io.IOException;
+import java.io.RandomAccessFile;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.SplittableRandom;
+
+/** A server process with default settings, on its own small file system and behind its own proxy. Requires root. */
+final class SmallDiskServer implements AutoCloseable {
+    private static final int DISK_MIB = 256;
+    private static final List<String> STORE_FILES = List.of("log/tail", "log/data.mdb", "state/data.mdb");
+
+    final ServerProcess process;
+    final Path data;
+
+    /** Carries everything that the other servers send to this one. */
+    final TcpProxy link;
+
+    private final Path disk;
+
+    SmallDiskServer(Path work, String id, int linkPort, String peers) throws IOException {
+        disk = Files.createDirectories(work.resolve(id));
+        assumeTrue(
+                exitCode("mount", "-t", "tmpfs", "-o", "size=" + DISK_MIB + "m", "tmpfs", disk.toString()) == 0,
+                "needs root");
+        data = disk.resolve("data");
+        int httpPort = Ports.free();
+        int raftPort = Ports.free();
+        link = new TcpProxy(linkPort, raftPort);
+        Path log = Files.createDirectories(Path.of("target", "process-logs", "endurance"))
+                .resolve(id + ".log");
+        Files.deleteIfExists(log);
+        List<String> arguments = List.of(
+                "--id=" + id,
+                "--data-dir=" + data,
+                "--http=127.0.0.1:" + httpPort,
+                "--raft=127.0.0.1:" + raftPort,
+                "--advertise-raft=127.0.0.1:" + linkPort,
+                "--peers=" + peers);
+        process = new ServerProcess(id, httpPort, ServerProcess.java(), arguments, log);
+    }
+
+    void flipBit(SplittableRandom random) throws IOException {
+        Path path = data.resolve(STORE_FILES.get(random.nextInt(STORE_FILES.size())));
+        flipBit(path, random.nextLong(Files.size(path)));
+    }
+
+    /** Damages the log entry that contains this text, if it is still in the write-ahead log. */
+    void damageEntry(String text) throws IOException {
+        Path tail = data.resolve("log/tail");
+        int offset = Files.readString(tail, StandardCharsets.ISO_8859_1).indexOf(text);
+        if (offset >= 0) {
+            flipBit(tail, offset);
+        }
+    }
+
+    private static void flipBit(Path path, long offset) throws IOException {
+        try (RandomAccessFile file = new RandomAccessFile(path.toFile(), "rw")) {
+            file.seek(offset);
+            int value = file.read();
+            file.seek(offset);
+            file.write(value ^ 1);
+        }
+    }
+
+    void deleteQuarantinedStores() throws IOException {
+        try (DirectoryStream<Path> stores = Files.newDirectoryStream(data, "set-aside-*")) {
+            for (Path store : stores) {
+                delete(store);
+            }
+        }
+    }
+
+    static void delete(Path directory) throws IOException {
+        assertThat(exitCode("rm", "-rf", directory.toString())).isZero();
+    }
+
+    static void copy(Path from, Path to) throws IOException {
+        delete(to);
+        assertThat(exitCode("cp", "-a", from.toString(), to.toString())).isZero();
+    }
+
+    private static int exitCode(String... command) throws IOException {
+        return new ProcessBuilder(command)
+                .redirectError(ProcessBuilder.Redirect.INHERIT)
+                .start()
+                .onExit()
+                .join()
+                .exitValue();
+    }
+
+    @Override
+    public void close() throws IOException {
+        if (process.isAlive()) {
+            process.kill();
+        }
+        link.close();
+        assertThat(exitCode("umount", "-l", disk.toString())).isZero();
+    }
+}

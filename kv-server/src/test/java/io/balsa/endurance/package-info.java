@@ -1,0 +1,5 @@
+/** The long test of storage and recovery with real servers; see {@link StorageEndurance}. */
+@NullMarked
+package io.balsa.endurance;
+
+import org.jspecify.annotations.NullMarked;
