@@ -5,6 +5,3 @@
 NO_PRIMARY=(127.0.0.1 1)
 
 redis() { timeout 1 redis-cli -p "$port" "$@"; }
-
-# Prints master or slave, or nothing if Redis does not respond.
-role() { redis role 2>/dev/null | sed -n 1p; }
