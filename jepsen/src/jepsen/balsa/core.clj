@@ -191,6 +191,7 @@
   "Runs the test in its :dir, which keeps history.edn, results.edn and the servers' logs. Returns the results."
   [{:keys [dir net nodes faults] :as test}]
   (io/make-parents (io/file dir "history.edn"))
+  (reset! kv/authorization (some->> (:operator-token test) (str "Bearer ")))
   (let [open-net (case net "proxies" proxies/open, "netns" namespaces/open)
         network (open-net nodes)
         test (cond-> test

@@ -39,6 +39,10 @@
   "Maps each unreachable host:port that a server advertises to its real one, so that the harness can follow redirects."
   (atom {}))
 
+(def authorization
+  "The Authorization header of the harness's requests in the current run, or nil without authentication."
+  (atom nil))
+
 (defn- elsewhere
   "The same request to where the answer points. Not left to the client: JDK 17's forgets the first request's clock, which
   then closes a connection under another request."
@@ -57,7 +61,7 @@
         builder (-> (HttpRequest/newBuilder (URI/create url))
                     (.method method publisher)
                     (.timeout (Duration/ofMillis (* 5/4 *timeout-ms*))))]
-    (doseq [[header value] headers :when value]
+    (doseq [[header value] (assoc headers "Authorization" @authorization) :when value]
       (.header ^HttpRequest$Builder builder header value))
     (loop [request (.build ^HttpRequest$Builder builder), redirects 0]
       (let [response (.send http request (HttpResponse$BodyHandlers/ofString))

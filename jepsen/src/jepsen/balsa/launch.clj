@@ -8,7 +8,9 @@
             [jepsen.balsa.jvm :as jvm]
             [jepsen.balsa.kv :as kv]
             [jepsen.balsa.net :as net])
-  (:import (io.balsa.process Ports ServerProcess)))
+  (:import (io.balsa.process Ports ServerProcess)
+           (java.nio.file Files)
+           (java.nio.file.attribute PosixFilePermissions)))
 
 (defn data-dir
   "Where the node keeps its log and state."
@@ -23,6 +25,15 @@
   (let [advertised (str "127.0.0.1:" (Ports/free))]
     (swap! kv/real-addresses assoc advertised address)
     (str "http://" advertised)))
+
+(defn- authentication!
+  "Writes the test's operator token, if it has one, and returns the arguments that enable authentication."
+  [{:keys [dir operator-token]} node]
+  (when operator-token
+    (let [file (io/file dir (str node ".token"))]
+      (spit file operator-token)
+      (Files/setPosixFilePermissions (.toPath file) (PosixFilePermissions/fromString "rw-------"))
+      ["--auth" "--operator-token" (str file)])))
 
 (defn server
   "A node's place on disk and on the network; the process is not started yet."
@@ -40,6 +51,7 @@
                           (when (= "proxy" via) ["--advertise-http" (unreachable-url! (str host ":" http))])
                           (when (:snapshot faults) ["--compact-entries" "60" "--compact-tail" "10"])
                           (when etcd-ports ["--etcd-port" (str (etcd-ports node))])
+                          (authentication! test node)
                           arguments
                           server-args)
         process (ServerProcess. node http (net/command net node java) arguments

@@ -168,3 +168,11 @@
                 (when listing [(progress after)])
                 (mapcat #(events (nil? after) (:result (json/read-str % :key-fn keyword))) lines)))
       (catch ExceptionInfo _ []))))
+
+(defn add-user!
+  "Creates a user with a password, who may read and write all keys."
+  [url {:keys [user password]}]
+  (post! url "auth/role/add" {:name user})
+  (post! url "auth/role/grant" {:name user, :perm {:permType "READWRITE", :key (encode "\0"), :range_end (encode "\0")}})
+  (post! url "auth/user/add" {:name user, :password password})
+  (post! url "auth/user/grant" {:user user, :role user}))

@@ -32,10 +32,11 @@
   (.toString data StandardCharsets/UTF_8))
 
 (defn- builder
-  "A builder with jetcd's defaults and these nodes as its endpoints."
-  ^ClientBuilder [{:keys [etcd-url] :as test} nodes]
+  "A builder with jetcd's defaults, these nodes as its endpoints, and the test's :login if it has one."
+  ^ClientBuilder [{:keys [etcd-url login] :as test} nodes]
   (force logging)
-  (.endpoints (Client/builder) ^String/1 (into-array String (map #(etcd-url test %) nodes))))
+  (cond-> (.endpoints (Client/builder) ^String/1 (into-array String (map #(etcd-url test %) nodes)))
+    login (-> (.user (->bytes (:user login))) (.password (->bytes (:password login))))))
 
 (defn default-client
   "A client with all servers as endpoints, and otherwise jetcd's defaults."

@@ -3,6 +3,7 @@
   never redirects it, so most requests go to followers."
   (:require [jepsen.balsa.etcd.gateway :as gateway]
             [jepsen.balsa.etcd.holders :as holders]
+            [jepsen.balsa.etcd.passwords :as passwords]
             [jepsen.balsa.etcd.reference :as reference]
             [jepsen.balsa.etcd.watchers :as watchers]
             [jepsen.balsa.expiry :as expiry]
@@ -49,12 +50,12 @@
    "jetcd-watch" watchers/workload})
 
 (def through-jetcd
-  "The names of the workloads that use jetcd."
+  "The names of the workloads that use jetcd and also run against the real etcd."
   (sort (keys jetcd-workloads)))
 
 (def workloads
   "By name, as in jepsen.balsa.tests."
-  (update-vals (merge gateway-workloads jetcd-workloads) with-ports))
+  (update-vals (merge gateway-workloads jetcd-workloads {"jetcd-password-lock" passwords/workload}) with-ports))
 
 (def controls
   "As in jepsen.balsa.controls."
@@ -63,7 +64,9 @@
     {:anomalies [:two-holders :released-without-unlock]}]
    ["the etcd port deposes a leader when a repeated call is abandoned" "jetcd-election" [:pause]
     {:anomalies [:two-holders :released-without-unlock]}]
-   ["the etcd port ends a watch that resumes without a leader" "jetcd-watch" [:quorum] {:anomalies [:ended]}]])
+   ["the etcd port ends a watch that resumes without a leader" "jetcd-watch" [:quorum] {:anomalies [:ended]}]
+   ["the etcd port rejects renewals with an expired token" "jetcd-password-lock" [:restart]
+    {:anomalies [:lock-lost], :time-limit 20}]])
 
 (def ^:private careless-cleanup
   "Any abandoned call deletes the key if its own write is the latest."
@@ -77,6 +80,8 @@
      "Consistency.STALE"]]
    "the etcd port releases a lock when a repeated call is abandoned" careless-cleanup
    "the etcd port deposes a leader when a repeated call is abandoned" careless-cleanup
+   "the etcd port rejects renewals with an expired token"
+   [["etcd/support/Sessions.java" "acceptsExpired ? session.credential : null" "null"]]
    "the etcd port ends a watch that resumes without a leader"
    [["etcd/support/EtcdNode.java"
      "call.after(RETRY_MILLIS, () -> awaitRevision(call, next))"

@@ -6,6 +6,7 @@
             [jepsen.balsa.db :as db]
             [jepsen.balsa.flushes :as flushes]
             [jepsen.balsa.history :as history]
+            [jepsen.balsa.kv :as kv]
             [jepsen.balsa.nemesis :as nemesis])
   (:import (java.io FileOutputStream IOException)
            (java.net URI)
@@ -45,6 +46,7 @@
   (try
     (let [request (-> (HttpRequest/newBuilder (URI/create (str (db/url test node) "/v1/cluster")))
                       (.timeout (Duration/ofSeconds 3))
+                      (cond-> @kv/authorization (.header "Authorization" @kv/authorization))
                       .build)
           response (.send http request (HttpResponse$BodyHandlers/ofString))]
       (when (= 200 (.statusCode response))

@@ -1,0 +1,97 @@
+(ns jepsen.balsa.etcd.passwords
+  "The lock workload with a password, whose tokens expire within seconds. Each thread also holds a lock of its own for the
+  whole run, with a client that does nothing but renew the lease. jetcd never authenticates again for that stream."
+  (:require [jepsen.balsa.checker :as checker]
+            [jepsen.balsa.client :as client]
+            [jepsen.balsa.db :as db]
+            [jepsen.balsa.etcd.gateway :as gateway]
+            [jepsen.balsa.etcd.holders :as holders]
+            [jepsen.balsa.etcd.jetcd :as jetcd]
+            [jepsen.balsa.history :as history]
+            [jepsen.balsa.kv :as kv])
+  (:import (io.etcd.jetcd Client)
+           (io.etcd.jetcd.lease LeaseGrantResponse)
+           (io.etcd.jetcd.lock LockResponse)
+           (io.grpc.stub StreamObserver)
+           (java.lang AutoCloseable)))
+
+(def ^:private login {:user "app", :password "jepsen"})
+(def ^:private token-s 2)
+
+(def ^:private ttl-s
+  "Longer than any fault, so that only rejected renewals make a lease expire."
+  60)
+
+(defn- add-user!
+  "Creates the user, unless another thread has."
+  [{:keys [etcd-url user-added?] :as test}]
+  (locking user-added?
+    (when-not @user-added?
+      (db/await-service test)
+      (binding [kv/*timeout-ms* 30000]
+        (gateway/add-user! (etcd-url test (db/await-leader test)) login))
+      (reset! user-added? true))))
+
+(defn- keep-lock!
+  "Acquires a lock and starts to renew it. The atom :renewal has a promise for the next renewal."
+  [test servers]
+  (let [result! #(:result (jetcd/persist! servers #{} %))
+        lease (.getID ^LeaseGrantResponse (result! #(.grant (.getLeaseClient ^Client %) ttl-s)))
+        grant (result! #((:acquire holders/lock) % (str "kept-" lease) lease))
+        renewer (jetcd/default-client test)
+        renewal (atom (promise))
+        errors (atom [])]
+    ;; Authenticate now, because jetcd gives up a lease whose first renewal takes five seconds.
+    @(.get (.getKVClient renewer) (.getKey ^LockResponse grant))
+    (.keepAlive (.getLeaseClient renewer) lease
+                (reify StreamObserver
+                  (onNext [_ _response] (deliver @renewal true))
+                  (onError [_ failure] (swap! errors conj (jetcd/error failure)))
+                  (onCompleted [_] (swap! errors conj :given-up))))
+    (db/await! test "a first renewal" #(realized? @renewal))
+    {:renewer renewer, :grant grant, :renewal renewal, :errors errors}))
+
+(defn- inspect!
+  "Waits for another renewal, and reads whether the lock is still held."
+  [{:keys [grant renewal errors]} servers]
+  {:renewed? (deref (reset! renewal (promise)) (* 500 ttl-s) false)
+   :kept? ((:kept? holders/lock) servers grant)
+   :errors (frequencies @errors)})
+
+(defrecord Keeper [holder kept]
+  client/Client
+  (open! [this test node]
+    (add-user! test)
+    (let [opened (client/open! holder test node)]
+      (assoc this :holder opened :kept (keep-lock! test (:servers opened)))))
+
+  (invoke! [_ test op]
+    (if (= :inspect (:f op))
+      (assoc op :type :ok :value (inspect! kept (:servers holder)))
+      (client/invoke! holder test op)))
+
+  AutoCloseable
+  (close [_]
+    (Client/.close (:renewer kept))
+    (client/close! holder)))
+
+(defn checker
+  "Every long-held lock is still held and renewed at the end."
+  [_test history]
+  (let [locks (keep #(when (= :inspect (:f %)) (:value %)) (history/completions history))]
+    (checker/verdict (seq locks)
+                     {:locks (count locks), :stream-errors (apply merge-with + (map :errors locks))}
+                     {:lock-lost (remove #(and (:renewed? %) (:kept? %)) locks)})))
+
+(defn workload
+  "The workload, on servers with authentication."
+  [{:keys [concurrency server-args] :as opts}]
+  (let [locks (holders/workload holders/lock opts)]
+    (assoc locks
+           :client (->Keeper (:client locks) nil)
+           :login login
+           :user-added? (atom false)
+           :operator-token (str (random-uuid) (random-uuid))
+           :server-args (concat server-args ["--etcd-token-seconds" (str token-s)])
+           :final-generator (repeat concurrency {:f :inspect})
+           :checker (checker/compose {:holders (:checker locks), :renewals checker}))))
