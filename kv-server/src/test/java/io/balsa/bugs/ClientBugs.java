@@ -83,14 +83,19 @@ final class ClientBugs {
                                 "68",
                                 COMMAND_TEST + "waitingCommandLeavesTheLockQueueOnSigterm")
                         .by(
-                                "cli/lease/LockedCommand.java",
-                                "        } catch (CancellationException signalled) {\n",
-                                """
+                                new Bug.Patch(
+                                        "cli/lease/LockedCommand.java",
+                                        "private List<String> command",
+                                        "List<String> command"),
+                                new Bug.Patch(
+                                        "cli/lease/LockCommand.java",
+                                        "        } catch (CancellationException signalled) {\n",
+                                        """
                                         } catch (CancellationException signalled) {
                                             try {
                                                 new ProcessBuilder(command).start().waitFor();
                                             } catch (java.io.IOException impossible) {}
-                                        """),
+                                        """)),
                 tested(
                                 "the lock command exits with 0 after losing the lock",
                                 "69",
