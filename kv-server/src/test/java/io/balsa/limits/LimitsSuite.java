@@ -1,6 +1,7 @@
 package io.balsa.limits;
 
 import io.balsa.client.BalsaClient;
+import io.balsa.client.CachedPrefix;
 import io.balsa.client.CallOption;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -23,7 +24,7 @@ import java.util.stream.Stream;
 public final class LimitsSuite {
     private static final int CLIENTS = 1_000;
     private static final int ETCD_PORT = Integer.getInteger("balsa.etcdPort", 0);
-    private static final long MEMORY_MEBIBYTES_MAX = 1_024;
+    private static final String OVERWRITES = "overwrites of all sizes under a watch";
     private static final String BY_A_BUDGET = "429 busy|503 response_dropped|" + EtcdCases.BY_A_BUDGET;
 
     /** Correct only if the leader has changed. */
@@ -63,6 +64,9 @@ public final class LimitsSuite {
     }
 
     private void run(Pattern filter, List<Crowd.Pace> paces) throws Exception {
+        if (filter.matcher(OVERWRITES).find()) {
+            overwriteUnderWatch();
+        }
         long lease = fill();
         System.out.println(
                 "| request | readers | outcomes | elections | longest turn, CPU ms | bystander's longest wait, ms | peak MiB |");
@@ -78,6 +82,27 @@ public final class LimitsSuite {
         if (!withHistory.isEmpty()) {
             historyStart.set(fillHistory());
             run(withHistory, paces);
+        }
+    }
+
+    /** Runs first, because the full collections that other cases cause would hide off-heap memory that waits for one. */
+    private void overwriteUnderWatch() throws Exception {
+        CachedPrefix watch = client.cached("watched");
+        try (watch) {
+            for (int kibibytes : new int[] {0, 1, 3, 33, 200, 257, 400, 600, 800, 1_024}) {
+                byte[] value = new byte[kibibytes << 10];
+                for (int i = 0; i < 300; i++) {
+                    client.put("overwritten", value, CallOption.exactlyOnce());
+                }
+            }
+        }
+        sampleMemory();
+        long peak = peakMebibytes.getAndSet(0);
+        System.out.printf("Peak during %s: %d MiB%n%n", OVERWRITES, peak);
+        if (peak <= LocalCluster.STEADY_MEBIBYTES_MAX) {
+            passed++;
+        } else {
+            failures.add(OVERWRITES + ": a server used " + peak + " MiB");
         }
     }
 
@@ -177,7 +202,7 @@ public final class LimitsSuite {
         if (elections == 0 && outcomes.keySet().stream().noneMatch(outcome -> outcome.matches(request.expected()))) {
             wrong.add("no request was served");
         }
-        if (peak > MEMORY_MEBIBYTES_MAX) {
+        if (peak > LocalCluster.MEMORY_MEBIBYTES) {
             wrong.add("a server used " + peak + " MiB");
         }
         boolean holdsLock = bystander.holdsLock();

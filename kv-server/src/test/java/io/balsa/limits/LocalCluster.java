@@ -19,9 +19,16 @@ import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/** The three servers that {@code deploy/local/cluster} has started in a directory, as seen from outside. */
+/** The servers that {@code deploy/local/cluster} has started in a directory, as seen from outside. */
 final class LocalCluster {
-    static final int SIZE = 3;
+    static final int SIZE = Integer.getInteger("balsa.servers", 3);
+
+    /** The memory limit of each server. */
+    static final long MEMORY_MEBIBYTES = Long.getLong("balsa.memoryMib", 1_024);
+
+    /** The documented minimum, which a server exceeds only under overload, even if it has more memory. */
+    static final long STEADY_MEBIBYTES_MAX = 512;
+
     private static final Pattern TURN_BUCKET =
             Pattern.compile("balsa_raft_slow_turn_cpu_seconds_bucket\\{le=\"([0-9.]+|\\+Inf)\"} (\\d+)");
 

@@ -54,6 +54,11 @@ enum Resource {
         return peaks.get(2) <= earlier + Math.max(noise, earlier / 10);
     }
 
+    /** Whether all samples are within the documented limit. Only memory has one. */
+    boolean isWithinLimit(List<Long> samples) {
+        return this != MEMORY || Collections.max(samples) <= LocalCluster.STEADY_MEBIBYTES_MAX;
+    }
+
     private static long mebibytes(Path directory) throws IOException {
         return list(directory).stream()
                         .mapToLong(file -> file.toFile().length())

@@ -23,4 +23,10 @@ final class ResourceTest {
 
         assertThat(Resource.MEMORY.levelsOff(samples)).isTrue();
     }
+
+    @Test
+    void memoryMustNeverExceedTheDocumentedMinimum() {
+        assertThat(Resource.MEMORY.isWithinLimit(List.of(300L, 512L, 300L))).isTrue();
+        assertThat(Resource.MEMORY.isWithinLimit(List.of(300L, 513L, 300L))).isFalse();
+    }
 }

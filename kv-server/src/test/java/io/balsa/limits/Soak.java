@@ -100,10 +100,12 @@ public final class Soak {
     }
 
     private boolean report() {
-        System.out.println("\n| resource | server | peak in each third of the run | levels off |\n|---|---|---|---|");
+        System.out.println(
+                "\n| resource | server | peak in each third of the run | levels off within its limit |\n|---|---|---|---|");
         boolean level = true;
         for (Series one : series) {
-            boolean levelsOff = one.resource().levelsOff(one.samples());
+            boolean levelsOff =
+                    one.resource().levelsOff(one.samples()) && one.resource().isWithinLimit(one.samples());
             level &= levelsOff;
             System.out.printf(
                     "| %s | n%d | %s | %s |%n",

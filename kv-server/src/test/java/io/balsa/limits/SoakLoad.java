@@ -50,6 +50,10 @@ final class SoakLoad implements AutoCloseable {
         every(200, "100 puts of 100 B", round -> puts("small/", 10_000, 100, 100));
         every(200, "4 puts of 16 KiB", round -> puts("medium/", 1_000, 16 << 10, 4));
         every(3_000, "put of 1 MiB", round -> puts("large/", 20, 1 << 20, 1));
+        every(
+                500,
+                "put of any size",
+                round -> puts("any/", 3, ThreadLocalRandom.current().nextInt(1 << 20), 1));
         every(500, "reads", this::reads);
         every(500, "transaction, append, TTL key", this::otherWrites);
         every(1_000, "lease and lock", this::leaseAndLock);
