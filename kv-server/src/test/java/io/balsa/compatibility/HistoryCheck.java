@@ -43,15 +43,13 @@ final class HistoryCheck {
         }
     }
 
-    /** Stops the upgraded server, and returns a violation unless the released one refuses its state because of the format. */
-    static List<String> stateIsRefused(ServerProcess upgraded, ServerProcess released, Path log)
+    /** Stops the upgraded server, and returns a violation unless the released one refuses its state for this reason. */
+    static List<String> stateIsRefused(ServerProcess upgraded, ServerProcess released, Path log, String reason)
             throws IOException, InterruptedException {
         upgraded.terminate();
         released.start();
         Build.await(released + " exits", () -> !released.isAlive());
-        return Files.readString(log).contains("was written in format 4")
-                ? List.of()
-                : List.of(released + " did not refuse state format 4");
+        return Files.readString(log).contains(reason) ? List.of() : List.of(released + " did not log: " + reason);
     }
 
     /** Returns the violations found on any of the servers. */

@@ -112,7 +112,7 @@ final class RollingUpgrade implements AutoCloseable {
                 }
                 violations.addAll(writeAndReplay(history));
             }
-            violations.addAll(HistoryCheck.run(List.copyOf(running.values())));
+            violations.addAll(turnHistoryOn(history, load));
             violations.addAll(writeAndReplay(history));
             if (history != null) {
                 // History now omits large values. One server gets such changes in a snapshot, and must replay them.
@@ -137,17 +137,33 @@ final class RollingUpgrade implements AutoCloseable {
                     load.acknowledged() + " writes were acknowledged; a restart without a change kept them waiting for "
                             + usual + " ms at most");
         }
-        violations.addAll(Releases.hasVersion7(released.name()) ? downgrade(history) : downgradeIsRefused(history));
+        violations.addAll(
+                Releases.hasVersion7(released.name()) ? downgradeNeedsRestore() : downgradeIsRefused(history));
         return violations;
     }
 
-    /** Checks that a release with the same formats restores a backup of the upgraded cluster, and rejoins it. */
-    private List<String> downgrade(@Nullable LargeHistory history) throws IOException, InterruptedException {
+    /** Activates the newest command version, after checking that the upgrade alone has not ruled out a downgrade. */
+    private List<String> turnHistoryOn(@Nullable LargeHistory history, Load load)
+            throws IOException, InterruptedException {
+        List<String> violations = new ArrayList<>();
+        if (Releases.hasVersion7(released.name())) {
+            replace("n1", released, false, load);
+            violations.addAll(writeAndReplay(history));
+            replace("n1", today, false, load);
+        }
+        violations.addAll(HistoryCheck.run(List.copyOf(running.values())));
+        return violations;
+    }
+
+    /** Checks that a release with the same formats restores a backup of the upgraded cluster, but cannot rejoin it. */
+    private List<String> downgradeNeedsRestore() throws IOException, InterruptedException {
         released.restore(HistoryCheck.backup(server(today, "n1"), today, work), work);
-        server(today, "n1").terminate();
+        return stateIsRefused("uses commands of version 8");
+    }
+
+    private List<String> stateIsRefused(String reason) throws IOException, InterruptedException {
         running.put("n1", server(released, "n1"));
-        Build.start(server(released, "n1"));
-        return writeAndReplay(history);
+        return HistoryCheck.stateIsRefused(server(today, "n1"), server(released, "n1"), work.resolve("n1.log"), reason);
     }
 
     private List<String> downgradeIsRefused(@Nullable LargeHistory history) throws IOException, InterruptedException {
@@ -157,9 +173,7 @@ final class RollingUpgrade implements AutoCloseable {
             violations.addAll(HistoryCheck.backupIsRefused(server(today, "n1"), released, today, work, format));
         }
         if (history != null) {
-            running.put("n1", server(released, "n1"));
-            violations.addAll(
-                    HistoryCheck.stateIsRefused(server(today, "n1"), server(released, "n1"), work.resolve("n1.log")));
+            violations.addAll(stateIsRefused("was written in format 4"));
         }
         return violations;
     }
