@@ -111,7 +111,8 @@ final class Download {
     private String describeRejection(Endpoint by, HttpTransport.Part part, byte[] body) {
         HttpTransport.Reply reply = new HttpTransport.Reply(part.status(), part.location(), "", body);
         @Nullable Outcome outcome = Outcome.of(reply);
-        if (outcome instanceof Outcome.Refused refused) {
+        // A server without a leader, or with a failing disk, says nothing about the others.
+        if (outcome instanceof Outcome.Refused refused && !(refused.retryable() && part.status() >= 500)) {
             attempts.add(by, refused.text());
             throw callFailure().refusal(refused.problem().code(), refused, credentials);
         }
