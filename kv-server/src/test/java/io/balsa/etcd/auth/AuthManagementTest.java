@@ -26,7 +26,7 @@ import io.balsa.etcd.rpc.Errors;
 import io.balsa.etcd.rpc.Method;
 import io.balsa.etcd.rpc.Methods;
 import io.balsa.etcd.rpc.RpcError;
-import io.balsa.kv.AccessEdit;
+import io.balsa.kv.HistoryCommand;
 import io.balsa.launch.RestoreCommand;
 import io.balsa.process.Ports;
 import io.balsa.testkit.LocalNode;
@@ -227,7 +227,8 @@ final class AuthManagementTest {
                     "--raft=" + node.raft,
                     "--new-cluster-id=restored");
             assertThat(run.exit()).as(run.output()).isZero();
-            node.startUntilLogged("commands of version " + AccessEdit.VERSION);
+            // The etcd port has turned history on, which needs a higher version than passwords do.
+            node.startUntilLogged("commands of version " + HistoryCommand.FIRST_VERSION_WITH_OVERHEAD);
             node.stop();
             int port = Ports.free();
             node.start("--etcd-port=" + port);
