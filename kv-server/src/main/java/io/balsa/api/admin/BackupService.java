@@ -110,6 +110,9 @@ public final class BackupService implements Service {
             return;
         }
         exchange.setAuditTarget("all data at index " + reading.index());
+        // The store ends a stalled backup, and logs why. A rate limiter may pause for longer than other responses
+        // allow.
+        exchange.response().mayStall();
         exchange.response().stream(200, Headers.OCTETS, new BackupSource(exchange, reading));
     }
 
