@@ -133,12 +133,12 @@ public final class HealthCheck {
             return MemberState.STUCK;
         }
         if (followers.getOrDefault(member.id(), JsonObject.EMPTY).isTrue("lostEntries")) {
-            findings.add(
-                    new Finding(
-                            "log-lost",
-                            member.id(),
-                            "the server lacks log entries that it has acknowledged, because its disk was damaged or rolled back",
-                            "It normally replaces its store within seconds. If not, stop it, empty its data directory, and start it again."));
+            findings.add(new Finding(
+                    "log-lost",
+                    member.id(),
+                    "the server lacks log entries that it has acknowledged, because its disk was damaged or rolled back",
+                    "It replaces its store within seconds, unless it runs 0.2.0 or older. If this persists,"
+                            + " stop it, empty its data directory, and start it again."));
             return MemberState.BEHIND;
         }
         if (report == null) {

@@ -108,7 +108,12 @@ public final class ServerRunner {
                 "{} quarantined its corrupt store in {}; resyncing from peers. Quarantined stores use"
                         + " {} MiB; delete them when they are no longer needed",
                 config.id(),
-                quarantined.directory(),
+                quarantined
+                        .directory()
+                        .resolve(quarantined
+                                .stores()
+                                .get(quarantined.stores().size() - 1)
+                                .name()),
                 quarantined.bytes() >> 20);
     }
 
