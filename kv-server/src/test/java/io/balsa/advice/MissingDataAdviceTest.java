@@ -62,7 +62,7 @@ final class MissingDataAdviceTest {
 
         deleteData(n2);
         deleteData(nodes.get(2));
-        rescueFrom(n2);
+        rescueFrom(n1); // It lacks the last write, so the backup must come from another server.
     }
 
     private void deleteData(LocalNode node) throws Exception {

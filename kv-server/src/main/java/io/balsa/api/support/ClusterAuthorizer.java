@@ -33,11 +33,20 @@ public final class ClusterAuthorizer implements Routes.Guard {
             case VIEW ->
                 exchange ->
                         authorizeLocallyFirst(exchange, Role.ClusterPermission.VIEW, () -> handler.accept(exchange));
-            case BACKUP ->
-                exchange -> authorizeByQuorum(exchange, Role.ClusterPermission.BACKUP, () -> handler.accept(exchange));
+            case BACKUP -> exchange -> authorizeBackup(exchange, () -> handler.accept(exchange));
             case NOTHING, OPERATE, WATCH, READ, WRITE, READ_LOCK, LOCK, GRANT_LEASE, READ_LEASE, CHANGE_LEASE ->
                 handler;
         };
+    }
+
+    /** No majority is left to confirm a permission when the last copy of the data must be saved. */
+    private void authorizeBackup(Exchange exchange, Runnable next) {
+        if (responses.mayHoldLastCopy()) {
+            responses.recordUser(exchange);
+            authorizeLocallyFirst(exchange, Role.ClusterPermission.BACKUP, next);
+        } else {
+            authorizeByQuorum(exchange, Role.ClusterPermission.BACKUP, next);
+        }
     }
 
     /** Runs {@code next} if a majority confirms that the caller is an operator or that authentication is off. */

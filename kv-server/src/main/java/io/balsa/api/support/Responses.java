@@ -175,12 +175,12 @@ public final class Responses {
         return url == null ? null : (url.endsWith("/") ? url.substring(0, url.length() - 1) : url) + exchange.target();
     }
 
-    /** Returns whether this server has lost its files, and no server that it can reach has a leader. */
+    /** Returns whether this server has lost its files, and no server that it can reach can give a newer backup. */
     public boolean mayHoldLastCopy() {
         NodeStatus status = cluster.node().status();
         return status.data() == NodeStatus.Data.MISSING
                 && status.leader() == null
-                && !cluster.vitals().get().anyPeerHasLeader();
+                && !cluster.vitals().get().anyPeerHasNewerBackup();
     }
 
     /** Returns the HTTP URL of {@code server}, or null if it is unknown. */

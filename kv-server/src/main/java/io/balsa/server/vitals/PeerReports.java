@@ -73,9 +73,12 @@ public final class PeerReports {
                 .toList();
     }
 
-    boolean anyHasLeader() {
+    /** Returns whether another server knows a leader, or has lost its files after applying more entries. */
+    boolean anyHasNewerBackup(long appliedIndex) {
         return latest.keySet().stream()
-                .anyMatch(peer -> recent(peer).object("status").has("leader"));
+                .map(peer -> recent(peer).object("status"))
+                .anyMatch(status -> status.has("leader")
+                        || (status.text("data").equals("missing") && status.number("lastApplied", 0) > appliedIndex));
     }
 
     /** Returns the members whose release understands a stall notice, however old their last report is. */

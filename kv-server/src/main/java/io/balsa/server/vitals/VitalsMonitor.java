@@ -93,7 +93,7 @@ public final class VitalsMonitor {
                 status.isLeader() ? 0 : journal.leaderContactMillis(),
                 policy.offeredPriority(nowMillis),
                 reports.reachable(),
-                reports.anyHasLeader());
+                reports.anyHasNewerBackup(status.state().appliedIndex()));
         if (nowMillis - lastCountMillis >= 1_000) {
             isBusy = (guard.requests() - countedRequests) * 1_000 / (nowMillis - lastCountMillis)
                     > BUSY_REQUESTS_PER_SECOND;
