@@ -39,9 +39,11 @@ final class DiskSpaceMonitor implements SpaceStatus, AutoCloseable {
         this.otherVoters = otherVoters;
     }
 
-    /** Starts the checks. {@code fileCheck} shares the thread, because it too may block on the disk. */
-    void start(Runnable fileCheck) {
-        var unusedFiles = thread.scheduleWithFixedDelay(fileCheck, 0, CHECK_INTERVAL_MILLIS, TimeUnit.MILLISECONDS);
+    /** Starts the checks. {@code fileChecks} share the thread, because they too may block on the disk. */
+    void start(Runnable... fileChecks) {
+        for (Runnable check : fileChecks) {
+            var unused = thread.scheduleWithFixedDelay(check, 0, CHECK_INTERVAL_MILLIS, TimeUnit.MILLISECONDS);
+        }
         var unused =
                 thread.scheduleWithFixedDelay(this::checkAndLogErrors, 0, CHECK_INTERVAL_MILLIS, TimeUnit.MILLISECONDS);
     }

@@ -101,7 +101,7 @@ public final class Server implements AutoCloseable {
     private final CompletableFuture<@Nullable Throwable> terminated = new CompletableFuture<>();
     private final Metrics metrics;
     private final Store store;
-    private final Store.QuarantinedStores quarantinedStores;
+    private final QuarantineCheck quarantine;
     private final LeadershipMonitor leadership;
     private final RaftTelemetry telemetry;
     private final Watches watches;
@@ -134,7 +134,7 @@ public final class Server implements AutoCloseable {
                 config.id(),
                 config.store(),
                 new StoreTelemetry(config.id(), metrics)));
-        quarantinedStores = store.quarantinedStores();
+        quarantine = new QuarantineCheck(store);
         leadership = closeStack.closeLater(new LeadershipMonitor(config, store, metrics));
         watches = new Watches(
                 config.watchBytes(),
@@ -312,7 +312,9 @@ public final class Server implements AutoCloseable {
     private void open() throws IOException, InterruptedException {
         leadership.start();
         store.space().snapshotSpace().expect(vitals::leaderSnapshotBytes);
-        closeStack.closeLater(spaceMonitor).start(new MissingFilesCheck(store.directory(), raftThread::dataMissing));
+        closeStack
+                .closeLater(spaceMonitor)
+                .start(new MissingFilesCheck(store.directory(), raftThread::dataMissing), quarantine);
         raftThread.start();
         closeStack.closeLater(raftThread::close);
         peers.formOrWait();
@@ -494,6 +496,7 @@ public final class Server implements AutoCloseable {
     }
 
     private StoreSizes storeSizes() {
+        Store.QuarantinedStores quarantinedStores = quarantine.latest();
         return new StoreSizes(
                 store.logBytes(),
                 store.stateBytes(),

@@ -8,6 +8,7 @@ import io.balsa.client.CallOption;
 import io.balsa.testkit.LocalNode;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -54,12 +55,23 @@ final class RejoinTest {
             assertThat(follower.logged()).contains("has lost the end of its log");
             assertThat(cluster.kv().get(follower.http(), "key", "stale").join().body())
                     .contains("after the copy");
+
+            try (DirectoryStream<Path> stores = Files.newDirectoryStream(data, "set-aside-*")) {
+                for (Path store : stores) {
+                    Files.move(store, store.resolveSibling("inspected-" + store.getFileName()));
+                }
+            }
+            awaitQuarantined(cluster, follower, 0);
         }
     }
 
     private static void awaitRepair(ProcessCluster cluster, ServerProcess server, int quarantined) throws IOException {
         server.start();
         cluster.awaitReady(server);
+        awaitQuarantined(cluster, server, quarantined);
+    }
+
+    private static void awaitQuarantined(ProcessCluster cluster, ServerProcess server, int quarantined) {
         await().atMost(LocalNode.WAIT_MAX)
                 .untilAsserted(() -> assertThat(cluster.kv().status(server.http()))
                         .containsEntry("setAsideStores", Integer.toString(quarantined)));
