@@ -10,7 +10,7 @@ import java.util.List;
  * @param leaderContactMillis the time since the last message from a leader, or 0 on the leader
  * @param offeredPriority the leader priority that currently applies, which may be lower than the configured one
  * @param reachable the IDs of the servers that have responded to this one in the last few seconds
- * @param anyPeerHasNewerBackup whether one of those servers can give a newer backup than this one could on its own
+ * @param mayHoldLastCopy whether this server has lost its files, and none of those can give a newer backup
  */
 public record Vitals(
         Speed speed,
@@ -19,6 +19,6 @@ public record Vitals(
         long leaderContactMillis,
         int offeredPriority,
         List<String> reachable,
-        boolean anyPeerHasNewerBackup) {
+        boolean mayHoldLastCopy) {
     public static final Vitals INITIAL = new Vitals(Speed.FAST, 0, false, 0, 0, List.of(), false);
 }

@@ -177,10 +177,7 @@ public final class Responses {
 
     /** Returns whether this server has lost its files, and no server that it can reach can give a newer backup. */
     public boolean mayHoldLastCopy() {
-        NodeStatus status = cluster.node().status();
-        return status.data() == NodeStatus.Data.MISSING
-                && status.leader() == null
-                && !cluster.vitals().get().anyPeerHasNewerBackup();
+        return cluster.vitals().get().mayHoldLastCopy();
     }
 
     /** Returns the HTTP URL of {@code server}, or null if it is unknown. */

@@ -23,6 +23,11 @@ public final class VitalsMonitor {
     /** A leader with more requests per second is busy, so that its pauses say nothing about its machine. */
     private static final long BUSY_REQUESTS_PER_SECOND = 1_000;
 
+    /** A fast server has nothing urgent to decide, so it polls and evaluates the reports less often. */
+    private static final long FAST_POLL_MILLIS = 1_000;
+
+    private static final long FAST_EVALUATION_MILLIS = 400;
+
     private static final long POLL_MILLIS = 500;
 
     /** A leader that may have to hand over needs more recent reports. */
@@ -37,6 +42,7 @@ public final class VitalsMonitor {
     private volatile Vitals vitals = Vitals.INITIAL;
     private long lastPollMillis = PeerReports.nowMillis();
     private long lastCountMillis = lastPollMillis;
+    private long lastEvaluationMillis = lastPollMillis;
     private long countedRequests;
     private boolean isBusy;
 
@@ -74,6 +80,41 @@ public final class VitalsMonitor {
 
     private void update(Vertx vertx, long nowMillis, NodeStatus status) {
         Speed speed = meter.speed(System.nanoTime());
+        boolean isDue = !speed.isFast() || nowMillis - lastEvaluationMillis >= FAST_EVALUATION_MILLIS;
+        if (isDue) {
+            lastEvaluationMillis = nowMillis;
+            handOverIfNeeded(vertx, nowMillis, status, speed);
+        }
+        vitals = new Vitals(
+                speed,
+                guard.stalledMillis(),
+                !speed.isFast() && isSlowFollower(status, speed),
+                status.isLeader() ? 0 : journal.leaderContactMillis(),
+                policy.offeredPriority(nowMillis),
+                isDue ? reports.reachable() : vitals.reachable(),
+                status.data() == NodeStatus.Data.MISSING
+                        && status.leader() == null
+                        && !reports.anyHasNewerBackup(status.state().appliedIndex()));
+        if (nowMillis - lastCountMillis >= 1_000) {
+            isBusy = (guard.requests() - countedRequests) * 1_000 / (nowMillis - lastCountMillis)
+                    > BUSY_REQUESTS_PER_SECOND;
+            countedRequests = guard.requests();
+            lastCountMillis = nowMillis;
+        }
+        if (nowMillis - lastPollMillis >= pollMillis(status, speed)) {
+            lastPollMillis = nowMillis;
+            reports.poll(status);
+        }
+    }
+
+    private static long pollMillis(NodeStatus status, Speed speed) {
+        if (speed.isFast()) {
+            return FAST_POLL_MILLIS;
+        }
+        return status.isLeader() ? SLOW_POLL_MILLIS : POLL_MILLIS;
+    }
+
+    private void handOverIfNeeded(Vertx vertx, long nowMillis, NodeStatus status, Speed speed) {
         Handover handover = policy.decide(nowMillis, status, speed, isBusy, reports.followersOf(status));
         if (handover != null) {
             journal.handingOver(handover);
@@ -85,24 +126,6 @@ public final class VitalsMonitor {
                             handover.target(),
                             handover.describe())),
                     false);
-        }
-        vitals = new Vitals(
-                speed,
-                guard.stalledMillis(),
-                isSlowFollower(status, speed),
-                status.isLeader() ? 0 : journal.leaderContactMillis(),
-                policy.offeredPriority(nowMillis),
-                reports.reachable(),
-                reports.anyHasNewerBackup(status.state().appliedIndex()));
-        if (nowMillis - lastCountMillis >= 1_000) {
-            isBusy = (guard.requests() - countedRequests) * 1_000 / (nowMillis - lastCountMillis)
-                    > BUSY_REQUESTS_PER_SECOND;
-            countedRequests = guard.requests();
-            lastCountMillis = nowMillis;
-        }
-        if (nowMillis - lastPollMillis >= (status.isLeader() && !speed.isFast() ? SLOW_POLL_MILLIS : POLL_MILLIS)) {
-            lastPollMillis = nowMillis;
-            reports.poll(status);
         }
     }
 
