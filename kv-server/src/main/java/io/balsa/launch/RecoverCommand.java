@@ -120,8 +120,8 @@ public final class RecoverCommand implements Callable<Integer> {
                     "Nothing was changed. Run again with --yes to create the single-server cluster " + cluster.id());
             return;
         }
-        IncompleteMarker.RECOVER.set(directory.path());
         store.finishInstall();
+        IncompleteMarker.RECOVER.set(directory.path());
         applyLog(store, machine);
         long firstRevision = revisions.firstRevision(machine.revision(), Instant.EPOCH, Instant.now());
         long term = Math.max(log.hardState().currentTerm(), log.last().term()) + 1;

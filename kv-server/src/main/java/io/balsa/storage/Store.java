@@ -1,6 +1,7 @@
 package io.balsa.storage;
 
 import io.balsa.kv.State;
+import io.balsa.node.CorruptStoreException;
 import io.balsa.node.SnapshotDecoder;
 import io.balsa.node.Snapshots;
 import io.balsa.node.Storage;
@@ -197,7 +198,7 @@ public final class Store implements AutoCloseable {
      */
     public Snapshots openSnapshots(
             Supplier<Snapshots.Outcomes> outcomes, Consumer<Throwable> onFailure, SnapshotObserver observer) {
-        finishInstall();
+        checkLogContinuesState();
         LmdbSnapshots opened = new LmdbSnapshots(
                 state,
                 space.snapshotSpace(),
@@ -247,9 +248,28 @@ public final class Store implements AutoCloseable {
         finishInstall();
     }
 
-    /** Resets the log if a crash occurred after a snapshot replaced the state but before the log was reset. */
+    /** Finishes any snapshot installation, and throws if the log or the state has lost something that was durable. */
+    void checkLogContinuesState() {
+        finishInstall();
+        if (state.lastApplied() > log.last().index()) {
+            throw new CorruptStoreException("this server has lost the end of its log: it applied entry "
+                    + state.lastApplied() + ", but the log ends at "
+                    + log.last().index() + ". Its state is intact, so balsa recover can use it.");
+        }
+    }
+
+    /**
+     * Resets the log if a crash occurred after a snapshot replaced the state but before the log was reset.
+     *
+     * @throws CorruptStoreException if entries are missing between the state and the log
+     */
     public void finishInstall() {
         log.finishInstall(state.installed());
+        if (state.lastApplied() < log.lastCompacted().index()) {
+            throw new CorruptStoreException("this server's state is older than its log: it ends at entry "
+                    + state.lastApplied() + ", but the log starts after "
+                    + log.lastCompacted().index() + ".");
+        }
     }
 
     /** See {@link LmdbState#requestCheckpoint}. Thread-safe. */

@@ -12,6 +12,7 @@ import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Objects;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -38,6 +39,11 @@ final class RejoinTest {
             Path data = cluster.dataOf(follower.id());
             client.put("key", "the last entry");
             cluster.awaitSameRevision();
+            // With a checkpoint of the entry, the follower notices the loss itself. The leader notices the older copy.
+            await().atMost(LocalNode.WAIT_MAX)
+                    .until(
+                            () -> cluster.kv().status(follower.http()),
+                            status -> Objects.equals(status.get("snapshotIndex"), status.get("lastLogIndex")));
             follower.kill();
             byte[] tail = Files.readAllBytes(data.resolve("log/tail"));
             tail[new String(tail, StandardCharsets.ISO_8859_1).indexOf("the last entry")] ^= 1;

@@ -3,7 +3,10 @@ package io.balsa.storage;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.balsa.kv.machine.KvStateMachine;
+import io.balsa.node.CorruptStoreException;
 import io.balsa.node.StorageException;
+import io.balsa.raft.EntryId;
 import io.balsa.raft.HardState;
 import io.balsa.raft.LogEntry;
 import io.balsa.raft.Member;
@@ -42,6 +45,26 @@ final class StoreTest {
             assertThat(store.log().last().index()).isEqualTo(1);
             assertThat(store.log().hardState()).isEqualTo(new HardState(3, SELF));
             assertThat(store.directory().clusterId()).isEqualTo("kon-tiki");
+        }
+    }
+
+    @Test
+    void logThatEndsBeforeTheStateIsCorrupt() {
+        try (Store store = open()) {
+            new KvStateMachine(store.state()).applyNoOp(1);
+            assertThatThrownBy(store::checkLogContinuesState)
+                    .isInstanceOf(CorruptStoreException.class)
+                    .hasMessageContaining("it applied entry 1, but the log ends at 0");
+        }
+    }
+
+    @Test
+    void logThatStartsAfterTheStateIsCorrupt() {
+        try (Store store = open()) {
+            store.log().reset(new EntryId(5, 1));
+            assertThatThrownBy(store::checkLogContinuesState)
+                    .isInstanceOf(CorruptStoreException.class)
+                    .hasMessageContaining("it ends at entry 0, but the log starts after 5");
         }
     }
 
