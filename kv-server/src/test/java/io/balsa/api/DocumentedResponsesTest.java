@@ -13,7 +13,7 @@ import io.balsa.node.Refusal;
 import io.balsa.node.SpaceAlarm;
 import io.balsa.node.Uncertainty;
 import io.balsa.raft.Proposal;
-import io.balsa.watch.JudgedWatcher;
+import io.balsa.watch.CheckedWatcher;
 import io.balsa.watch.Selection;
 import io.balsa.watch.Watch;
 import io.balsa.watch.WatchLoop;
@@ -271,7 +271,7 @@ class DocumentedResponsesTest {
         WatchLoop loop = server.node.watches.on(task -> {}, server.node);
         List<Watch> watches = new ArrayList<>();
         for (int i = 0; i < Watches.WATCHES_MAX; i++) {
-            watches.add(loop.watch(all, -1, false, new JudgedWatcher(all, -1, false, revision -> Map.of())));
+            watches.add(loop.watch(all, -1, false, new CheckedWatcher(all, -1, false, revision -> Map.of())));
         }
         server.get(poll);
         watches.forEach(Watch::close);

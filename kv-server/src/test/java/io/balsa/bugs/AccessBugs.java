@@ -14,14 +14,18 @@ final class AccessBugs {
 
     static List<Bug> all() {
         return List.of(
-                simulated("a restart forgets the permissions of roles", "71", "OutcomesFollowTheLog", "RightsAreObeyed")
+                simulated(
+                                "a restart forgets the permissions of roles",
+                                "71",
+                                "OutcomesFollowTheLog",
+                                "PermissionsAreEnforced")
                         .by(TABLE, "roles.put(text(name), role(text(name), record));", "role(text(name), record);"),
-                simulated("reads are not authorized", "72", "RightsAreObeyed")
+                simulated("reads are not authorized", "72", "PermissionsAreEnforced")
                         .by(
                                 "kv/machine/Queries.java",
                                 "if (accessSnapshot.isAuthEnabled()) {",
                                 "if (accessSnapshot.isAuthEnabled() && authenticated.query() instanceof Query.CheckPermission) {"),
-                simulated("a replaced password stays valid", "72", "OutcomesFollowTheLog", "RightsAreObeyed")
+                simulated("a replaced password stays valid", "72", "OutcomesFollowTheLog", "PermissionsAreEnforced")
                         .from(12_101)
                         .by(TABLE, "dropToken(old.token());", "old.token();"),
                 tested("a grant on one key is stored as a prefix", "73", MODEL)

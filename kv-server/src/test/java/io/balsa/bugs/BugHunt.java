@@ -37,7 +37,7 @@ final class BugHunt {
     Catch run() throws IOException, InterruptedException {
         return switch (bug.detector()) {
             case SIMULATION -> simulate("run");
-            case HISTORIES -> simulate("runBlind");
+            case HISTORIES -> simulate("runBlackBox");
             case SCRIPTS -> runScripts();
             case PARTIAL_PARTITIONS -> partition();
             case TESTS -> TestHunt.run(mutant, bug.properties());

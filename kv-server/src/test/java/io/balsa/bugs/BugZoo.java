@@ -61,16 +61,12 @@ public final class BugZoo {
                                 "votedFor != null && !votedFor.equals(candidate) && votedFor.equals(raft.self())"),
                 simulated("the vote is forgotten within its term", "5", "OneVotePerTerm")
                         .by("raft/Raft.java", "if (term > currentTerm()) {\n            hardState", "{ hardState"),
-                simulated("the vote is not written", "4", "NothingLeavesBeforeItIsDurable", "MemoryIsTheDisk")
+                simulated("the vote is not written", "4", "DurableBeforeSend", "MemoryMatchesDisk")
                         .by(
                                 "raft/Raft.java",
                                 "hardState.equals(writtenHardState) ? null : hardState,",
                                 "hardState.equals(writtenHardState) ? null : new HardState(currentTerm(), null),"),
-                simulated(
-                                "a leadership transfer skips the election",
-                                "9",
-                                "ElectionSafety",
-                                "NothingLeavesBeforeItIsDurable")
+                simulated("a leadership transfer skips the election", "9", "ElectionSafety", "DurableBeforeSend")
                         .by(
                                 "raft/Follower.java",
                                 "raft.becomeCandidate(Transition.Trigger.LEADER_TRANSFER);",
@@ -90,7 +86,7 @@ public final class BugZoo {
 
     private static List<Bug> promises() {
         return List.of(
-                simulated("votes and acknowledgements are sent before the write", "2", "NothingLeavesBeforeItIsDurable")
+                simulated("votes and acknowledgements are sent before the write", "2", "DurableBeforeSend")
                         .by(
                                 "node/RaftLoop.java",
                                 "        write(ready);\n        send(ready.messagesAfterWrite());",
@@ -130,9 +126,9 @@ public final class BugZoo {
                 simulated(
                                 "a late AppendEntries truncates entries that match",
                                 "12",
-                                "MemoryIsTheDisk",
-                                "AcknowledgedIsTheLeaders",
-                                "NothingLeavesBeforeItIsDurable",
+                                "MemoryMatchesDisk",
+                                "AcknowledgementMatchesLeader",
+                                "DurableBeforeSend",
                                 "CommittedIsOnAMajority",
                                 "Check")
                         .by(
@@ -154,7 +150,7 @@ public final class BugZoo {
                                         + "                continue;\n"
                                         + "            }\n"
                                         + "            append(entry);"),
-                simulated("a follower acknowledges its whole log", "12", "AcknowledgedIsTheLeaders", "Check")
+                simulated("a follower acknowledges its whole log", "12", "AcknowledgementMatchesLeader", "Check")
                         .within(200)
                         .by("raft/Follower.java", "matchIndex,", "log.lastIndex(),"),
                 simulated(
@@ -164,7 +160,7 @@ public final class BugZoo {
                                 "StateMachineSafety",
                                 "NoHoleInTheLog",
                                 "LogMatching",
-                                "AcknowledgedIsTheLeaders")
+                                "AcknowledgementMatchesLeader")
                         .by(
                                 "raft/Follower.java",
                                 "if (!log.contains(prevLog)) {",
@@ -172,7 +168,7 @@ public final class BugZoo {
                 simulated(
                                 "the log cache evicts one entry too many",
                                 "28",
-                                "MemoryIsTheDisk",
+                                "MemoryMatchesDisk",
                                 "Check",
                                 "NoHoleInTheLog",
                                 "NoException")
@@ -186,7 +182,7 @@ public final class BugZoo {
 
     private static List<Bug> commits() {
         return List.of(
-                simulated("an older term's entry is committed by counting", "6", "OnlyEntriesOfTheOwnTermAreCounted")
+                simulated("an older term's entry is committed by counting", "6", "LeaderCommitsOwnTerm")
                         .within(200)
                         .by(
                                 "raft/Leader.java",
@@ -354,7 +350,10 @@ public final class BugZoo {
 
     private static List<Bug> answers() {
         return List.of(
-                simulated("a write gets the result of another entry at its index", "17", "AnswersAreCommitted")
+                simulated(
+                                "a write gets the result of another entry at its index",
+                                "17",
+                                "AcknowledgedWritesAreCommitted")
                         .within(200)
                         .by(
                                 "node/PendingWrites.java",
@@ -365,24 +364,28 @@ public final class BugZoo {
                                 "node/PendingWrites.java",
                                 "new WriteResult.Unknown(reason, leader, term)",
                                 "new WriteResult.NotApplied(Refusal.NOT_LEADER, leader, term)"),
-                simulated("a write that timed out is completed twice", "35", "AnsweredOnce")
+                simulated("a write that timed out is completed twice", "35", "ExactlyOneResponse")
                         .by("node/PendingWrites.java", "                iterator.remove();\n", ""),
                 simulated(
                                 "a write that found no leader in time is proposed nevertheless",
                                 "17",
-                                "AnsweredOnce",
+                                "ExactlyOneResponse",
                                 "NotAppliedIsNeverApplied")
                         .by(
                                 "node/HeldWrites.java",
                                 "write.leaderDeadlineTick() <= tick && expired.add(write)",
                                 "write.leaderDeadlineTick() <= tick && expired.add(write) && false"),
-                simulated("held writes are dropped when another server is elected", "35", "AnsweredOnce", "Progress")
+                simulated(
+                                "held writes are dropped when another server is elected",
+                                "35",
+                                "ExactlyOneResponse",
+                                "Progress")
                         .by(
                                 "node/HeldWrites.java",
                                 "            listener.accept(held.removeFirst(), proposal);",
                                 "            if (proposal instanceof Proposal.Accepted) { listener.accept(held.removeFirst(), proposal); }"
                                         + " else { held.clear(); }"),
-                simulated("reads are forgotten when the leader changes", "35", "AnsweredOnce", "Progress")
+                simulated("reads are forgotten when the leader changes", "35", "ExactlyOneResponse", "Progress")
                         .within(200)
                         .by(
                                 "node/WaitingReads.java",

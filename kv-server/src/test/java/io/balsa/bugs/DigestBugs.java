@@ -12,22 +12,26 @@ final class DigestBugs {
 
     static List<Bug> all() {
         return List.of(
-                simulated("the state hash still includes a deleted record", "1", "HashIsTheStates", "NoDivergence")
+                simulated("the state hash still includes a deleted record", "1", "HashMatchesState", "NoDivergence")
                         .by(
                                 "kv/machine/Records.java",
                                 "        forget(key, before);\n        state.remove(key);",
                                 "        state.remove(key);"),
-                simulated("the hash is not in the checkpoint", "1", "HashIsTheStates")
+                simulated("the hash is not in the checkpoint", "1", "HashMatchesState")
                         .by(
                                 "kv/machine/Records.java",
                                 "        state.put(Tables.STATE_HASH, Tables.numbers(index, hash));\n",
                                 ""),
-                simulated("the state hash still includes an overwritten record", "1", "HashIsTheStates", "NoDivergence")
+                simulated(
+                                "the state hash still includes an overwritten record",
+                                "1",
+                                "HashMatchesState",
+                                "NoDivergence")
                         .by(
                                 "kv/machine/Records.java",
                                 "        forget(key, before);\n        hash +=",
                                 "        hash +="),
-                simulated("a snapshot is installed and the old hash kept", "17", "HashIsTheStates", "NoDivergence")
+                simulated("a snapshot is installed and the old hash kept", "17", "HashMatchesState", "NoDivergence")
                         .by(
                                 "kv/machine/KvStateMachine.java",
                                 "        records.reload();\n",
@@ -45,7 +49,7 @@ final class DigestBugs {
                                 "raft/StateComparisons.java",
                                 "Long majority = majorityHash();",
                                 "Long majority = hashes.get(raft.self());"),
-                simulated("a diverged leader keeps running", "1", "DivergedAreFound")
+                simulated("a diverged leader keeps running", "1", "DivergenceIsDetected")
                         .within(300)
                         .by(
                                 "raft/StateComparisons.java",

@@ -82,7 +82,7 @@ final class HistoryBugs {
                                 "a replay takes an omitted value from a newer record",
                                 "history",
                                 "PastReadsFollowTheLog",
-                                "WatchesTellTheLog")
+                                "WatchesFollowTheLog")
                         .from(FIRST_SEED_WITH_LARGE_VALUES)
                         .by(OMITTED, "record != null && Tables.modRevision(record) == revision", "record != null"),
                 tested("a large put does not take over the tombstone", "history", LARGE_MODEL_TEST)

@@ -20,7 +20,7 @@ final class LockBugs {
                                 "a former lock holder's fencing token is accepted",
                                 "61",
                                 "OutcomesFollowTheLog",
-                                "FencedWritesAreTheHolders")
+                                "FencedWritesRequireTheLock")
                         .by(MACHINE, "if (holder == fenced.fence())", "if (holder >= fenced.fence())"),
                 simulated("a waiter is reported as the lock holder", "61", "OneHolder")
                         .by(
@@ -54,7 +54,7 @@ final class LockBugs {
                 seenByClients(
                                 "(seen by clients) a fencing token is checked before the write is in the log",
                                 "61",
-                                "FencedWritesAreTheHolders")
+                                "FencedWritesRequireTheLock")
                         .from(1400)
                         .by(
                                 new Patch(

@@ -43,11 +43,11 @@ final class MembershipBugs {
                 simulated(
                                 "a membership change survives the truncation of its entry",
                                 "11",
-                                "MembershipIsTheLogs",
+                                "MembershipMatchesLog",
                                 "Check")
                         .within(300)
                         .by("raft/RaftLog.java", "        memberships.truncatedFrom(index);\n", ""),
-                simulated("a membership change takes effect only when committed", "11", "MembershipIsTheLogs", "Check")
+                simulated("a membership change takes effect only when committed", "11", "MembershipMatchesLog", "Check")
                         .by(
                                 new Patch(
                                         "raft/Raft.java",
@@ -61,7 +61,7 @@ final class MembershipBugs {
                                                 + ".reduce((one, next) -> next).orElse(known.get(0));\n"
                                                 + "    }\n\n"
                                                 + "    Membership latest() {")),
-                simulated("the state forgets the membership", "11", "MembershipIsTheLogs")
+                simulated("the state forgets the membership", "11", "MembershipMatchesLog")
                         .by(
                                 "kv/machine/KvStateMachine.java",
                                 "        records.put(Tables.MEMBERSHIP, record.array());\n",

@@ -22,7 +22,7 @@ final class SnapshotBugs {
 
     static List<Bug> all() {
         return List.of(
-                simulated("a snapshot is installed without its term", "28", "MemoryIsTheDisk", "LogMatching", "Check")
+                simulated("a snapshot is installed without its term", "28", "MemoryMatchesDisk", "LogMatching", "Check")
                         .by(
                                 "raft/RaftLog.java",
                                 "        last = lastIncluded;",
@@ -32,7 +32,7 @@ final class SnapshotBugs {
                                 "raft/SnapshotTransfers.java",
                                 "transfer.read(chunk, raft.log().idAt(chunk.index()));",
                                 "transfer.read(chunk, new EntryId(chunk.index(), raft.currentTerm()));"),
-                simulated("a snapshot from before commitIndex is installed", "17", "NothingGoesBack", "Check")
+                simulated("a snapshot from before commitIndex is installed", "17", "Monotonicity", "Check")
                         .within(300)
                         .by(
                                 new Patch(
@@ -53,7 +53,8 @@ final class SnapshotBugs {
                                 "30",
                                 "EqualServers",
                                 "EqualStates",
-                                "DivergedAreFound", // A server whose wrong state is to be replaced never gets a whole
+                                "DivergenceIsDetected", // A server whose wrong state is to be replaced never gets a
+                                                        // whole
                                 // one.
                                 "Check",
                                 "NoException")
@@ -93,7 +94,7 @@ final class SnapshotBugs {
                                 "raft/SnapshotResults.java",
                                 "follower.snapshotStored(stored, complete);",
                                 "follower.snapshotStored(stored, true);"),
-                simulated("a snapshot is acknowledged before it is complete", "2, 30", "NothingLeavesBeforeItIsDurable")
+                simulated("a snapshot is acknowledged before it is complete", "2, 30", "DurableBeforeSend")
                         .by(
                                 "raft/Follower.java",
                                 "        if (!complete) {\n            replyToSnapshot(reception.id, true, reception.storedOffset(), 0);",
@@ -124,14 +125,14 @@ final class SnapshotBugs {
                                 "ReadsFollowTheLog",
                                 "ReadsAreFresh",
                                 "NoDivergence",
-                                "NothingGoesBack",
+                                "Monotonicity",
                                 "Check")
                         .by("node/RaftLoop.java", "        stateMachine.reload();\n", ""),
                 simulated(
                                 "old entries stay in memory after a snapshot",
                                 "29",
                                 "Check",
-                                "MemoryIsTheDisk",
+                                "MemoryMatchesDisk",
                                 "NoException",
                                 "StoredLogContract",
                                 "NoHoleInTheLog")

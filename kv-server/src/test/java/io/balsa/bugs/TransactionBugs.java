@@ -17,7 +17,7 @@ final class TransactionBugs {
                 seenByClients(
                                 "(seen by clients) a failed increment does not roll back earlier operations",
                                 "atomicity",
-                                "TransfersAreWhole")
+                                "TransfersAreAtomic")
                         .by(
                                 TRANSACTIONS,
                                 "return rejected.outcome;",
@@ -32,7 +32,7 @@ final class TransactionBugs {
                                 "a condition sees its own transaction's writes",
                                 "atomicity",
                                 "OutcomesFollowTheLog",
-                                "WatchesTellTheLog")
+                                "WatchesFollowTheLog")
                         .by(
                                 new Patch(TRANSACTIONS, "        boolean succeeded = true;", """
                                         boolean succeeded = true;
@@ -47,7 +47,7 @@ final class TransactionBugs {
                                 "both branches of a transaction are executed",
                                 "atomicity",
                                 "OutcomesFollowTheLog",
-                                "WatchesTellTheLog")
+                                "WatchesFollowTheLog")
                         .by(
                                 TRANSACTIONS,
                                 "        for (TxnOperation operation : succeeded ? txn.then() : txn.otherwise()) {",
@@ -59,7 +59,7 @@ final class TransactionBugs {
                                 "a transaction's operation does not see earlier operations",
                                 "atomicity",
                                 "OutcomesFollowTheLog",
-                                "WatchesTellTheLog")
+                                "WatchesFollowTheLog")
                         .by(
                                 TRANSACTIONS,
                                 "return changed.containsKey(key) ? changed.get(key) : keys.find(key);",
@@ -70,7 +70,7 @@ final class TransactionBugs {
                                 "OutcomesFollowTheLog",
                                 "ReadsAreCommitted",
                                 "ReadsAreFresh",
-                                "WatchesTellTheLog")
+                                "WatchesFollowTheLog")
                         .by(TRANSACTIONS, "        Outcome rejection = draft.unreadable", """
                                         draft.changed.forEach((key, next) -> {
                                             revision.nextEntry();

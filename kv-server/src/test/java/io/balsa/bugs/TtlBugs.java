@@ -30,7 +30,7 @@ final class TtlBugs {
                                 TIME,
                                 "            unreplicatedNanos = 0;\n            lastProposedIndex",
                                 "            lastProposedIndex"),
-                simulated("keys with a TTL expire only during other writes", "58", "LeasesEnd")
+                simulated("keys with a TTL expire only during other writes", "58", "LeasesExpire")
                         .by(
                                 TIME,
                                 "if (stateMachine.lastApplied() >= lastProposedIndex",
@@ -40,7 +40,7 @@ final class TtlBugs {
                                 "59",
                                 "EqualStates",
                                 "OutcomesFollowTheLog",
-                                "LeasesEnd")
+                                "LeasesExpire")
                         .by(
                                 TABLE,
                                 "deadlines.add(lease.deadline(), lease.id());\n                return true;",
@@ -50,7 +50,7 @@ final class TtlBugs {
                 simulated(
                                 "a key expires with a lease that it was detached from",
                                 "60",
-                                "WatchesTellTheLog",
+                                "WatchesFollowTheLog",
                                 "ReadsFollowTheLog")
                         .by(TABLE, "records.remove(Tables.keyOfLeaseRecord(lease, key));", ""));
     }

@@ -10,44 +10,42 @@ import io.balsa.raft.Transition;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Sees what servers do, at the moments at which a property could break; by itself it looks away. */
+/** Callbacks at the points where a server could violate an invariant. The default methods check nothing. */
 interface Checks {
-    /** A process begins. */
-    default void started(SimulatedServer server, SimulatedServer.Life life) {}
+    default void started(SimulatedServer server, SimulatedServer.Incarnation process) {}
 
-    /** At any moment of a turn: what is committed by now? */
-    default void observe(SimulatedServer server, SimulatedServer.Life life) {}
+    /** Checks newly committed entries. May be called at any point in a turn. */
+    default void observe(SimulatedServer server, SimulatedServer.Incarnation process) {}
 
     /**
-     * A turn is over.
+     * Called after each turn.
      *
-     * @param completed false: the process ends amid it
+     * @param completed false if the process crashed during the turn
      */
-    default void turnEnded(SimulatedServer server, SimulatedServer.Life life, boolean completed) {}
+    default void turnEnded(SimulatedServer server, SimulatedServer.Incarnation process, boolean completed) {}
 
     default void transition(SimulatedServer server, Transition transition) {}
 
-    /** Before a write of the log's disk. */
+    /** Called before each write to the log. */
     default void writing(SimulatedServer server, @Nullable HardState changed, List<LogEntry> written) {}
 
-    /** At the end, when all is calm: what a server's journal has. */
+    /** Checks a server's election journal after the cluster has recovered. */
     default void journal(SimulatedServer server, NodeStatus status, List<Election> elections) {}
 
-    default void applied(SimulatedServer server, SimulatedServer.Life life, long index) {}
+    default void applied(SimulatedServer server, SimulatedServer.Incarnation process, long index) {}
 
-    /** The state is durable as it is. */
-    default void checkpointed(SimulatedServer server, SimulatedServer.Life life) {}
+    /** Called when the applied state has become durable. */
+    default void checkpointed(SimulatedServer server, SimulatedServer.Incarnation process) {}
 
-    /** A snapshot has replaced the state that had applied entries up to {@code appliedBefore}; the log not yet. */
+    /** Called after a snapshot has replaced the state, and before the log is reset. */
     default void installed(
-            SimulatedServer server, SimulatedServer.Life life, EntryId lastIncluded, long appliedBefore) {}
+            SimulatedServer server, SimulatedServer.Incarnation process, EntryId lastIncluded, long appliedBefore) {}
 
-    /** A message leaves. */
+    /** Called before each message is sent. */
     default void sending(SimulatedServer server, Envelope envelope) {}
 
-    /** Messages have left together. */
+    /** Called after a batch of messages has been sent. */
     default void sent(SimulatedServer server, List<Envelope> envelopes) {}
 
-    /** A message comes in. */
     default void received(SimulatedServer server, Envelope envelope) {}
 }

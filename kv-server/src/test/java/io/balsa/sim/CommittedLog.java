@@ -1,6 +1,6 @@
 package io.balsa.sim;
 
-import static io.balsa.sim.SimulationFailure.unless;
+import static io.balsa.sim.SimulationFailure.require;
 
 import io.balsa.kv.HistoryCommand;
 import io.balsa.kv.HistoryStatus;
@@ -28,8 +28,8 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The one log of everything that was ever committed, and what the plain model makes of it: the outcome of every entry and
- * the keys at every revision. Whatever a server commits, applies or answers must agree with it.
+ * The global log of committed entries, applied to the reference model. It provides the expected outcome of every entry
+ * and the expected keys at every revision.
  */
 final class CommittedLog {
     private record Committed(
@@ -43,18 +43,17 @@ final class CommittedLog {
     private Membership membership = Membership.NONE;
     private long termOfLastStamp;
 
-    /** @param keys every key that may occur; may grow */
+    /** @param keys a live view of all keys that clients may write */
     CommittedLog(int idempotencyRecordsMax, Collection<Key> keys) {
         this.reference = new Reference(idempotencyRecordsMax);
         this.keys = keys;
     }
 
-    /** The cluster begins with this one. */
-    void begin(Membership first) {
+    void setInitialMembership(Membership first) {
         membership = first;
     }
 
-    /** The newest that is committed. */
+    /** Returns the latest committed membership. */
     Membership membership() {
         return membership;
     }
@@ -67,23 +66,22 @@ final class CommittedLog {
         return log.get((int) index - 1).entry();
     }
 
-    /** The store's revision behind the last committed entry. */
+    /** Returns the store's revision after the last committed entry. */
     long revision() {
         return (long) keysAtRevision.size() - 1;
     }
 
-    /** What the store held then. */
     Map<Key, KeyValue> keysAt(long revision) {
-        unless(
+        require(
                 revision <= revision(),
                 "ReadsAreCommitted",
-                "revision %d is told, %d is committed",
+                "revision %d was reported, but only %d is committed",
                 revision,
                 revision());
         return keysAtRevision.get((int) revision);
     }
 
-    /** The last index that was committed by a leader of a term before {@code term}. */
+    /** Returns the last index committed in a term before {@code term}. */
     long lastIndexCommittedBefore(long term) {
         int index = log.size();
         while (index > 0 && log.get(index - 1).inTerm() >= term) {
@@ -92,29 +90,29 @@ final class CommittedLog {
         return index;
     }
 
-    /** @param inTerm of the leader that committed it */
-    void extend(LogEntry entry, long inTerm) {
-        unless(
+    /** @param inTerm the term of the leader that committed the entry */
+    void append(LogEntry entry, long inTerm) {
+        require(
                 entry.index() == lastIndex() + 1,
                 "StateMachineSafety",
-                "entry %s committed behind entry %d",
+                "entry %s was committed directly after entry %d",
                 entry.id(),
                 log.size());
         boolean change = entry.kind() == LogEntry.Kind.MEMBERSHIP;
         if (change) {
-            changed(entry.membership());
+            changeMembership(entry.membership());
             reference.require(entry.membership().commandVersion());
         }
         long revisionBefore = revision();
-        Outcome outcome = change || entry.isNoOp() ? null : reference.apply(entry.command(), this::keepKeys);
+        Outcome outcome = change || entry.isNoOp() ? null : reference.apply(entry.command(), this::recordKeys);
         log.add(new Committed(entry, inTerm, outcome));
         if (outcome != null && outcome.revision() == revision() + 1) {
-            keepKeys();
+            recordKeys();
         }
         if (outcome instanceof Outcome.HistoryChanged && isStamp(entry)) {
             termOfLastStamp = entry.term();
         }
-        unless(
+        require(
                 revision() == revisionBefore || timeOf(revision()) == 0 || termOfLastStamp == entry.term(),
                 "LeadersStampTheirOwnChanges",
                 "%s got the time of a stamp from term %d",
@@ -135,7 +133,7 @@ final class CommittedLog {
         return reference.timeOf(revision);
     }
 
-    private void keepKeys() {
+    private void recordKeys() {
         keysAtRevision.add(reference.present(keys));
     }
 
@@ -152,34 +150,36 @@ final class CommittedLog {
         return reference.leases();
     }
 
-    /** Majorities of two memberships that follow each other share a server. */
-    private void changed(Membership next) {
+    /** Checks that consecutive memberships differ by at most one voter, so that their majorities overlap. */
+    private void changeMembership(Membership next) {
         Set<NodeId> different = new TreeSet<>(next.voters());
         membership.voters().forEach(voter -> {
             if (!different.remove(voter)) {
                 different.add(voter);
             }
         });
-        unless(different.size() <= 1, "OneChangeAtATime", "%s follows %s", next, membership);
+        require(different.size() <= 1, "OneChangeAtATime", "%s follows %s", next, membership);
         membership = next;
     }
 
-    /** A client was told that its command was applied at this index, with this outcome. */
+    /**
+     * Checks that an acknowledged write is committed at the reported index, with the outcome that the model predicts.
+     */
     void checkApplied(LogEntry proposed, Outcome outcome) {
-        unless(
+        require(
                 proposed.index() <= log.size(),
-                "AnswersAreCommitted",
-                "%s was answered, but only %d entries are committed",
+                "AcknowledgedWritesAreCommitted",
+                "%s was acknowledged, but only %d entries are committed",
                 proposed.id(),
                 log.size());
         Committed committed = log.get((int) proposed.index() - 1);
-        unless(
+        require(
                 committed.entry().equals(proposed),
-                "AnswersAreCommitted",
-                "%s was answered, but %s is committed there",
+                "AcknowledgedWritesAreCommitted",
+                "%s was acknowledged, but %s is committed at that index",
                 proposed.id(),
                 committed.entry().id());
-        unless(
+        require(
                 Reference.predictable(outcome).equals(committed.outcome()),
                 "OutcomesFollowTheLog",
                 "%s gave %s instead of %s",
@@ -188,30 +188,30 @@ final class CommittedLog {
                 committed.outcome());
     }
 
-    /** A client was answered this, from a state of that revision. */
+    /** Checks a read result against the model at the result's revision. */
     void checkRead(QueryResult result, Query query) {
-        unless(
+        require(
                 result.revision() <= revision(),
                 "ReadsAreCommitted",
                 "revision %d was read, %d is committed",
                 result.revision(),
                 revision());
-        Map<Key, KeyValue> then = keysAtRevision.get((int) result.revision());
+        Map<Key, KeyValue> expectedKeys = keysAtRevision.get((int) result.revision());
         if (query instanceof Query.Get get && result instanceof QueryResult.One one) {
-            KeyValue expected = then.get(get.key());
-            unless(
+            KeyValue expected = expectedKeys.get(get.key());
+            require(
                     Objects.equals(expected, one.keyValue()),
                     "ReadsFollowTheLog",
                     "%s was read as %s instead of %s",
                     get.key(),
                     one,
                     expected);
-        } else if (query instanceof Query.Page asked && result instanceof QueryResult.Page page) {
-            byte[] prefix = asked.range().start();
-            List<KeyValue> expected = then.values().stream()
+        } else if (query instanceof Query.Page pageQuery && result instanceof QueryResult.Page page) {
+            byte[] prefix = pageQuery.range().start();
+            List<KeyValue> expected = expectedKeys.values().stream()
                     .filter(keyValue -> keyValue.key().startsWith(prefix))
                     .toList();
-            unless(
+            require(
                     page.items().equals(expected),
                     "ReadsFollowTheLog",
                     "the page at revision %d was %s instead of %s",
@@ -221,50 +221,53 @@ final class CommittedLog {
         }
     }
 
-    /** Servers that have applied as much hold the same, and know what it hashes to; but for those that were made to diverge. */
-    void checkStateHash(SimulatedServer server, SimulatedServer.Life life, long index) {
-        checkStateHash(server, life.state, index);
-        long recorded = StateHash.recorded(life.state).orElse(0);
-        unless(
-                server.diverged() || life.machine.stateHash() == recorded,
-                "HashIsTheStates",
-                "%s takes its state behind entry %d to hash to %x, and that says %x",
+    /**
+     * Checks that a server's state equals that of the others at this index, and that its state machine has the correct
+     * hash. Skips servers with an injected divergence.
+     */
+    void checkStateHash(SimulatedServer server, SimulatedServer.Incarnation process, long index) {
+        checkStateHash(server, process.state, index);
+        long recorded = StateHash.recorded(process.state).orElse(0);
+        require(
+                server.diverged() || process.machine.stateHash() == recorded,
+                "HashMatchesState",
+                "the state machine of %s at index %d has hash %x, but the stored hash is %x",
                 server.id,
                 index,
-                life.machine.stateHash(),
+                process.machine.stateHash(),
                 recorded);
     }
 
-    /** The same of a state that its machine has not looked at yet. */
+    /** Checks only the stored state, which the state machine may not have loaded yet. */
     void checkStateHash(SimulatedServer server, SimulatedState state, long index) {
         if (server.diverged()) {
             return;
         }
         long hash = StateHash.of(state);
         Long other = stateHashes.putIfAbsent(index, hash);
-        unless(
+        require(
                 other == null || other == hash,
                 "EqualStates",
-                "%s has another state than others behind entry %d",
+                "the state of %s differs from that of other servers at index %d",
                 server.id,
                 index);
-        unless(
+        require(
                 index == 0 || StateHash.recorded(state).orElse(~hash) == hash,
-                "HashIsTheStates",
-                "the state of %s behind entry %d hashes to %x, and says %s",
+                "HashMatchesState",
+                "the state of %s at index %d hashes to %x, but the stored hash is %s",
                 server.id,
                 index,
                 hash,
                 StateHash.recorded(state));
     }
 
-    /** Some server has let go of its log up to there, or is about to. */
+    /** Checks that the last entry of a snapshot or compacted log prefix is committed. */
     void checkSnapshot(String server, EntryId lastIncluded) {
         long index = lastIncluded.index();
-        unless(
+        require(
                 index == 0 || (index <= lastIndex() && entry(index).id().equals(lastIncluded)),
                 "LogMatching",
-                "%s has let go of what was up to %s, which is not what is committed there",
+                "%s compacted its log up to %s, which is not a committed entry",
                 server,
                 lastIncluded);
     }

@@ -1,6 +1,6 @@
 package io.balsa.sim;
 
-/** Ends a turn where its process ends. */
+/** Unwinds the stack at the point where a simulated process crashes. */
 final class Crash extends RuntimeException {
     private static final long serialVersionUID = 1;
 

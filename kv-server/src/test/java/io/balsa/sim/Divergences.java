@@ -1,6 +1,6 @@
 package io.balsa.sim;
 
-import static io.balsa.sim.SimulationFailure.unless;
+import static io.balsa.sim.SimulationFailure.require;
 
 import io.balsa.raft.Divergence;
 import io.balsa.raft.NodeId;
@@ -10,94 +10,97 @@ import java.util.Set;
 import java.util.SplittableRandom;
 
 /**
- * Makes the state of a minority's servers wrong, in ways that no checksum shows, and judges what the servers make of it: who is
- * wrong is found and set aside, and nobody else ever is. Draws from a source of its own, so that worlds without this fault
- * are what they would be without this class.
+ * Corrupts the state of a minority of servers in ways that checksums cannot detect, and checks that only those servers
+ * are reported and quarantined. It has a separate random generator, so it does not affect runs without this fault.
  */
 final class Divergences {
     private static final int TIMES_MAX = 4;
 
-    private final Simulation world;
+    private final Simulation simulation;
     private final SplittableRandom random;
 
-    /** Data directories whose state was wrong at some time. */
-    private final Set<String> wrong = new HashSet<>();
+    /** The IDs of all data directories whose state has ever diverged. */
+    private final Set<String> divergedDirectories = new HashSet<>();
 
-    /** The servers that an alarm without a majority has named since their state last became wrong. */
+    /** The servers named by an alarm without a majority hash since they last diverged. */
     private final Set<NodeId> disputed = new HashSet<>();
 
-    Divergences(Simulation world, SplittableRandom random) {
-        this.world = world;
+    Divergences(Simulation simulation, SplittableRandom random) {
+        this.simulation = simulation;
         this.random = random;
     }
 
     void start() {
-        if (world.faults.diverges && !world.blind) {
+        if (simulation.faults.diverges && !simulation.blackBox) {
             int times = random.nextInt(1, TIMES_MAX);
             for (int i = 0; i < times; i++) {
-                world.scheduler.in(random.nextLong(Simulation.FAULTS_MICROS), this::plant);
+                simulation.scheduler.in(random.nextLong(Simulation.FAULTS_MICROS), this::inject);
             }
         }
     }
 
-    private void plant() {
-        List<SimulatedServer> members = world.members();
+    private void inject() {
+        List<SimulatedServer> members = simulation.members();
         SimulatedServer chosen = members.get(random.nextInt(members.size()));
-        if (world.healed() || chosen.life() == null || !world.isMinority(chosen)) {
+        if (simulation.healed() || chosen.process() == null || !simulation.toleratesLossOf(chosen)) {
             return;
         }
         if (random.nextInt(3) > 0) {
             chosen.loseNextWrite();
-        } else if (chosen.crashWithIndexApart()) {
-            world.scheduler.in(random.nextLong(500_000), world::startAll);
+        } else if (chosen.crashWithIndexAhead()) {
+            simulation.scheduler.in(random.nextLong(500_000), simulation::startAll);
         }
     }
 
-    /** From now on that server's state is wrong. */
-    void begun(SimulatedServer server) {
-        world.trace.add(() -> "the state of " + server.id + " is wrong from now on");
-        world.count("state diverged");
-        wrong.add(server.directoryId);
+    void recordDivergence(SimulatedServer server) {
+        simulation.trace.add(() -> "the state of " + server.id + " has diverged");
+        simulation.count("state diverged");
+        divergedDirectories.add(server.directoryId);
         disputed.remove(server.id);
     }
 
-    /** Returns whether an operator has been told that this server's state differs and that no majority can judge. */
+    /** Returns whether an alarm has reported that this server's state differs and that no hash has a majority. */
     boolean isDisputed(SimulatedServer server) {
         return disputed.contains(server.id);
     }
 
-    /** That server has stopped: its state, it says, is wrong. */
-    void setAside(SimulatedServer server, String why) {
-        unless(wrong.contains(server.directoryId), "NoDivergence", "%s sets itself aside: %s", server.id, why);
-        world.count("diverged server set aside");
-        world.replaceDisks(server);
-        world.scheduler.in(random.nextLong(500_000), world::startAll);
+    /** Handles a server that stopped because it detected its own divergence. */
+    void quarantine(SimulatedServer server, String reason) {
+        require(
+                divergedDirectories.contains(server.directoryId),
+                "NoDivergence",
+                "%s quarantined a correct state: %s",
+                server.id,
+                reason);
+        simulation.count("diverged server quarantined");
+        simulation.replaceDisks(server);
+        simulation.scheduler.in(random.nextLong(500_000), simulation::startAll);
     }
 
-    /** What a person does when the servers cannot tell whose state is wrong. */
-    void decide(SimulatedServer server) {
-        world.count("difference left to a person");
-        server.crash("and gets an empty disk");
-        world.replaceDisks(server);
-        world.scheduler.in(random.nextLong(500_000), world::startAll);
+    /** Wipes a diverged server, as an operator must when no hash has a majority. */
+    void replaceManually(SimulatedServer server) {
+        simulation.count("divergence resolved by the operator");
+        server.crash("wiped by the operator");
+        simulation.replaceDisks(server);
+        simulation.scheduler.in(random.nextLong(500_000), simulation::startAll);
     }
 
-    /** A leader says so. */
-    void found(SimulatedServer leader, Divergence found) {
-        world.trace.add(() -> leader.id + " finds that the states differ " + found);
-        world.count("difference found");
+    /** Checks that a divergence reported by a leader was really injected. */
+    void checkReport(SimulatedServer leader, Divergence report) {
+        simulation.trace.add(() -> leader.id + " finds that the states differ " + report);
+        simulation.count("divergence detected");
         List<NodeId> suspects =
-                found.majorityHash() == null ? List.copyOf(found.hashes().keySet()) : found.diverged();
-        boolean justified = found.majorityHash() == null
-                ? suspects.stream().anyMatch(this::wasWrong)
-                : suspects.stream().allMatch(this::wasWrong);
-        unless(justified, "NoDivergence", "%s finds %s", leader.id, found);
-        if (found.majorityHash() == null) {
+                report.majorityHash() == null ? List.copyOf(report.hashes().keySet()) : report.diverged();
+        boolean justified = report.majorityHash() == null
+                ? suspects.stream().anyMatch(this::hasEverDiverged)
+                : suspects.stream().allMatch(this::hasEverDiverged);
+        require(justified, "NoDivergence", "%s reported a divergence that was not injected: %s", leader.id, report);
+        if (report.majorityHash() == null) {
             disputed.addAll(suspects);
         }
     }
 
-    private boolean wasWrong(NodeId server) {
-        return wrong.stream().anyMatch(directoryId -> directoryId.startsWith(server + "."));
+    private boolean hasEverDiverged(NodeId server) {
+        return divergedDirectories.stream().anyMatch(directoryId -> directoryId.startsWith(server + "."));
     }
 }

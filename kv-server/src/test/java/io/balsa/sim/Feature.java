@@ -7,7 +7,7 @@ import java.util.Set;
  * occur. A feature that is left out must neither consume shared random numbers nor schedule events.
  */
 enum Feature {
-    /** Turn budgets so small that log entries span turns; see {@link Faults#turnBudget}. */
+    /** Turn budgets so small that log entries span turns; see {@link FaultProfile#turnBudget}. */
     SMALL_TURN_BUDGETS,
 
     /** A rolling upgrade from command version 4; see {@link UpgradedTransport}. */

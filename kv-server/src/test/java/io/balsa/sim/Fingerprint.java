@@ -2,7 +2,7 @@ package io.balsa.sim;
 
 import java.nio.ByteBuffer;
 
-/** A running 64-bit hash over what happened, the same on every JDK. */
+/** A running 64-bit hash of a run's events, identical on every JDK. */
 final class Fingerprint {
     private long hash = 0x6a09e667f3bcc909L;
 
@@ -11,11 +11,11 @@ final class Fingerprint {
     }
 
     void add(String text) {
-        add(text.hashCode()); // Its formula is part of the Java specification.
+        add(text.hashCode()); // The Java API specifies this hash function.
     }
 
     void add(ByteBuffer bytes) {
-        add(bytes.hashCode()); // So is this one's.
+        add(bytes.hashCode()); // Depends only on the remaining bytes.
     }
 
     long value() {

@@ -37,8 +37,8 @@ public final class FrozenRuns {
         return Simulation.run(seed, features(seed));
     }
 
-    /** Calls {@link Simulation#runBlind} with the seed's frozen features. */
-    public static Simulation.Result runBlind(long seed) {
-        return Simulation.runBlind(seed, features(seed));
+    /** Calls {@link Simulation#runBlackBox} with the seed's frozen features. */
+    public static Simulation.Result runBlackBox(long seed) {
+        return Simulation.runBlackBox(seed, features(seed));
     }
 }

@@ -1,6 +1,6 @@
 package io.balsa.sim;
 
-import static io.balsa.sim.SimulationFailure.unless;
+import static io.balsa.sim.SimulationFailure.require;
 
 import io.balsa.handover.HandoverPolicy;
 import io.balsa.health.Speed;
@@ -26,29 +26,29 @@ final class Handovers {
     private static final long SLOW_FLUSH_MICROS = 40_000;
     private static final int STEPS_MAX = 60;
 
-    private final Simulation world;
+    private final Simulation simulation;
     private final SplittableRandom random;
-    private final boolean isOn;
-    private final IdentityHashMap<SimulatedServer.Life, HandoverPolicy> policies = new IdentityHashMap<>();
+    private final boolean enabled;
+    private final IdentityHashMap<SimulatedServer.Incarnation, HandoverPolicy> policies = new IdentityHashMap<>();
     private final Map<NodeId, Integer> priorities = new TreeMap<>();
     private final Map<NodeId, HandoverPolicy.Peer> reports = new TreeMap<>();
     private int decisions;
     private int writes;
 
-    Handovers(Simulation world) {
-        this.world = world;
-        this.random = new SplittableRandom(97 * world.seed);
-        this.isOn = world.allows(Feature.SLOW_SERVERS) && random.nextBoolean();
+    Handovers(Simulation simulation) {
+        this.simulation = simulation;
+        this.random = new SplittableRandom(97 * simulation.seed);
+        this.enabled = simulation.allows(Feature.SLOW_SERVERS) && random.nextBoolean();
     }
 
     void start() {
-        if (!isOn) {
+        if (!enabled) {
             return;
         }
-        world.servers().forEach(server -> priorities.put(server.id, random.nextInt(3)));
-        world.scheduler.in(
+        simulation.servers().forEach(server -> priorities.put(server.id, random.nextInt(3)));
+        simulation.scheduler.in(
                 random.nextLong(Simulation.FAULTS_MICROS / 2),
-                () -> world.servers().stream()
+                () -> simulation.servers().stream()
                         .filter(SimulatedServer::isLeader)
                         .forEach(
                                 leader -> leader.slowDisk(random.nextLong(30_000, 150_000), Simulation.FAULTS_MICROS)));
@@ -56,34 +56,34 @@ final class Handovers {
     }
 
     private void stepUntilHealed() {
-        if (!world.healed()) {
+        if (!simulation.healed()) {
             step();
-            world.scheduler.in(STEP_MICROS, this::stepUntilHealed);
+            simulation.scheduler.in(STEP_MICROS, this::stepUntilHealed);
         }
     }
 
     private void step() {
-        long nowMillis = world.scheduler.nowMicros() / 1_000;
-        for (SimulatedServer server : world.servers()) {
-            SimulatedServer.Life life = server.life();
-            if (life == null) {
+        long nowMillis = simulation.scheduler.nowMicros() / 1_000;
+        for (SimulatedServer server : simulation.servers()) {
+            SimulatedServer.Incarnation process = server.process();
+            if (process == null) {
                 continue;
             }
             HandoverPolicy policy = policies.computeIfAbsent(
-                    life, started -> new HandoverPolicy(priorities.getOrDefault(server.id, 0)));
-            Speed speed = life.speed.speed(world.scheduler.nowMicros() * 1_000);
+                    process, started -> new HandoverPolicy(priorities.getOrDefault(server.id, 0)));
+            Speed speed = process.speed.speed(simulation.scheduler.nowMicros() * 1_000);
             HandoverPolicy.Peer report =
                     new HandoverPolicy.Peer(server.id, speed, policy.offeredPriority(nowMillis), nowMillis);
-            world.scheduler.in(random.nextLong(2 * Simulation.SECOND), () -> reports.put(server.id, report));
+            simulation.scheduler.in(random.nextLong(2 * Simulation.SECOND), () -> reports.put(server.id, report));
             List<HandoverPolicy.Peer> peers = reports.values().stream()
                     .filter(peer -> !peer.id().equals(server.id))
                     .toList();
-            Handover handover = policy.decide(nowMillis, life.loop.status(), speed, false, peers);
+            Handover handover = policy.decide(nowMillis, process.loop.status(), speed, false, peers);
             if (handover != null) {
                 decisions++;
-                world.count("handover for " + handover.reason());
-                world.trace.add(() -> server.id + " decides on " + handover);
-                life.journal.handingOver(handover);
+                simulation.count("handover for " + handover.reason());
+                simulation.trace.add(() -> server.id + " decides on " + handover);
+                process.journal.handingOver(handover);
                 server.receive(loop -> loop.transferLeadership(handover.target()));
             }
         }
@@ -91,37 +91,37 @@ final class Handovers {
 
     /** Checks the policy's decisions in a healthy, idle cluster whose disks and links are fast. */
     void checkPlacement() {
-        List<SimulatedServer> voters = world.committed.membership().voters().stream()
-                .map(world::server)
+        List<SimulatedServer> voters = simulation.committed.membership().voters().stream()
+                .map(simulation::server)
                 .toList();
-        if (!isOn
+        if (!enabled
                 || random.nextInt(4) > 0
                 || voters.size() < 3
-                || Math.max(world.diskMicrosMax(), world.faults.calmDelayMicros) > SLOW_FLUSH_MICROS / 8) {
+                || Math.max(simulation.diskMicrosMax(), simulation.faults.healedDelayMicros) > SLOW_FLUSH_MICROS / 8) {
             return;
         }
-        world.count("placement checked");
+        simulation.count("placement checked");
         priorities.clear();
         restartPolicies();
         voters.forEach(voter -> voter.slowDisk(SLOW_FLUSH_MICROS, Long.MAX_VALUE));
         runUntil(STEPS_MAX / 3, () -> decisions > 0);
-        unless(decisions == 0, "EquallySlowLeaderStays", "a leader handed over although all disks are equally slow");
+        require(decisions == 0, "EquallySlowLeaderStays", "a leader handed over although all disks are equally slow");
 
         SimulatedServer slow =
                 voters.stream().filter(SimulatedServer::isLeader).findFirst().orElseThrow();
         voters.stream().filter(voter -> voter != slow).forEach(voter -> voter.slowDisk(0, 0));
         runUntil(STEPS_MAX, () -> !slow.isLeader());
-        unless(!slow.isLeader(), "SlowLeaderHandsOver", "%s still leads with the only slow disk", slow.id);
+        require(!slow.isLeader(), "SlowLeaderHandsOver", "%s still leads with the only slow disk", slow.id);
 
         slow.slowDisk(0, 0);
         priorities.put(slow.id, 1);
         restartPolicies();
         runUntil(STEPS_MAX, slow::isLeader);
-        unless(slow.isLeader(), "PreferredServerLeads", "%s is healthy and preferred, but does not lead", slow.id);
-        world.scheduler.runUntil(world.scheduler.nowMicros() + Simulation.SECOND);
+        require(slow.isLeader(), "PreferredServerLeads", "%s is healthy and preferred, but does not lead", slow.id);
+        simulation.scheduler.runUntil(simulation.scheduler.nowMicros() + Simulation.SECOND);
     }
 
-    /** Replaces the figures of the previous faults with current ones, and ends all cooldowns. */
+    /** Lets the speed measurements of earlier faults age out, and resets all cooldowns. */
     private void restartPolicies() {
         for (int step = 0; step < STEPS_MAX / 4; step++) {
             writeAndWait();
@@ -139,10 +139,11 @@ final class Handovers {
     }
 
     private void writeAndWait() {
-        ByteBuffer command = world.encode(new Command.Delete(Key.of("absent/" + writes++), Precondition.NONE, false));
-        world.servers().stream()
+        ByteBuffer command =
+                simulation.encode(new Command.Delete(Key.of("absent/" + writes++), Precondition.NONE, false));
+        simulation.servers().stream()
                 .filter(SimulatedServer::isLeader)
                 .forEach(leader -> leader.receive(loop -> loop.write(command, 100, result -> {})));
-        world.scheduler.runUntil(world.scheduler.nowMicros() + STEP_MICROS);
+        simulation.scheduler.runUntil(simulation.scheduler.nowMicros() + STEP_MICROS);
     }
 }

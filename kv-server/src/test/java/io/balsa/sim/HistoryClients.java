@@ -1,6 +1,6 @@
 package io.balsa.sim;
 
-import static io.balsa.sim.SimulationFailure.unless;
+import static io.balsa.sim.SimulationFailure.require;
 
 import io.balsa.kv.Change;
 import io.balsa.kv.HistoryCommand;
@@ -35,35 +35,35 @@ final class HistoryClients {
         }
     }
 
-    private final Simulation world;
+    private final Simulation simulation;
     private final SplittableRandom random;
     private final SimulatedCaller operator;
     private final SimulatedCaller reader;
 
-    /** Whether the limits are out of reach, so that only the operator makes revisions unavailable. */
-    private final boolean roomy;
+    /** Whether the retention limits are never reached, so that only the operator makes revisions unavailable. */
+    private final boolean unlimited;
 
     private final boolean freezes;
     private final boolean hasLargeValues;
 
     private @Nullable Listing lastListing;
 
-    /** Returns the clients for half of the seeds. */
-    static @Nullable HistoryClients of(Simulation world, long seed) {
+    /** Returns the clients for half of the seeds, and null for the others. */
+    static @Nullable HistoryClients of(Simulation simulation, long seed) {
         SplittableRandom random = new SplittableRandom(67 * seed);
-        return world.allows(Feature.HISTORY) && !world.blind && random.nextBoolean()
-                ? new HistoryClients(world, random)
+        return simulation.allows(Feature.HISTORY) && !simulation.blackBox && random.nextBoolean()
+                ? new HistoryClients(simulation, random)
                 : null;
     }
 
-    private HistoryClients(Simulation world, SplittableRandom random) {
-        this.world = world;
-        this.freezes = world.allows(Feature.HISTORY_FREEZE);
-        this.hasLargeValues = world.allows(Feature.LARGE_VALUES);
+    private HistoryClients(Simulation simulation, SplittableRandom random) {
+        this.simulation = simulation;
+        this.freezes = simulation.allows(Feature.HISTORY_FREEZE);
+        this.hasLargeValues = simulation.allows(Feature.LARGE_VALUES);
         this.random = random;
-        this.operator = new SimulatedCaller(world, "history's operator", random);
-        this.reader = new SimulatedCaller(world, "history's reader", random);
-        this.roomy = random.nextBoolean();
+        this.operator = new SimulatedCaller(simulation, "history's operator", random);
+        this.reader = new SimulatedCaller(simulation, "history's reader", random);
+        this.unlimited = random.nextBoolean();
     }
 
     void start() {
@@ -71,7 +71,7 @@ final class HistoryClients {
         later(this::read);
         // The model cannot predict a past read within a transaction once the limits discard history.
         for (int i = 0; i < ETCD_CLIENTS; i++) {
-            new SimulatedEtcdClient(world, random.split(), roomy, hasLargeValues).start();
+            new SimulatedEtcdClient(simulation, random.split(), unlimited, hasLargeValues).start();
         }
     }
 
@@ -81,22 +81,25 @@ final class HistoryClients {
     }
 
     private void later(Runnable next) {
-        world.scheduler.in(1 + random.nextLong(Simulation.SECOND / 10), next);
+        simulation.scheduler.in(1 + random.nextLong(Simulation.SECOND / 10), next);
     }
 
-    /** After healing it keeps history off, because trims would keep the cluster from becoming idle. */
+    /**
+     * Runs the operator's next step. After healing, it disables history, because trimming would keep the cluster busy.
+     */
     private void operate() {
-        boolean enabled = world.committed.history().enabled();
+        boolean enabled = simulation.committed.history().enabled();
         HistoryCommand command = null;
-        if (world.healed()) {
+        if (simulation.healed()) {
             command = enabled ? new HistoryCommand.Disable() : null;
         } else if (!enabled || random.nextInt(40) == 0) {
-            command = roomy
+            command = unlimited
                     ? new HistoryCommand.Enable(0, 0)
                     : new HistoryCommand.Enable(1L << random.nextInt(10, 18), 1_000L * random.nextInt(1, 6));
         } else if (random.nextInt(40) == 0) {
-            command =
-                    random.nextInt(3) == 0 ? new HistoryCommand.Disable() : new HistoryCommand.Compact(someRevision());
+            command = random.nextInt(3) == 0
+                    ? new HistoryCommand.Disable()
+                    : new HistoryCommand.Compact(randomRecentRevision());
         } else if (freezes && random.nextInt(20) == 0) {
             command = new HistoryCommand.Freeze();
         }
@@ -107,31 +110,31 @@ final class HistoryClients {
             operator.write(
                     command,
                     outcome -> {
-                        world.count(name);
+                        simulation.count(name);
                         later(this::operate);
                     },
                     () -> later(this::operate));
         }
     }
 
-    private long someRevision() {
-        return Math.max(0, world.committed.revision() - random.nextLong(1L << random.nextInt(10)));
+    private long randomRecentRevision() {
+        return Math.max(0, simulation.committed.revision() - random.nextLong(1L << random.nextInt(10)));
     }
 
     private void read() {
-        if (world.healed()) {
+        if (simulation.healed()) {
             return;
         }
-        long revision = someRevision();
-        Key key = world.key(random);
+        long revision = randomRecentRevision();
+        Key key = simulation.randomKey(random);
         switch (random.nextInt(4)) {
             case 0 ->
-                ask(new Query.At(revision, new Query.Get(key)), revision, result -> {
+                query(new Query.At(revision, new Query.Get(key)), revision, result -> {
                     check(((QueryResult.At) result).result(), new QueryResult.One(revision, keyAt(key, revision)));
                     later(this::read);
                 });
             case 1 ->
-                ask(new Query.Versions(key, revision, 8, 1_000, false), revision, result -> {
+                query(new Query.Versions(key, revision, 8, 1_000, false), revision, result -> {
                     checkVersions(key, revision, (QueryResult.Versions) result);
                     later(this::read);
                 });
@@ -144,7 +147,7 @@ final class HistoryClients {
     }
 
     private @Nullable KeyValue keyAt(Key key, long revision) {
-        return world.committed.keysAt(revision).get(key);
+        return simulation.committed.keysAt(revision).get(key);
     }
 
     private void checkVersions(Key key, long revision, QueryResult.Versions versions) {
@@ -156,7 +159,7 @@ final class HistoryClients {
             check(version.current(), keyAt(key, at));
             check(version.current(), keyAt(key, version.revision()));
             at = version.revision() - 1;
-            unless(
+            require(
                     !Objects.equals(version.current(), keyAt(key, at)),
                     "PastReadsFollowTheLog",
                     "%s changed nothing",
@@ -169,18 +172,18 @@ final class HistoryClients {
 
     /** The log has no time for the revision if history has been turned off since the read. */
     private void checkTime(long revision, long time) {
-        long expected = world.committed.timeOf(revision);
+        long expected = simulation.committed.timeOf(revision);
         if (time != 0 && expected != 0) {
-            unless(time == expected, "TimesFollowTheLog", "revision %d has time %d, not %d", revision, time, expected);
-            world.count("version with a time");
+            require(time == expected, "TimesFollowTheLog", "revision %d has time %d, not %d", revision, time, expected);
+            simulation.count("version with a time");
         }
     }
 
-    /** Reads the remaining pages, each from whichever server answers. */
+    /** Reads the remaining pages, possibly from different servers. */
     private void list(Listing listing, byte @Nullable [] after, Consumer<Listing> then) {
         Query page =
                 new Query.Page(listing.range(), after, 1 + random.nextInt(20), Long.MAX_VALUE, false, false, null, 0);
-        ask(new Query.At(listing.revision(), page), listing.revision(), result -> {
+        query(new Query.At(listing.revision(), page), listing.revision(), result -> {
             QueryResult.Page found = (QueryResult.Page) ((QueryResult.At) result).result();
             listing.items().addAll(found.items());
             if (found.more()) {
@@ -189,7 +192,7 @@ final class HistoryClients {
             }
             check(
                     listing.items(),
-                    world.committed.keysAt(listing.revision()).values().stream()
+                    simulation.committed.keysAt(listing.revision()).values().stream()
                             .filter(item ->
                                     item.key().startsWith(listing.range().start()))
                             .toList());
@@ -207,7 +210,7 @@ final class HistoryClients {
     private void replay(Listing listing, Map<Key, KeyValue> keys, long after, long position) {
         Query query = new Query.Changes(
                 after, position, List.of(listing.range()), List.of(), 1L << random.nextInt(6, 16), true);
-        ask(query, after, result -> {
+        query(query, after, result -> {
             QueryResult.Changes changes = (QueryResult.Changes) result;
             for (Change change : changes.items()) {
                 KeyValue now = change.current();
@@ -215,8 +218,8 @@ final class HistoryClients {
                 check(now, keyAt(change.key(), change.revision()));
                 if (now != null
                         && now.value().remaining() >= 1 << 10
-                        && world.committed.timeOf(now.modRevision()) != 0) {
-                    world.count("omitted value replayed");
+                        && simulation.committed.timeOf(now.modRevision()) != 0) {
+                    simulation.count("omitted value replayed");
                 }
             }
             if (!changes.isCaughtUp()) {
@@ -225,51 +228,52 @@ final class HistoryClients {
             }
             list(new Listing(listing.prefix(), changes.through(), new ArrayList<>()), null, newer -> {
                 check(List.copyOf(keys.values()), newer.items());
-                world.count("list and changes equal a later list");
+                simulation.count("list and changes equal a later list");
                 later(this::read);
             });
         });
     }
 
-    /** Retries until a server answers. If the revision is unavailable, it checks the reason and starts over. */
-    private void ask(Query query, long revision, Consumer<QueryResult> then) {
-        if (world.healed()) {
+    /** Retries until a server responds. If the revision is unavailable, checks the reason and starts a new read. */
+    private void query(Query query, long revision, Consumer<QueryResult> then) {
+        if (simulation.healed()) {
             return;
         }
-        HistoryStatus before = world.committed.history();
+        HistoryStatus before = simulation.committed.history();
         reader.read(
-                new Query.Authenticated(world.caller(), query),
+                new Query.Authenticated(simulation.caller(), query),
                 result -> {
                     if (result instanceof QueryResult.NoHistory missing) {
                         checkUnavailable(query, revision, missing);
                         later(this::read);
                     } else {
-                        unless(
+                        require(
                                 revision >= before.changesAfter(),
                                 "HistoryIsBounded",
                                 "%s was served despite %s",
                                 query,
                                 before);
-                        world.count("history read");
+                        simulation.count("history read");
                         then.accept(result);
                     }
                 },
-                () -> later(() -> ask(query, revision, then)));
+                () -> later(() -> query(query, revision, then)));
     }
 
     private void checkUnavailable(Query query, long revision, QueryResult.NoHistory missing) {
-        world.count("history " + missing.reason());
-        HistoryStatus now = world.committed.history();
+        simulation.count("history " + missing.reason());
+        HistoryStatus now = simulation.committed.history();
         boolean justified = switch (missing.reason()) {
             case DISABLED -> true;
             case FUTURE -> false; // The revision was committed before this linearizable read began.
             case COMPACTED ->
-                revision < missing.oldest() && (!roomy || !now.enabled() || missing.oldest() <= now.oldestRevision());
+                revision < missing.oldest()
+                        && (!unlimited || !now.enabled() || missing.oldest() <= now.oldestRevision());
         };
-        unless(justified, "HistoryIsKept", "%s gave %s despite %s", query, missing, now);
+        require(justified, "HistoryIsKept", "%s gave %s despite %s", query, missing, now);
     }
 
     private static void check(@Nullable Object read, @Nullable Object expected) {
-        unless(Objects.equals(read, expected), "PastReadsFollowTheLog", "%s was read instead of %s", read, expected);
+        require(Objects.equals(read, expected), "PastReadsFollowTheLog", "%s was read instead of %s", read, expected);
     }
 }

@@ -1,6 +1,6 @@
 package io.balsa.sim;
 
-import static io.balsa.sim.SimulationFailure.unless;
+import static io.balsa.sim.SimulationFailure.require;
 
 import io.balsa.leadership.Election;
 import io.balsa.node.NodeStatus;
@@ -21,15 +21,15 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The five properties of Figure 3 and what Balsa promises beyond them, checked where they could break: at every message,
- * write, commit and turn of every server, over the whole history. Each looks only at what is new since the last check.
- * Those of the messages are {@link MessageInvariants}.
+ * Checks the five safety properties in Figure 3 of the Raft paper, and Balsa's additional guarantees, at every message,
+ * write, commit and turn. Each check is incremental. See also {@link MessageInvariants} and
+ * {@link MembershipInvariants}.
  */
 final class Invariants implements Checks {
-    private static final int SPOT_EVERY_TURNS = 8;
+    private static final int SPOT_CHECK_INTERVAL_TURNS = 8;
 
-    /** What was seen of one process last. */
-    private static final class Seen {
+    /** The state of a process at the previous check. */
+    private static final class Observation {
         long commitIndex;
         Membership membership = Membership.NONE;
         long currentTerm;
@@ -42,57 +42,57 @@ final class Invariants implements Checks {
 
     private record Predecessor(long term, ByteBuffer command) {}
 
-    private final Simulation world;
+    private final Simulation simulation;
     private final MessageInvariants messages;
     private final MembershipInvariants memberships;
-    private final Map<NodeId, Seen> seen = new TreeMap<>();
+    private final Map<NodeId, Observation> observations = new TreeMap<>();
     private final TreeMap<Long, NodeId> leaderOfTerm = new TreeMap<>();
     private final Map<EntryId, Predecessor> entries = new HashMap<>();
 
-    Invariants(Simulation world) {
-        this.world = world;
-        messages = new MessageInvariants(world);
-        memberships = new MembershipInvariants(world);
+    Invariants(Simulation simulation) {
+        this.simulation = simulation;
+        messages = new MessageInvariants(simulation);
+        memberships = new MembershipInvariants(simulation);
     }
 
-    /** Terms in which somebody led. */
+    /** Returns the number of terms that had a leader. */
     int leaders() {
         return leaderOfTerm.size();
     }
 
-    private Seen seen(SimulatedServer server) {
-        return seen.computeIfAbsent(server.id, id -> new Seen());
+    private Observation lastObservation(SimulatedServer server) {
+        return observations.computeIfAbsent(server.id, id -> new Observation());
     }
 
     @Override
-    public void started(SimulatedServer server, SimulatedServer.Life life) {
-        Seen fresh = new Seen();
-        fresh.commitIndex = life.raft.commitIndex();
-        fresh.revision = revision(server, life);
-        seen.put(server.id, fresh);
-        unless(
-                fresh.commitIndex <= world.committed.lastIndex(),
+    public void started(SimulatedServer server, SimulatedServer.Incarnation process) {
+        Observation fresh = new Observation();
+        fresh.commitIndex = process.raft.commitIndex();
+        fresh.revision = revisionFloor(server, process);
+        observations.put(server.id, fresh);
+        require(
+                fresh.commitIndex <= simulation.committed.lastIndex(),
                 "StateMachineSafety",
                 "%s restarts with %d entries applied, %d are committed",
                 server.id,
                 fresh.commitIndex,
-                world.committed.lastIndex());
-        unless(
-                life.raft.currentTerm() == server.disk.hardState().currentTerm(),
-                "NothingGoesBack",
-                "%s restarts in term %d, its disk says %s",
+                simulation.committed.lastIndex());
+        require(
+                process.raft.currentTerm() == server.disk.hardState().currentTerm(),
+                "Monotonicity",
+                "%s restarts in term %d, but its disk has %s",
                 server.id,
-                life.raft.currentTerm(),
+                process.raft.currentTerm(),
                 server.disk.hardState());
     }
 
     @Override
-    public void observe(SimulatedServer server, SimulatedServer.Life life) {
-        Raft raft = life.raft;
-        Seen last = seen(server);
-        unless(
+    public void observe(SimulatedServer server, SimulatedServer.Incarnation process) {
+        Raft raft = process.raft;
+        Observation last = lastObservation(server);
+        require(
                 raft.currentTerm() >= last.currentTerm,
-                "NothingGoesBack",
+                "Monotonicity",
                 "%s goes back from term %d to %d",
                 server.id,
                 last.currentTerm,
@@ -101,9 +101,9 @@ final class Invariants implements Checks {
         Membership before = last.membership;
         last.membership = raft.membership();
         long commitIndex = raft.commitIndex();
-        unless(
+        require(
                 commitIndex >= last.commitIndex,
-                "NothingGoesBack",
+                "Monotonicity",
                 "%s goes back from commitIndex %d to %d",
                 server.id,
                 last.commitIndex,
@@ -111,31 +111,32 @@ final class Invariants implements Checks {
         if (commitIndex == last.commitIndex) {
             return;
         }
-        EntryId anchor = raft.lastCompacted();
-        if (commitIndex <= anchor.index()) {
-            last.commitIndex = commitIndex; // By a snapshot.
+        EntryId lastCompacted = raft.lastCompacted();
+        if (commitIndex <= lastCompacted.index()) {
+            last.commitIndex = commitIndex; // A snapshot advanced the commit index.
             return;
         }
-        unless(
+        require(
                 !raft.isLeader() || raft.entryAt(commitIndex).term() == raft.currentTerm(),
-                "OnlyEntriesOfTheOwnTermAreCounted",
+                "LeaderCommitsOwnTerm",
                 "%s commits %s in term %d",
                 server.id,
                 raft.entryAt(commitIndex).id(),
                 raft.currentTerm());
-        // Not the current term: it may have led when the turn began, committed, and then heard of a later term.
+        // The current term may be too high: a leader can commit and then learn of a later term in the same turn.
         long inTerm = raft.entryAt(commitIndex).term();
-        for (long index = Math.max(last.commitIndex, anchor.index()) + 1; index <= commitIndex; index++) {
-            committed(server, raft.entryAt(index), inTerm, List.of(before, raft.membership()));
+        for (long index = Math.max(last.commitIndex, lastCompacted.index()) + 1; index <= commitIndex; index++) {
+            checkCommitted(server, raft.entryAt(index), inTerm, List.of(before, raft.membership()));
         }
         last.commitIndex = commitIndex;
     }
 
-    /** @param inForce when it was committed: one of these */
-    private void committed(SimulatedServer server, LogEntry entry, long inTerm, List<Membership> inForce) {
-        if (entry.index() <= world.committed.lastIndex()) {
-            LogEntry first = world.committed.entry(entry.index());
-            unless(
+    /** @param possibleMemberships the memberships that may have been in effect when the entry was committed */
+    private void checkCommitted(
+            SimulatedServer server, LogEntry entry, long inTerm, List<Membership> possibleMemberships) {
+        if (entry.index() <= simulation.committed.lastIndex()) {
+            LogEntry first = simulation.committed.entry(entry.index());
+            require(
                     first.equals(entry),
                     "StateMachineSafety",
                     "%s commits %s where %s is committed",
@@ -144,22 +145,22 @@ final class Invariants implements Checks {
                     first.id());
             return;
         }
-        unless(
-                inForce.stream().anyMatch(membership -> majorityHolds(membership, entry, inTerm)),
+        require(
+                possibleMemberships.stream().anyMatch(membership -> isOnMajority(membership, entry, inTerm)),
                 "CommittedIsOnAMajority",
                 "%s commits %s, which no majority of the voters' disks holds in its term: %s",
                 server.id,
                 entry.id(),
-                inForce);
-        world.committed(entry, inTerm);
+                possibleMemberships);
+        simulation.recordCommit(entry, inTerm);
     }
 
-    /** Also a disk that was wiped since counts, for what it held. */
-    private boolean majorityHolds(Membership membership, LogEntry entry, long inTerm) {
+    /** Returns whether a majority of voters stored the entry, including disks that have since been wiped. */
+    private boolean isOnMajority(Membership membership, LogEntry entry, long inTerm) {
         long copies = membership.members().stream()
                 .filter(Member::isVoter)
                 .filter(voter -> {
-                    SimulatedDisk disk = world.disk(voter.directoryId());
+                    SimulatedDisk disk = simulation.disk(voter.directoryId());
                     return disk.contains(entry.id()) && disk.hardState().currentTerm() >= inTerm;
                 })
                 .count();
@@ -167,83 +168,88 @@ final class Invariants implements Checks {
     }
 
     @Override
-    public void turnEnded(SimulatedServer server, SimulatedServer.Life life, boolean completed) {
-        observe(server, life);
-        Raft raft = life.raft;
-        cutBehindTheCheckpoint(server, life);
+    public void turnEnded(SimulatedServer server, SimulatedServer.Incarnation process, boolean completed) {
+        observe(server, process);
+        Raft raft = process.raft;
+        checkCompaction(server, process);
         if (raft.isLeader()) {
-            leads(server, raft);
-            nobodyElseLeads(server, raft.currentTerm());
+            checkLeader(server, raft);
+            checkLeaseIsExclusive(server, raft.currentTerm());
         }
         if (completed) {
-            memoryIsTheDisk(server, raft);
-            memberships.isTheLogs(server, life);
+            checkMemoryMatchesDisk(server, raft);
+            memberships.check(server, process);
         }
-        long bytesMax = world.faults.config.unappliedBytesMax() + world.payloadBytesMax + 500;
-        unless(
+        long bytesMax = simulation.faults.config.unappliedBytesMax() + simulation.payloadBytesMax + 500;
+        require(
                 raft.replication().unappliedBytes() <= bytesMax
-                        || raft.replication().unappliedBytes() <= bytesMax + changesBytes(server, life),
+                        || raft.replication().unappliedBytes() <= bytesMax + unappliedMembershipBytes(server, process),
                 "UnappliedIsBounded",
                 "%s has %d bytes unapplied",
                 server.id,
                 raft.replication().unappliedBytes());
     }
 
-    /** A change of the membership is not held back by commands that wait: they may wait for it. */
-    private static long changesBytes(SimulatedServer server, SimulatedServer.Life life) {
-        return server.disk.membershipsBehind(life.state.lastApplied()).stream()
+    /**
+     * Membership changes are exempt from the limit on unapplied bytes, because pending commands may need them to
+     * commit.
+     */
+    private static long unappliedMembershipBytes(SimulatedServer server, SimulatedServer.Incarnation process) {
+        return server.disk.membershipsAfter(process.state.lastApplied()).stream()
                 .mapToLong(index -> server.disk.entry(index).sizeBytes())
                 .sum();
     }
 
-    /** What the log no longer has, the state has durably; so a restart, or a follower's snapshot, never finds a hole. */
-    private void cutBehindTheCheckpoint(SimulatedServer server, SimulatedServer.Life life) {
-        EntryId anchor = server.disk.lastCompacted();
-        unless(
-                anchor.index() <= life.state.durableIndex(),
+    /** Checks that the durable state covers all compacted entries, so that a restart or snapshot leaves no gap. */
+    private void checkCompaction(SimulatedServer server, SimulatedServer.Incarnation process) {
+        EntryId lastCompacted = server.disk.lastCompacted();
+        require(
+                lastCompacted.index() <= process.state.durableIndex(),
                 "NoHoleInTheLog",
-                "%s has cut its log up to %s, and its state is durable up to %d",
+                "%s compacted its log up to %s, but its state is durable only up to %d",
                 server.id,
-                anchor,
-                life.state.durableIndex());
-        world.committed.checkSnapshot(server.id.toString(), anchor);
-        world.committed.checkSnapshot(server.id.toString(), life.raft.lastCompacted());
+                lastCompacted,
+                process.state.durableIndex());
+        simulation.committed.checkSnapshot(server.id.toString(), lastCompacted);
+        simulation.committed.checkSnapshot(server.id.toString(), process.raft.lastCompacted());
     }
 
     @Override
-    public void checkpointed(SimulatedServer server, SimulatedServer.Life life) {
-        world.committed.checkStateHash(server, life, life.machine.lastApplied());
+    public void checkpointed(SimulatedServer server, SimulatedServer.Incarnation process) {
+        simulation.committed.checkStateHash(server, process, process.machine.lastApplied());
     }
 
     @Override
-    public void installed(SimulatedServer server, SimulatedServer.Life life, EntryId lastIncluded, long appliedBefore) {
-        world.committed.checkSnapshot(server.id.toString(), lastIncluded);
-        unless(
+    public void installed(
+            SimulatedServer server, SimulatedServer.Incarnation process, EntryId lastIncluded, long appliedBefore) {
+        simulation.committed.checkSnapshot(server.id.toString(), lastIncluded);
+        require(
                 lastIncluded.index() > appliedBefore,
-                "NothingGoesBack",
-                "%s replaces its state behind entry %d by a snapshot up to %s",
+                "Monotonicity",
+                "%s replaces its state at index %d with a snapshot up to %s",
                 server.id,
                 appliedBefore,
                 lastIncluded);
-        unless(
+        require(
                 !server.disk.contains(lastIncluded),
                 "InstallOnlyWhatIsMissing",
                 "%s installs a snapshot up to %s, which its log up to %s contains",
                 server.id,
                 lastIncluded,
                 server.disk.last());
-        world.committed.checkStateHash(server, life.state, lastIncluded.index());
+        simulation.committed.checkStateHash(server, process.state, lastIncluded.index());
     }
 
-    private void leads(SimulatedServer server, Raft raft) {
+    private void checkLeader(SimulatedServer server, Raft raft) {
         long term = raft.currentTerm();
-        electionSafety(server.id, term);
-        Seen last = seen(server);
+        checkElectionSafety(server.id, term);
+        Observation last = lastObservation(server);
         if (last.leaderTerm != term) {
             last.leaderTerm = term;
-            long index = world.committed.lastIndexCommittedBefore(term);
-            unless(
-                    index == 0 || raft.contains(world.committed.entry(index).id()),
+            long index = simulation.committed.lastIndexCommittedBefore(term);
+            require(
+                    index == 0
+                            || raft.contains(simulation.committed.entry(index).id()),
                     "LeaderCompleteness",
                     "%s leads term %d with the log %s, without entry %d",
                     server.id,
@@ -252,7 +258,7 @@ final class Invariants implements Checks {
                     index);
         } else {
             EntryId before = last.leaderLast;
-            unless(
+            require(
                     raft.contains(before),
                     "LeaderAppendOnly",
                     "%s led term %d up to %s and now up to %s",
@@ -264,9 +270,9 @@ final class Invariants implements Checks {
         last.leaderLast = raft.lastLog();
     }
 
-    private void electionSafety(NodeId leader, long term) {
+    private void checkElectionSafety(NodeId leader, long term) {
         NodeId first = leaderOfTerm.putIfAbsent(term, leader);
-        unless(
+        require(
                 first == null || first.equals(leader),
                 "ElectionSafety",
                 "%s and %s both lead term %d",
@@ -277,18 +283,18 @@ final class Invariants implements Checks {
 
     @Override
     public void journal(SimulatedServer server, NodeStatus status, List<Election> elections) {
-        // With other voters than the first ones, how many votes it took at the time is not known any more.
-        int voters = status.membership().revision() == 0 ? world.faults.servers : 0;
-        Journals.check(voters, leaderOfTerm, status, elections);
+        // After a membership change, the quorum size of past elections is unknown.
+        int voters = status.membership().revision() == 0 ? simulation.faults.servers : 0;
+        JournalInvariants.check(voters, leaderOfTerm, status, elections);
     }
 
-    /** What a server takes for the membership is the newest in its log, or in the state behind which that begins (thesis §4.1). */
-    private void memoryIsTheDisk(SimulatedServer server, Raft raft) {
+    /** Checks that the term, vote and log in memory match the disk. Entry contents are only spot-checked. */
+    private void checkMemoryMatchesDisk(SimulatedServer server, Raft raft) {
         HardState hardState = server.disk.hardState();
-        unless(
+        require(
                 hardState.equals(new HardState(raft.currentTerm(), raft.votedFor())),
-                "MemoryIsTheDisk",
-                "%s is in term %d, its disk says %s",
+                "MemoryMatchesDisk",
+                "%s is in term %d, but its disk has %s",
                 server.id,
                 raft.currentTerm(),
                 hardState);
@@ -296,22 +302,22 @@ final class Invariants implements Checks {
         if (onDisk.index() == 0) {
             return;
         }
-        boolean same = raft.isLeader() // Which may have begun its term since the write.
+        boolean same = raft.isLeader() // A new leader may not have written its no-op entry yet.
                 ? raft.contains(onDisk)
                 : raft.lastLog().equals(onDisk);
-        unless(same, "MemoryIsTheDisk", "%s has %s in memory and %s on disk", server.id, raft.lastLog(), onDisk);
-        Seen last = seen(server);
-        if (++last.turns % SPOT_EVERY_TURNS != 0) {
+        require(same, "MemoryMatchesDisk", "%s has %s in memory and %s on disk", server.id, raft.lastLog(), onDisk);
+        Observation last = lastObservation(server);
+        if (++last.turns % SPOT_CHECK_INTERVAL_TURNS != 0) {
             return;
         }
-        long anchorIndex = server.disk.lastCompacted().index();
-        if (anchorIndex == onDisk.index()) {
+        long compactedIndex = server.disk.lastCompacted().index();
+        if (compactedIndex == onDisk.index()) {
             return;
         }
-        last.spotIndex = Math.max(last.spotIndex % onDisk.index(), anchorIndex) + 1;
-        unless(
+        last.spotIndex = Math.max(last.spotIndex % onDisk.index(), compactedIndex) + 1;
+        require(
                 raft.entryAt(last.spotIndex).equals(server.disk.entry(last.spotIndex)),
-                "MemoryIsTheDisk",
+                "MemoryMatchesDisk",
                 "%s reads entry %d differently from memory and disk",
                 server.id,
                 last.spotIndex);
@@ -320,19 +326,19 @@ final class Invariants implements Checks {
     @Override
     public void transition(SimulatedServer server, Transition transition) {
         if (transition.role().equals("leader")) {
-            electionSafety(server.id, transition.term());
-            world.servers().stream().filter(SimulatedServer::isLeader).forEach(other -> {
-                SimulatedServer.Life life = other.life();
-                if (life != null) {
-                    nobodyElseLeads(other, life.raft.currentTerm());
+            checkElectionSafety(server.id, transition.term());
+            simulation.servers().stream().filter(SimulatedServer::isLeader).forEach(other -> {
+                SimulatedServer.Incarnation process = other.process();
+                if (process != null) {
+                    checkLeaseIsExclusive(other, process.raft.currentTerm());
                 }
             });
         }
     }
 
-    /** While a lease holds, be its server paused or not, nobody is elected. */
-    private void nobodyElseLeads(SimulatedServer server, long term) {
-        unless(
+    /** Checks that no other leader is elected while a read lease is valid, even if its holder is paused. */
+    private void checkLeaseIsExclusive(SimulatedServer server, long term) {
+        require(
                 leaderOfTerm.tailMap(term, false).isEmpty() || !server.holdsLease(),
                 "LeaseIsExclusive",
                 "%s holds a lease in term %d, and leaders of later terms are %s",
@@ -341,19 +347,19 @@ final class Invariants implements Checks {
                 leaderOfTerm.tailMap(term, false));
     }
 
-    /** One vote a term and a log that only grows or is replaced where it is not committed. */
+    /** Checks that a write neither lowers the term, changes a vote, leaves a gap nor replaces a committed entry. */
     @Override
     public void writing(SimulatedServer server, @Nullable HardState changed, List<LogEntry> written) {
         HardState before = server.disk.hardState();
         if (changed != null) {
-            unless(
+            require(
                     changed.currentTerm() >= before.currentTerm(),
-                    "NothingGoesBack",
+                    "Monotonicity",
                     "%s writes %s over %s",
                     server.id,
                     changed,
                     before);
-            unless(
+            require(
                     changed.currentTerm() > before.currentTerm()
                             || before.votedFor() == null
                             || before.votedFor().equals(changed.votedFor()),
@@ -367,35 +373,36 @@ final class Invariants implements Checks {
             return;
         }
         long first = written.get(0).index();
-        unless(
+        require(
                 first <= server.disk.last().index() + 1,
                 "NoHoleInTheLog",
-                "%s writes entry %d behind %s",
+                "%s writes entry %d, but its log ends at %s",
                 server.id,
                 first,
                 server.disk.last());
-        nothingCommittedIsReplaced(server, written);
+        checkNothingCommittedIsReplaced(server, written);
         EntryId previous = server.disk.idAt(first - 1);
         for (LogEntry entry : written) {
-            logMatching(server, previous, entry);
+            checkLogMatching(server, previous, entry);
             previous = entry.id();
         }
     }
 
     /**
-     * A server that has seen the term in which an entry was committed keeps it. One that has not may lose its copy, which
-     * nobody counted, to a late message of a leader in between; and a turn may bring it that leader and then a later one,
-     * so that the same entry is written once more.
+     * Checks that a server keeps a committed entry once it has reached the term of the commit. Before that, its copy
+     * was not part of the quorum, and a delayed message from an intermediate leader may overwrite it. A later leader
+     * may restore the entry in the same turn, so rewriting an identical entry is allowed.
      */
-    private void nothingCommittedIsReplaced(SimulatedServer server, List<LogEntry> written) {
+    private void checkNothingCommittedIsReplaced(SimulatedServer server, List<LogEntry> written) {
         long first = written.get(0).index();
         long last = Math.min(
                 server.disk.last().index(),
-                world.committed.lastIndexCommittedBefore(server.disk.hardState().currentTerm() + 1));
+                simulation.committed.lastIndexCommittedBefore(
+                        server.disk.hardState().currentTerm() + 1));
         for (long index = first; index <= last; index++) {
-            LogEntry committed = world.committed.entry(index);
+            LogEntry committed = simulation.committed.entry(index);
             int at = (int) (index - first);
-            unless(
+            require(
                     !server.disk.entry(index).equals(committed)
                             || (at < written.size() && written.get(at).equals(committed)),
                     "NothingCommittedIsReplaced",
@@ -406,54 +413,60 @@ final class Invariants implements Checks {
         }
     }
 
-    /** Equal ids mean equal commands and equal predecessors, so by induction equal logs. */
-    private void logMatching(SimulatedServer server, EntryId previous, LogEntry entry) {
-        unless(
+    /**
+     * Checks that entries with equal IDs have equal commands and predecessors, which by induction implies equal log
+     * prefixes.
+     */
+    private void checkLogMatching(SimulatedServer server, EntryId previous, LogEntry entry) {
+        require(
                 entry.index() == previous.index() + 1 && entry.term() >= previous.term(),
                 "NoHoleInTheLog",
-                "%s writes %s behind %s",
+                "%s writes %s directly after %s",
                 server.id,
                 entry.id(),
                 previous);
-        Predecessor mine = new Predecessor(previous.term(), entry.command());
-        Predecessor first = entries.putIfAbsent(entry.id(), mine);
-        unless(
-                first == null || first.equals(mine),
+        Predecessor actual = new Predecessor(previous.term(), entry.command());
+        Predecessor first = entries.putIfAbsent(entry.id(), actual);
+        require(
+                first == null || first.equals(actual),
                 "LogMatching",
-                "%s holds another entry %s than others, or another before it",
+                "%s disagrees with another server on entry %s or its predecessor",
                 server.id,
                 entry.id());
     }
 
     @Override
-    public void applied(SimulatedServer server, SimulatedServer.Life life, long index) {
-        Seen last = seen(server);
-        unless(
+    public void applied(SimulatedServer server, SimulatedServer.Incarnation process, long index) {
+        Observation last = lastObservation(server);
+        require(
                 index <= last.commitIndex,
                 "StateMachineSafety",
                 "%s applies entry %d with %d committed",
                 server.id,
                 index,
                 last.commitIndex);
-        unless(
-                server.disk.contains(world.committed.entry(index).id()),
+        require(
+                server.disk.contains(simulation.committed.entry(index).id()),
                 "AppliedIsWritten",
                 "%s applies entry %d, which is not on its disk",
                 server.id,
                 index);
-        unless(
-                life.machine.revision() >= last.revision,
-                "NothingGoesBack",
+        require(
+                process.machine.revision() >= last.revision,
+                "Monotonicity",
                 "%s goes back from revision %d to %d",
                 server.id,
                 last.revision,
-                life.machine.revision());
-        last.revision = revision(server, life);
+                process.machine.revision());
+        last.revision = revisionFloor(server, process);
     }
 
-    /** That it will not go back behind. A wrong state may count further than the right one that takes its place. */
-    private static long revision(SimulatedServer server, SimulatedServer.Life life) {
-        return server.isSuspect() ? 0 : life.machine.revision();
+    /**
+     * Returns the lowest revision that the server may report later: 0 if it has diverged, because a repair can lower
+     * it.
+     */
+    private static long revisionFloor(SimulatedServer server, SimulatedServer.Incarnation process) {
+        return server.isSuspect() ? 0 : process.machine.revision();
     }
 
     @Override

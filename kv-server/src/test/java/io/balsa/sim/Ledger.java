@@ -1,6 +1,6 @@
 package io.balsa.sim;
 
-import static io.balsa.sim.SimulationFailure.unless;
+import static io.balsa.sim.SimulationFailure.require;
 
 import io.balsa.kv.Command;
 import io.balsa.kv.Key;
@@ -22,30 +22,30 @@ import java.util.Set;
 import java.util.SplittableRandom;
 
 /**
- * What clients do with transactions and appends, and what any page of it must show, however old: transfers between accounts leave
- * their sum at 0, and what was appended once is there once, in the order in which it came.
+ * A workload of transfers and appends, with invariants that hold even for stale reads: the account balances sum to 0,
+ * and each appended value appears once, in order.
  */
 final class Ledger {
     static final String ACCOUNTS = "t/";
     static final String QUEUE = "q/";
 
-    /** Holds words: a transfer to it is refused, whole. */
+    /** A key with a non-numeric value, so a transfer to it must fail atomically. */
     private static final Key NOTE = Key.of(ACCOUNTS + "note");
 
     private static final int ACCOUNTS_MAX = 4;
 
-    /** Each key is looked at behind each revision: more of them would only take time. */
+    /** Kept low because {@link CommittedLog} reads every key at every revision. */
     private static final int APPENDS_MAX = 30;
 
     private final Set<Key> keys;
     private int appends;
 
-    /** @param keys learns every key that may come to be */
+    /** @param keys receives every key that this workload may create */
     Ledger(Set<Key> keys) {
         this.keys = keys;
     }
 
-    /** @param value like no other */
+    /** @param value a unique value to append */
     Command command(SplittableRandom random, ByteBuffer value) {
         if (random.nextInt(4) == 0 && appends < APPENDS_MAX) {
             appends++;
@@ -54,7 +54,10 @@ final class Ledger {
         return transfer(random);
     }
 
-    /** The first one writes the note instead. Either branch may be the one that transfers. */
+    /**
+     * Returns a transaction that creates {@link #NOTE} if it is missing, and otherwise transfers an amount. The
+     * transfer is placed in either branch at random.
+     */
     private Command transfer(SplittableRandom random) {
         int from = random.nextInt(ACCOUNTS_MAX);
         Key source = account(from);
@@ -65,8 +68,8 @@ final class Ledger {
                 new TxnOperation.Increment(source, -amount),
                 new TxnOperation.Get(source),
                 new TxnOperation.Increment(target, amount));
-        ByteBuffer words = ByteBuffer.wrap("no number".getBytes(StandardCharsets.UTF_8));
-        List<TxnOperation> note = List.of(new TxnOperation.Put(NOTE, words));
+        ByteBuffer text = ByteBuffer.wrap("no number".getBytes(StandardCharsets.UTF_8));
+        List<TxnOperation> note = List.of(new TxnOperation.Put(NOTE, text));
         boolean first = random.nextBoolean();
         return new Command.Txn(
                 List.of(new TxnCondition.Exists(NOTE, first)), first ? transfer : note, first ? note : transfer);
@@ -76,31 +79,31 @@ final class Ledger {
         return Key.of(ACCOUNTS + number);
     }
 
-    /** An entry is committed that may be applied at {@code revision}: only that tells the key of an append. */
+    /** Registers the key of a committed append, which depends on the revision at which it is applied. */
     void committed(LogEntry entry, long revision) {
         if (entry.kind() == LogEntry.Kind.MEMBERSHIP || entry.isNoOp() || CommandCodec.version(entry.command()) < 2) {
             return;
         }
         try {
             Command command = CommandCodec.decode(entry.command());
-            Command asked = command instanceof Command.Authenticated by ? by.command() : command;
-            Command plain = asked instanceof Command.Idempotent once ? once.command() : asked;
+            Command inner = command instanceof Command.Authenticated authenticated ? authenticated.command() : command;
+            Command plain = inner instanceof Command.Idempotent idempotent ? idempotent.command() : inner;
             if (plain instanceof Command.Append append) {
                 keys.add(append.keyAt(revision));
             }
         } catch (MalformedCommandException impossible) {
-            throw new AssertionError("a client's own command", impossible);
+            throw new AssertionError("a simulated client sent a malformed command", impossible);
         }
     }
 
-    /** All that a server has. */
+    /** Checks the invariants on a server's complete state. */
     static void check(KvStateMachine machine) {
         for (String prefix : List.of(ACCOUNTS, QUEUE)) {
             check((QueryResult.Page) machine.query(page(prefix)));
         }
     }
 
-    /** All keys that begin so, with their values. */
+    /** Returns a query for all keys and values with this prefix. */
     static Query.Page page(String prefix) {
         KeyRange range = KeyRange.ofPrefix(prefix.getBytes(StandardCharsets.UTF_8));
         return new Query.Page(range, null, 1_000, Long.MAX_VALUE, false, false, null, 0);
@@ -114,13 +117,13 @@ final class Ledger {
                 sum += Long.parseLong(
                         StandardCharsets.UTF_8.decode(item.value().duplicate()).toString());
             } else if (item.key().toString().startsWith(QUEUE)) {
-                unless(
+                require(
                         appended.add(item.value()),
                         "AppendedOnce",
                         "at revision %d the queue holds the value of %s twice",
                         page.revision(),
                         item);
-                unless(
+                require(
                         item.key().toString().equals(QUEUE + String.format("%020d", item.createRevision())),
                         "AppendedInOrder",
                         "%s was appended at revision %d",
@@ -128,9 +131,9 @@ final class Ledger {
                         item.createRevision());
             }
         }
-        unless(
+        require(
                 sum == 0,
-                "TransfersAreWhole",
+                "TransfersAreAtomic",
                 "at revision %d the accounts are off by %d: %s",
                 page.revision(),
                 sum,

@@ -1,6 +1,6 @@
 package io.balsa.sim;
 
-import static io.balsa.sim.SimulationFailure.unless;
+import static io.balsa.sim.SimulationFailure.require;
 
 import io.balsa.kv.Command;
 import io.balsa.kv.Key;
@@ -20,23 +20,23 @@ final class LogLosses {
     private static final long STEP_MICROS = 50_000;
     private static final int STEPS_MAX = 400;
 
-    private final Simulation world;
+    private final Simulation simulation;
     private final SplittableRandom random;
     private String damagedDirectory = "";
 
-    LogLosses(Simulation world) {
-        this.world = world;
-        this.random = new SplittableRandom(101 * world.seed);
+    LogLosses(Simulation simulation) {
+        this.simulation = simulation;
+        this.random = new SplittableRandom(101 * simulation.seed);
     }
 
     void checkRepair() {
-        List<SimulatedServer> members = world.members();
+        List<SimulatedServer> members = simulation.members();
         SimulatedServer follower = members.get(random.nextInt(members.size()));
-        if (!world.allows(Feature.LOG_LOSS)
-                || world.blind
+        if (!simulation.allows(Feature.LOG_LOSS)
+                || simulation.blackBox
                 || random.nextBoolean()
                 || follower.isLeader()
-                || !world.isMinority(follower)) {
+                || !simulation.toleratesLossOf(follower)) {
             return;
         }
         SimulatedServer leader =
@@ -55,13 +55,13 @@ final class LogLosses {
                         Recovery.running(follower).state.durableIndex(),
                         leading.membership().revision());
         long last = follower.disk.last().index();
-        if (first > last || !world.isMinority(follower)) {
+        if (first > last || !simulation.toleratesLossOf(follower)) {
             return;
         }
         damagedDirectory = follower.directoryId;
         follower.crash("and loses the end of its log");
         follower.disk.loseFrom(random.nextLong(first, last + 1));
-        world.startAll();
+        simulation.startAll();
         if (random.nextBoolean()) {
             write(leader);
         }
@@ -70,32 +70,36 @@ final class LogLosses {
                 () -> !follower.directoryId.equals(damagedDirectory)
                         || follower.disk.last().index() >= last);
         if (follower.directoryId.equals(damagedDirectory)) {
-            world.count("lost log restored by a message in flight");
+            simulation.count("lost log restored by a message in flight");
             return;
         }
-        await("rejoin", () -> follower.life() != null && world.isIntact(world.committed.membership()));
-        new Recovery(world).catchUp();
-        await("become a voter", () -> world.committed.membership().isVoter(follower.id));
-        world.count("lost log repaired");
+        await("rejoin", () -> follower.process() != null && simulation.isIntact(simulation.committed.membership()));
+        new Recovery(simulation).catchUp();
+        await("become a voter", () -> simulation.committed.membership().isVoter(follower.id));
+        simulation.count("lost log repaired");
     }
 
     /** Handles a server that has stopped because the leader reported a loss. */
     void quarantine(SimulatedServer server) {
-        unless(server.directoryId.equals(damagedDirectory), "NoFalseLogLoss", "%s has lost nothing", server.id);
-        world.replaceDisks(server);
-        world.scheduler.in(random.nextLong(500_000), world::startAll);
+        require(
+                server.directoryId.equals(damagedDirectory),
+                "NoFalseLogLoss",
+                "%s reported a log loss that was not injected",
+                server.id);
+        simulation.replaceDisks(server);
+        simulation.scheduler.in(random.nextLong(500_000), simulation::startAll);
     }
 
     private void write(SimulatedServer leader) {
         ByteBuffer command =
-                world.encode(new Command.Delete(Key.of("absent/" + random.nextLong()), Precondition.NONE, false));
+                simulation.encode(new Command.Delete(Key.of("absent/" + random.nextLong()), Precondition.NONE, false));
         leader.receive(loop -> loop.write(command, 100, result -> {}));
     }
 
     private void await(String what, BooleanSupplier isDone) {
         for (int step = 0; !isDone.getAsBoolean(); step++) {
-            unless(step < STEPS_MAX, "LostLogIsRepaired", "the follower does not %s", what);
-            world.scheduler.runUntil(world.scheduler.nowMicros() + STEP_MICROS);
+            require(step < STEPS_MAX, "LostLogIsRepaired", "the follower does not %s", what);
+            simulation.scheduler.runUntil(simulation.scheduler.nowMicros() + STEP_MICROS);
         }
     }
 }

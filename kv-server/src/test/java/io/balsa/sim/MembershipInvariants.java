@@ -1,6 +1,6 @@
 package io.balsa.sim;
 
-import static io.balsa.sim.SimulationFailure.unless;
+import static io.balsa.sim.SimulationFailure.require;
 
 import io.balsa.kv.machine.KvStateMachine;
 import io.balsa.raft.EntryId;
@@ -11,68 +11,71 @@ import java.util.Map;
 import java.util.SortedSet;
 import java.util.TreeMap;
 
-/** Each server goes by the newest membership in its log, and a leader makes one change at a time. */
+/**
+ * Checks that each server uses the newest membership in its log (Raft thesis §4.1), and that a leader makes one change
+ * at a time.
+ */
 final class MembershipInvariants {
-    /** What a server's membership was held against; most turns change nothing of it. */
-    private record Compared(
-            SimulatedServer.Life life,
-            EntryId anchor,
+    /** The inputs of a server's last check, which is skipped while they are unchanged. */
+    private record CheckInputs(
+            SimulatedServer.Incarnation process,
+            EntryId lastCompacted,
             EntryId last,
             Membership membership,
             long lastApplied,
             String role) {
-        boolean isStill(Compared now) {
-            return life == now.life
+        boolean isSameAs(CheckInputs now) {
+            return process == now.process
                     && membership.equals(now.membership)
                     && lastApplied == now.lastApplied
                     && last.equals(now.last)
-                    && anchor.equals(now.anchor)
+                    && lastCompacted.equals(now.lastCompacted)
                     && role.equals(now.role);
         }
     }
 
-    private final Simulation world;
-    private final Map<NodeId, Compared> compared = new TreeMap<>();
+    private final Simulation simulation;
+    private final Map<NodeId, CheckInputs> lastInputs = new TreeMap<>();
 
-    MembershipInvariants(Simulation world) {
-        this.world = world;
+    MembershipInvariants(Simulation simulation) {
+        this.simulation = simulation;
     }
 
-    void isTheLogs(SimulatedServer server, SimulatedServer.Life life) {
-        Raft raft = life.raft;
-        Compared now = new Compared(
-                life,
+    void check(SimulatedServer server, SimulatedServer.Incarnation process) {
+        Raft raft = process.raft;
+        CheckInputs now = new CheckInputs(
+                process,
                 server.disk.lastCompacted(),
                 server.disk.last(),
                 raft.membership(),
-                life.state.lastApplied(),
+                process.state.lastApplied(),
                 raft.role());
-        Compared before = compared.put(server.id, now);
-        if (before != null && before.isStill(now)) {
+        CheckInputs before = lastInputs.put(server.id, now);
+        if (before != null && before.isSameAs(now)) {
             return;
         }
-        SortedSet<Long> inLog = server.disk.membershipsBehind(0);
-        KvStateMachine.RecordedMembership recorded = life.machine.membership();
+        SortedSet<Long> inLog = server.disk.membershipsAfter(0);
+        KvStateMachine.RecordedMembership recorded = process.machine.membership();
         long newest = Math.max(inLog.isEmpty() ? 0 : inLog.last(), recorded == null ? 0 : recorded.index());
-        unless(
+        require(
                 raft.membership().revision() == newest
                         && (newest <= server.disk.lastCompacted().index()
                                 || raft.entryAt(newest).membership().equals(raft.membership())),
-                "MembershipIsTheLogs",
-                "%s goes by %s; the newest in its log is entry %d",
+                "MembershipMatchesLog",
+                "%s uses %s, but the newest membership in its log is entry %d",
                 server.id,
                 raft.membership(),
                 newest);
-        unless(
+        require(
                 !raft.isLeader()
                         || server.disk
-                                        .membershipsBehind(world.committed.lastIndex())
+                                        .membershipsAfter(simulation.committed.lastIndex())
                                         .size()
                                 <= 1,
                 "OneChangeAtATime",
                 "%s leads with changes at %s, and %d entries are committed",
                 server.id,
                 inLog,
-                world.committed.lastIndex());
+                simulation.committed.lastIndex());
     }
 }

@@ -1,6 +1,6 @@
 package io.balsa.sim;
 
-import static io.balsa.sim.SimulationFailure.unless;
+import static io.balsa.sim.SimulationFailure.require;
 
 import io.balsa.raft.EntryId;
 import io.balsa.raft.Envelope;
@@ -14,12 +14,12 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** What is true of every message that a server sends: it promises only what is durable, and there are not too many. */
+/** Checks that outgoing messages rely only on durable state, and that their size and number are bounded. */
 final class MessageInvariants implements Checks {
     private static final int EVENTS_PENDING_MAX = 20_000;
 
-    /** What a leader has sent to a follower since it last heard from it. */
-    private static final class Unanswered {
+    /** The appends that a leader has sent to a follower since that follower's last response. */
+    private static final class InFlight {
         long term;
         String directoryId = "";
         long messages;
@@ -30,13 +30,13 @@ final class MessageInvariants implements Checks {
 
     private record Vote(String directoryId, long term) {}
 
-    private final Simulation world;
+    private final Simulation simulation;
     private final Map<Vote, NodeId> votes = new HashMap<>();
-    private final Map<Link, Unanswered> unanswered = new HashMap<>();
-    private final Map<Long, Long> readsAsked = new HashMap<>();
+    private final Map<Link, InFlight> inFlight = new HashMap<>();
+    private final Map<Long, Long> commitIndexByReadId = new HashMap<>();
 
-    MessageInvariants(Simulation world) {
-        this.world = world;
+    MessageInvariants(Simulation simulation) {
+        this.simulation = simulation;
     }
 
     @Override
@@ -44,59 +44,61 @@ final class MessageInvariants implements Checks {
         Message message = envelope.message();
         HardState durable = server.disk.hardState();
         if (message instanceof Message.RequestVote request) {
-            requestVote(server, request);
+            checkRequestVote(server, request);
         } else if (!(message instanceof Message.PreVote) && !(message instanceof Message.PreVoteReply)) {
-            unless(
+            require(
                     message.term() <= durable.currentTerm(),
-                    "NothingLeavesBeforeItIsDurable",
-                    "%s, but the disk says %s",
+                    "DurableBeforeSend",
+                    "%s, but the disk has %s",
                     envelope,
                     durable);
         }
         if (message instanceof Message.RequestVoteReply reply && reply.voteGranted()) {
-            vote(server, reply.term(), envelope.to());
+            checkVote(server, reply.term(), envelope.to());
         } else if (message instanceof Message.AppendEntries request) {
-            vote(server, request.term(), server.id);
-            appendEntries(server, envelope, request);
+            checkVote(server, request.term(), server.id);
+            checkAppendEntries(server, envelope, request);
         } else if (message instanceof Message.AppendEntriesReply reply && reply.success()) {
-            acknowledgement(server, envelope, reply.matchIndex());
+            checkAcknowledgement(server, envelope, reply.matchIndex());
         } else if (message instanceof Message.InstallSnapshot request) {
-            vote(server, request.term(), server.id);
-            world.committed.checkSnapshot(server.id.toString(), request.lastIncluded());
-            snapshotIsNeeded(server, envelope);
+            checkVote(server, request.term(), server.id);
+            simulation.committed.checkSnapshot(server.id.toString(), request.lastIncluded());
+            checkSnapshotIsNeeded(server, envelope);
         } else if (message instanceof Message.InstallSnapshotReply reply && reply.matchIndex() > 0) {
-            acknowledgement(server, envelope, reply.matchIndex());
+            checkAcknowledgement(server, envelope, reply.matchIndex());
         } else if (message instanceof Message.ReadIndex request) {
-            readsAsked.put(request.id(), world.committed.lastIndex());
+            commitIndexByReadId.put(request.id(), simulation.committed.lastIndex());
         } else if (message instanceof Message.ReadIndexReply reply) {
-            readIndexReply(envelope, reply);
+            checkReadIndexReply(envelope, reply);
         }
     }
 
-    /** Its sender's vote for itself counts later, when it leads; the log that it tells of counts for the others at once. */
-    private static void requestVote(SimulatedServer server, Message.RequestVote request) {
-        unless(
+    /**
+     * Checks that the advertised log is durable. The candidate's own vote need not be durable until it becomes leader.
+     */
+    private static void checkRequestVote(SimulatedServer server, Message.RequestVote request) {
+        require(
                 request.lastLog().equals(server.disk.last()),
-                "NothingLeavesBeforeItIsDurable",
-                "%s tells of a log up to %s, but the disk ends at %s",
+                "DurableBeforeSend",
+                "%s advertises a log up to %s, but the disk ends at %s",
                 server.id,
                 request.lastLog(),
                 server.disk.last());
     }
 
-    private void vote(SimulatedServer server, long term, NodeId candidate) {
+    private void checkVote(SimulatedServer server, long term, NodeId candidate) {
         HardState durable = server.disk.hardState();
-        // In a later term the vote is moot: it can never be given again.
-        unless(
+        // A durable later term also prevents a second vote in this one.
+        require(
                 durable.currentTerm() > term || (durable.currentTerm() == term && candidate.equals(durable.votedFor())),
-                "NothingLeavesBeforeItIsDurable",
-                "%s votes for %s in term %d, but its disk says %s",
+                "DurableBeforeSend",
+                "%s votes for %s in term %d, but its disk has %s",
                 server.id,
                 candidate,
                 term,
                 durable);
         NodeId first = votes.putIfAbsent(new Vote(server.directoryId, term), candidate);
-        unless(
+        require(
                 first == null || first.equals(candidate),
                 "OneVotePerTerm",
                 "%s votes for %s and %s in term %d",
@@ -106,16 +108,16 @@ final class MessageInvariants implements Checks {
                 term);
     }
 
-    private void appendEntries(SimulatedServer server, Envelope envelope, Message.AppendEntries request) {
-        unless(
-                request.leaderCommit() <= world.committed.lastIndex(),
+    private void checkAppendEntries(SimulatedServer server, Envelope envelope, Message.AppendEntries request) {
+        require(
+                request.leaderCommit() <= simulation.committed.lastIndex(),
                 "CommittedIsOnAMajority",
-                "%s tells of more than the %d committed",
+                "%s has a commit index above the %d committed entries",
                 envelope,
-                world.committed.lastIndex());
-        RaftConfig config = world.faults.config;
+                simulation.committed.lastIndex());
+        RaftConfig config = simulation.faults.config;
         long bytes = request.entries().stream().mapToLong(LogEntry::sizeBytes).sum();
-        unless(
+        require(
                 bytes <= config.messageBytesMax() || request.entries().size() == 1,
                 "MessagesAreBounded",
                 "%s sends %d bytes in %d entries",
@@ -124,110 +126,110 @@ final class MessageInvariants implements Checks {
                 request.entries().size());
         long expected = request.prevLog().index() + 1;
         for (LogEntry entry : request.entries()) {
-            unless(entry.index() == expected++, "NoHoleInTheLog", "%s", envelope);
+            require(entry.index() == expected++, "NoHoleInTheLog", "%s", envelope);
         }
     }
 
-    private void acknowledgement(SimulatedServer server, Envelope envelope, long matchIndex) {
+    private void checkAcknowledgement(SimulatedServer server, Envelope envelope, long matchIndex) {
         long term = envelope.message().term();
         if (server.disk.hardState().currentTerm() > term) {
-            return; // It has followed another leader within this turn; the old one's entries may be gone.
+            return; // A newer leader may have replaced these entries in the same turn.
         }
-        unless(
+        require(
                 matchIndex <= server.disk.last().index(),
-                "NothingLeavesBeforeItIsDurable",
+                "DurableBeforeSend",
                 "%s, but the disk ends at %s",
                 envelope,
                 server.disk.last());
-        SimulatedServer.Life leader = world.server(envelope.to()).life();
+        SimulatedServer.Incarnation leader = simulation.server(envelope.to()).process();
         if (matchIndex > 0
                 && matchIndex >= server.disk.lastCompacted().index()
                 && leader != null
                 && leader.raft.isLeader()
                 && leader.raft.currentTerm() == term) {
             EntryId acked = server.disk.idAt(matchIndex);
-            unless(
+            require(
                     leader.raft.contains(acked),
-                    "AcknowledgedIsTheLeaders",
-                    "%s acknowledges its own %s to %s",
+                    "AcknowledgementMatchesLeader",
+                    "%s acknowledges %s, which is not in the log of leader %s",
                     server.id,
                     acked,
                     envelope.to());
         }
     }
 
-    private static void snapshotIsNeeded(SimulatedServer server, Envelope envelope) {
-        SimulatedServer.Life life = server.life();
-        unless(
-                life != null
-                        && life.raft.replication().matchIndexOf(envelope.to())
-                                < life.raft.lastCompacted().index(),
+    private static void checkSnapshotIsNeeded(SimulatedServer server, Envelope envelope) {
+        SimulatedServer.Incarnation process = server.process();
+        require(
+                process != null
+                        && process.raft.replication().matchIndexOf(envelope.to())
+                                < process.raft.lastCompacted().index(),
                 "SnapshotOnlyWhereNeeded",
-                "%s, but its receiver has what is before the log's first entry",
+                "%s, but the receiver already has all compacted entries",
                 envelope);
     }
 
-    private void readIndexReply(Envelope envelope, Message.ReadIndexReply reply) {
-        long asked = readsAsked.getOrDefault(reply.id(), Long.MAX_VALUE);
-        unless(
-                asked <= reply.readIndex() && reply.readIndex() <= world.committed.lastIndex(),
+    private void checkReadIndexReply(Envelope envelope, Message.ReadIndexReply reply) {
+        long committedBefore = commitIndexByReadId.getOrDefault(reply.id(), Long.MAX_VALUE);
+        require(
+                committedBefore <= reply.readIndex() && reply.readIndex() <= simulation.committed.lastIndex(),
                 "ReadIndexIsFresh",
-                "%s, but %d entries were committed when it was asked for",
+                "%s, but %d entries were committed when it was requested",
                 envelope,
-                asked);
+                committedBefore);
     }
 
-    /** A flood would end in a queue that grows without bound. */
+    /** Detects message storms, which show as an ever-growing event queue. */
     @Override
     public void sent(SimulatedServer server, List<Envelope> envelopes) {
-        unless(
-                world.scheduler.pending() < EVENTS_PENDING_MAX,
+        require(
+                simulation.scheduler.pending() < EVENTS_PENDING_MAX,
                 "MessagesDoNotMultiply",
                 "%d events are pending",
-                world.scheduler.pending());
+                simulation.scheduler.pending());
         for (Envelope envelope : envelopes) {
             if (envelope.message() instanceof Message.AppendEntries request
                     && !request.entries().isEmpty()) {
-                window(server, envelope.to(), request.term());
+                checkWindow(server, envelope.to(), request.term());
             }
         }
     }
 
-    /** Without an answer, a window's worth of messages with entries, and one more a heartbeat to find out. */
-    private void window(SimulatedServer server, NodeId peer, long term) {
-        Unanswered unanswered = unanswered(server.id, peer);
-        long now = world.scheduler.nowMicros();
-        SimulatedServer.Life life = server.life();
-        Member member = life == null ? null : life.raft.membership().member(peer);
+    /** Checks that an unresponsive follower is sent at most one window of appends, plus one probe per heartbeat. */
+    private void checkWindow(SimulatedServer server, NodeId peer, long term) {
+        InFlight inFlight = inFlight(server.id, peer);
+        long now = simulation.scheduler.nowMicros();
+        SimulatedServer.Incarnation process = server.process();
+        Member member = process == null ? null : process.raft.membership().member(peer);
         String directoryId = member == null ? "" : member.directoryId();
-        // What was sent to a disk that is gone will never be answered.
-        if (unanswered.term != term || !unanswered.directoryId.equals(directoryId) || unanswered.messages == 0) {
-            unanswered.term = term;
-            unanswered.directoryId = directoryId;
-            unanswered.messages = 0;
-            unanswered.sinceMicros = now;
+        // Also reset the count after a wipe, because messages to the old disk never get a response.
+        if (inFlight.term != term || !inFlight.directoryId.equals(directoryId) || inFlight.messages == 0) {
+            inFlight.term = term;
+            inFlight.directoryId = directoryId;
+            inFlight.messages = 0;
+            inFlight.sinceMicros = now;
         }
-        unanswered.messages++;
-        long heartbeats = (now - unanswered.sinceMicros) / server.heartbeatMicros();
-        unless(
-                unanswered.messages <= world.faults.config.windowMessagesMax() + heartbeats + 2,
+        inFlight.messages++;
+        long heartbeats = (now - inFlight.sinceMicros) / server.heartbeatMicros();
+        require(
+                inFlight.messages <= simulation.faults.config.windowMessagesMax() + heartbeats + 2,
                 "WindowsAreBounded",
-                "%s has sent %d messages with entries to %s in %d us without an answer",
+                "%s has sent %d messages with entries to %s in %d us without a response",
                 server.id,
-                unanswered.messages,
+                inFlight.messages,
                 peer,
-                now - unanswered.sinceMicros);
+                now - inFlight.sinceMicros);
     }
 
-    private Unanswered unanswered(NodeId leader, NodeId peer) {
-        return unanswered.computeIfAbsent(new Link(leader, peer), link -> new Unanswered());
+    private InFlight inFlight(NodeId leader, NodeId peer) {
+        return inFlight.computeIfAbsent(new Link(leader, peer), link -> new InFlight());
     }
 
     @Override
     public void received(SimulatedServer server, Envelope envelope) {
         if (envelope.message() instanceof Message.AppendEntriesReply
                 || envelope.message() instanceof Message.InstallSnapshotReply) {
-            unanswered(server.id, envelope.from()).messages = 0;
+            inFlight(server.id, envelope.from()).messages = 0;
         }
     }
 }

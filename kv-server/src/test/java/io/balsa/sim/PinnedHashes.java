@@ -4,11 +4,12 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * What some seeds must hash to, on every JDK. A change of the server or of the simulation that changes what happens
- * changes them; if all seeds still pass, {@code kv-server/simulate --check-hash} prints the ones to write down here.
+ * The expected hashes of selected seeds on every JDK. They change with the behavior of the server or the simulation.
+ * After an intended change, check that all seeds pass, and copy the new values from
+ * {@code kv-server/simulate --check-hash}.
  */
 final class PinnedHashes {
-    static final Map<Long, String> OF_SEEDS = new TreeMap<>(Map.of(
+    static final Map<Long, String> BY_SEED = new TreeMap<>(Map.of(
             1L, "9b4b2053a86b3664",
             2L, "616db52432991b14",
             3L, "5253940dd60fd51d",
@@ -20,7 +21,7 @@ final class PinnedHashes {
 
     private PinnedHashes() {}
 
-    static String now(long seed) {
+    static String compute(long seed) {
         return Long.toHexString(FrozenRuns.run(seed).hash());
     }
 }

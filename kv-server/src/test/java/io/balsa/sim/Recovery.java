@@ -1,6 +1,6 @@
 package io.balsa.sim;
 
-import static io.balsa.sim.SimulationFailure.unless;
+import static io.balsa.sim.SimulationFailure.require;
 
 import io.balsa.kv.machine.StateHash;
 import io.balsa.node.NodeStatus;
@@ -12,151 +12,166 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 
-/** What must come back once all faults are over: a leader soon, progress, then equal servers and silence. */
+/**
+ * Checks liveness after the faults stop: a leader is elected, requests succeed, replicas converge and the cluster
+ * becomes idle.
+ */
 final class Recovery {
-    /** A transfer that a fault has broken is given up within six seconds. */
-    private static final int STANDSTILL_SECONDS_MAX = 15;
+    /** Longer than the six seconds after which a broken snapshot transfer is abandoned. */
+    private static final int NO_PROGRESS_SECONDS_MAX = 15;
 
-    /** Who is filled once may lack what was written meanwhile. */
-    private static final int FILLS_MAX = 3;
+    /** A follower may need several rounds, because clients write between them. */
+    private static final int REPLICATION_ROUNDS_MAX = 3;
 
-    /** One entry a round trip, for the longest logs. */
-    private static final int FILL_STEPS_MAX = 600;
+    /** Enough to replicate the longest log at one entry per round trip. */
+    private static final int REPLICATION_STEPS_MAX = 600;
 
-    private static final long FILL_STEP_MICROS = 100_000;
+    private static final long REPLICATION_STEP_MICROS = 100_000;
 
-    /** A question waits for ten of them, and the one before it may just have been asked. */
+    /**
+     * The time to detect a divergence, in election timeouts. A hash comparison can take ten, and may have to wait for
+     * the previous one.
+     */
     private static final int DIVERGED_ELECTIONS_MAX = 40;
 
     private static final long STEP_MICROS = 50_000;
 
-    private final Simulation world;
+    private final Simulation simulation;
 
-    Recovery(Simulation world) {
-        this.world = world;
+    Recovery(Simulation simulation) {
+        this.simulation = simulation;
     }
 
     void run() {
-        // A leader may be about to give up, and what is still on its way may call one more election.
-        world.scheduler.runUntil(world.scheduler.nowMicros()
-                + world.faults.stragglerMicros()
-                + 3_000L * world.faults.timeouts.electionMillisMax());
+        // The leader may be about to step down, and messages in flight may cause one more election.
+        simulation.scheduler.runUntil(simulation.scheduler.nowMicros()
+                + simulation.faults.stragglerMicros()
+                + 3_000L * simulation.faults.timeouts.electionMillisMax());
         awaitLeader();
-        divergedAreFound();
+        awaitDivergenceDetection();
         NodeId leader = agreedLeader();
-        long term = status(world.server(leader)).term();
-        Map<String, Long> before = world.counts();
+        long term = status(simulation.server(leader)).term();
+        Map<String, Long> before = simulation.counts();
         awaitService(before);
-        for (int fills = 0; !isServed(before) && fills < FILLS_MAX; fills++) {
-            world.count("somebody was still filled");
-            fill();
+        for (int rounds = 0; !isServed(before) && rounds < REPLICATION_ROUNDS_MAX; rounds++) {
+            simulation.count("recovery waited for replication");
+            awaitReplication();
             awaitService(before);
         }
-        progress(before, "write");
-        progress(before, "read");
+        checkProgress(before, "write");
+        checkProgress(before, "read");
 
-        world.clients().forEach(SimulatedClient::stop);
+        simulation.clients().forEach(SimulatedClient::stop);
         await(
-                Simulation.SECOND + 2 * world.clientTimeoutMicros(),
-                () -> world.clients().stream().allMatch(SimulatedClient::idle));
-        for (SimulatedClient client : world.clients()) {
-            unless(client.idle(), "Progress", "a client still waits");
+                Simulation.SECOND + 2 * simulation.clientTimeoutMicros(),
+                () -> simulation.clients().stream().allMatch(SimulatedClient::idle));
+        for (SimulatedClient client : simulation.clients()) {
+            require(client.idle(), "Progress", "a client's call is still pending");
         }
-        if (!world.blind) {
-            leasesEnd();
-            historyEnds();
+        if (!simulation.blackBox) {
+            awaitLeaseExpiry();
+            awaitHistoryRemoval();
             catchUp();
             await(
-                    STANDSTILL_SECONDS_MAX * Simulation.SECOND,
-                    () -> world.members().stream()
-                            .noneMatch(server -> running(server).snapshots.open() > 0));
+                    NO_PROGRESS_SECONDS_MAX * Simulation.SECOND,
+                    () -> simulation.members().stream()
+                            .noneMatch(server -> running(server).snapshots.openCount() > 0));
             catchUp(); // A learner may have been promoted meanwhile.
-            equalServers();
+            checkConvergence();
         } else {
-            world.scheduler.runUntil(world.scheduler.nowMicros() + 3 * Simulation.SECOND); // Some may still catch up.
+            simulation.scheduler.runUntil(
+                    simulation.scheduler.nowMicros() + 3 * Simulation.SECOND); // Let followers catch up.
         }
 
-        long messagesBefore = world.messages();
-        world.scheduler.runUntil(world.scheduler.nowMicros() + Simulation.SECOND);
-        long heartbeats = Simulation.SECOND / (world.faults.timeouts.heartbeatMillis() * 1_000L) + 2;
-        unless(
-                world.messages() - messagesBefore
-                        <= 3 * heartbeats * (world.members().size() - 1) + strangers(heartbeats),
+        long messagesBefore = simulation.messages();
+        simulation.scheduler.runUntil(simulation.scheduler.nowMicros() + Simulation.SECOND);
+        long heartbeats = Simulation.SECOND / (simulation.faults.timeouts.heartbeatMillis() * 1_000L) + 2;
+        require(
+                simulation.messages() - messagesBefore
+                        <= 3 * heartbeats * (simulation.members().size() - 1) + nonMemberMessagesMax(heartbeats),
                 "MessagesDoNotMultiply",
                 "an idle cluster of %d sends %d messages a second",
-                world.members().size(),
-                world.messages() - messagesBefore);
-        unless(
-                agreedLeader().equals(leader) && status(world.server(leader)).term() == term,
+                simulation.members().size(),
+                simulation.messages() - messagesBefore);
+        require(
+                agreedLeader().equals(leader)
+                        && status(simulation.server(leader)).term() == term,
                 "StableLeader",
                 "%s led term %d, and no fault has happened since; now %s leads term %d",
                 leader,
                 term,
                 agreedLeader(),
-                status(world.server(agreedLeader())).term());
+                status(simulation.server(agreedLeader())).term());
     }
 
-    /** Nobody keeps them alive any more. In the queue of a lock each may get a ttl of its own, behind that of all others. */
-    private void leasesEnd() {
-        long slowestMicros = SimulatedTenant.TTL_MILLIS_MAX * 1_000 * (100 + world.faults.clockDriftPercent) / 100;
+    /**
+     * Waits for the abandoned leases to expire. In a lock's queue they expire one after another, so each may need a
+     * full TTL.
+     */
+    private void awaitLeaseExpiry() {
+        long slowestMicros = LeaseHolder.TTL_MILLIS_MAX * 1_000 * (100 + simulation.faults.clockDriftPercent) / 100;
         await(
-                SimulatedCandidate.WAIT_MILLIS_MAX * 1_000
-                        + world.committed.leases() * slowestMicros
+                LockContender.WAIT_MILLIS_MAX * 1_000
+                        + simulation.committed.leases() * slowestMicros
                         + 2 * Simulation.SECOND,
-                () -> world.committed.leases() == 0);
-        unless(world.committed.leases() == 0, "LeasesEnd", "a lease lives on that nobody keeps alive");
+                () -> simulation.committed.leases() == 0);
+        require(simulation.committed.leases() == 0, "LeasesExpire", "an abandoned lease did not expire");
     }
 
-    /** Its operator has turned it off, and the leader must remove every block. */
-    private void historyEnds() {
-        BooleanSupplier isGone = () -> !world.committed.history().enabled()
-                && world.members().stream()
+    /** Waits until the operator has disabled history and the leader has removed all of it. */
+    private void awaitHistoryRemoval() {
+        BooleanSupplier isGone = () -> !simulation.committed.history().enabled()
+                && simulation.members().stream()
                         .noneMatch(server -> server.isLeader()
                                 && status(server).state().history().bytes() > 0);
-        await(FILL_STEPS_MAX * FILL_STEP_MICROS, isGone);
-        unless(isGone.getAsBoolean(), "HistoryIsBounded", "history remains after it was turned off");
+        await(REPLICATION_STEPS_MAX * REPLICATION_STEP_MICROS, isGone);
+        require(isGone.getAsBoolean(), "HistoryIsBounded", "history remains after it was turned off");
     }
 
     private void awaitLeader() {
-        await(electionsUntilLeader() * world.faults.timeouts.electionMillisMax() * 1_000L, this::isLed);
-        if (!isLed()) {
-            // A server that is being removed hears from no leader, and the removal may need a voter that is far behind.
-            await(FILL_STEPS_MAX * FILL_STEP_MICROS, () -> !isRemovalPending());
+        await(electionsUntilLeader() * simulation.faults.timeouts.electionMillisMax() * 1_000L, this::hasAgreedLeader);
+        if (!hasAgreedLeader()) {
+            // A server that is being removed gets no heartbeats, and committing its removal may need a voter that lags
+            // far behind.
+            await(REPLICATION_STEPS_MAX * REPLICATION_STEP_MICROS, () -> !isRemovalPending());
         }
     }
 
     private boolean isRemovalPending() {
-        return world.members().stream()
-                .filter(server -> server.life() != null && server.isLeader())
-                .anyMatch(leader -> world.members().stream()
+        return simulation.members().stream()
+                .filter(server -> server.process() != null && server.isLeader())
+                .anyMatch(leader -> simulation.members().stream()
                         .anyMatch(member -> !status(leader).membership().contains(member.id)));
     }
 
-    /** Where no vote may be missing, two that ask at once take it from each other, and most elections are nobody's. */
+    /**
+     * Returns the number of election timeouts to wait. Allows ten times more if every remaining vote is needed, because
+     * most elections then end in a split vote.
+     */
     private long electionsUntilLeader() {
-        Membership membership = world.committed.membership();
+        Membership membership = simulation.committed.membership();
         long present = membership.members().stream()
                 .filter(member -> member.role() == Member.Role.VOTER
-                        && member.directoryId().equals(world.server(member.id()).directoryId))
+                        && member.directoryId().equals(simulation.server(member.id()).directoryId))
                 .count();
-        return world.faults.electionsUntilLeader * (present <= membership.majority() ? 10 : 1);
+        return simulation.faults.electionsUntilLeader * (present <= membership.majority() ? 10 : 1);
     }
 
-    /** Runs on until that is so, but no longer than {@code microsMax}. */
-    private void await(long microsMax, BooleanSupplier isSo) {
-        long until = world.scheduler.nowMicros() + microsMax;
-        while (!isSo.getAsBoolean() && world.scheduler.nowMicros() < until) {
-            world.scheduler.runUntil(Math.min(until, world.scheduler.nowMicros() + STEP_MICROS));
+    /** Advances the simulation until the condition holds or {@code microsMax} has passed. */
+    private void await(long microsMax, BooleanSupplier condition) {
+        long until = simulation.scheduler.nowMicros() + microsMax;
+        while (!condition.getAsBoolean() && simulation.scheduler.nowMicros() < until) {
+            simulation.scheduler.runUntil(Math.min(until, simulation.scheduler.nowMicros() + STEP_MICROS));
         }
     }
 
-    /** All members follow the same leader, which stays one of them: one that is being removed hands over. */
-    private boolean isLed() {
-        return world.members().stream().allMatch(server -> server.life() != null)
-                && world.members().stream()
+    /** Returns whether all members are running and follow the same leader, which is not being removed. */
+    private boolean hasAgreedLeader() {
+        return simulation.members().stream().allMatch(server -> server.process() != null)
+                && simulation.members().stream()
                         .anyMatch(server -> server.isLeader()
                                 && running(server).raft.membership().isVoter(server.id))
-                && world.members().stream()
+                && simulation.members().stream()
                                 .map(server ->
                                         Optional.ofNullable(status(server).leader()))
                                 .distinct()
@@ -165,255 +180,265 @@ final class Recovery {
     }
 
     /**
-     * With the next write at the latest, once there is a leader and nobody is waited for any more; then another one may lead.
-     * What a server has yet to apply cannot be compared, and with the smallest messages and windows it never catches up while
-     * there are writes: then the clients rest until all have.
+     * Waits until every diverged server is detected and replaced, which may change the leader. Only applied state can
+     * be compared, and with tiny messages and windows a follower never catches up under load. After a first timeout,
+     * clients therefore pause while any server lags.
      */
-    private void divergedAreFound() {
-        long electionMicros = world.faults.timeouts.electionMillisMax() * 1_000L;
-        long patienceMicros = DIVERGED_ELECTIONS_MAX * electionMicros + world.clientTimeoutMicros();
-        long until = world.scheduler.nowMicros() + patienceMicros;
-        long alarms = world.counts().getOrDefault("difference found", 0L);
-        boolean patient = false;
-        boolean any =
-                world.members().stream().anyMatch(server -> server.life() == null); // Found just now; it starts soon.
-        while (world.members().stream().anyMatch(SimulatedServer::isSuspect)) {
-            any = true;
-            world.members().stream().filter(this::isRightAgain).forEach(SimulatedServer::setRight);
-            List<SimulatedServer> wrong =
-                    world.members().stream().filter(SimulatedServer::isSuspect).toList();
-            world.rest(patient && world.members().stream().anyMatch(this::isBehind));
-            if (world.scheduler.nowMicros() >= until && !patient) {
-                patient = true;
-                until += 2 * patienceMicros + entriesBehind() * FILL_STEP_MICROS; // Nobody is compared before.
-            } else if (world.scheduler.nowMicros() >= until) {
+    private void awaitDivergenceDetection() {
+        long electionMicros = simulation.faults.timeouts.electionMillisMax() * 1_000L;
+        long timeoutMicros = DIVERGED_ELECTIONS_MAX * electionMicros + simulation.clientTimeoutMicros();
+        long until = simulation.scheduler.nowMicros() + timeoutMicros;
+        long alarms = simulation.counts().getOrDefault("divergence detected", 0L);
+        boolean extended = false;
+        boolean needsRestart =
+                simulation.members().stream().anyMatch(server -> server.process() == null); // Just quarantined.
+        while (simulation.members().stream().anyMatch(SimulatedServer::isSuspect)) {
+            needsRestart = true;
+            simulation.members().stream().filter(this::hasReconverged).forEach(SimulatedServer::markReconverged);
+            List<SimulatedServer> diverged = simulation.members().stream()
+                    .filter(SimulatedServer::isSuspect)
+                    .toList();
+            simulation.setClientsPaused(
+                    extended && simulation.members().stream().anyMatch(this::isBehind));
+            if (simulation.scheduler.nowMicros() >= until && !extended) {
+                extended = true;
+                until += 2 * timeoutMicros + maxApplyLag() * REPLICATION_STEP_MICROS; // Adds time to catch up.
+            } else if (simulation.scheduler.nowMicros() >= until) {
                 // An earlier alarm counts, because it is not repeated while a membership change cannot commit.
-                boolean hasAlarm = world.counts().getOrDefault("difference found", 0L) > alarms
-                        || wrong.stream().allMatch(world.divergences::isDisputed);
-                unless(
-                        nobodyCanJudge() && (hasAlarm || theWrongOneLeads()),
-                        "DivergedAreFound",
-                        "%d us after everything has healed, nobody has found that the state of %s is wrong",
-                        patienceMicros,
-                        wrong.stream().map(server -> server.id).toList());
-                wrong.forEach(world.divergences::decide);
-                until += patienceMicros;
+                boolean hasAlarm = simulation.counts().getOrDefault("divergence detected", 0L) > alarms
+                        || diverged.stream().allMatch(simulation.divergences::isDisputed);
+                require(
+                        lacksCorrectMajority() && (hasAlarm || isLeaderDiverged()),
+                        "DivergenceIsDetected",
+                        "%d us after healing, the divergence of %s is still undetected",
+                        timeoutMicros,
+                        diverged.stream().map(server -> server.id).toList());
+                diverged.forEach(simulation.divergences::replaceManually);
+                until += timeoutMicros;
             }
-            world.scheduler.runUntil(world.scheduler.nowMicros() + electionMicros);
+            simulation.scheduler.runUntil(simulation.scheduler.nowMicros() + electionMicros);
         }
-        world.rest(false);
-        if (any) {
-            world.scheduler.runUntil(world.scheduler.nowMicros() + Simulation.SECOND);
+        simulation.setClientsPaused(false);
+        if (needsRestart) {
+            simulation.scheduler.runUntil(simulation.scheduler.nowMicros() + Simulation.SECOND);
             awaitLeader();
         }
     }
 
-    /** How many the last one lacks. */
-    private long entriesBehind() {
-        return world.members().stream()
-                .map(SimulatedServer::life)
-                .mapToLong(life -> life == null ? 0 : world.committed.lastIndex() - life.state.lastApplied())
+    /** Returns the number of committed entries that the slowest member has not applied. */
+    private long maxApplyLag() {
+        return simulation.members().stream()
+                .map(SimulatedServer::process)
+                .mapToLong(
+                        process -> process == null ? 0 : simulation.committed.lastIndex() - process.state.lastApplied())
                 .max()
                 .orElse(0);
     }
 
     private boolean isBehind(SimulatedServer server) {
-        SimulatedServer.Life life = server.life();
-        return life != null && life.state.lastApplied() < world.committed.lastIndex();
-    }
-
-    /** All that was wrong has been written anew before anyone compared it: its state is that of another that has applied as much. */
-    private boolean isRightAgain(SimulatedServer server) {
-        SimulatedServer.Life life = server.life();
-        return life != null
-                && server.isSuspect()
-                && !life.state.loses()
-                && world.members().stream()
-                        .filter(other -> !other.isSuspect() && other.life() != null)
-                        .map(Recovery::running)
-                        .anyMatch(other -> other.state.lastApplied() == life.state.lastApplied()
-                                && other.machine.stateHash() == life.machine.stateHash()
-                                && StateHash.of(other.state) == StateHash.of(life.state));
+        SimulatedServer.Incarnation process = server.process();
+        return process != null && process.state.lastApplied() < simulation.committed.lastIndex();
     }
 
     /**
-     * Voters whose state is right and that can say so are no majority: there are only two, or somebody lacks what the leader's
-     * log no longer has, and a leader whose state is in doubt fills nobody. There is an alarm, and a person has to decide.
+     * Returns whether later writes overwrote the corruption before it was detected, so that the state equals that of a
+     * correct server at the same index.
      */
-    private boolean nobodyCanJudge() {
-        return world.members().stream()
-                .map(SimulatedServer::life)
-                .filter(life -> life != null && life.raft.isLeader())
+    private boolean hasReconverged(SimulatedServer server) {
+        SimulatedServer.Incarnation process = server.process();
+        return process != null
+                && server.isSuspect()
+                && !process.state.isLossPending()
+                && simulation.members().stream()
+                        .filter(other -> !other.isSuspect() && other.process() != null)
+                        .map(Recovery::running)
+                        .anyMatch(other -> other.state.lastApplied() == process.state.lastApplied()
+                                && other.machine.stateHash() == process.machine.stateHash()
+                                && StateHash.of(other.state) == StateHash.of(process.state));
+    }
+
+    /**
+     * Returns whether too few correct voters can report a hash to form a majority, so that an operator must decide.
+     * This happens with two voters, or if a voter needs a snapshot, which a leader with a disputed state does not send.
+     */
+    private boolean lacksCorrectMajority() {
+        return simulation.members().stream()
+                .map(SimulatedServer::process)
+                .filter(process -> process != null && process.raft.isLeader())
                 .anyMatch(leader -> {
                     List<NodeId> voters = leader.raft.membership().voters();
-                    long judges = voters.stream()
-                            .filter(voter -> !world.server(voter).isSuspect()
+                    long correctVoters = voters.stream()
+                            .filter(voter -> !simulation.server(voter).isSuspect()
                                     && leader.raft.replication().matchIndexOf(voter)
                                             >= leader.raft.lastCompacted().index())
                             .count();
-                    return judges <= voters.size() / 2;
+                    return correctVoters <= voters.size() / 2;
                 });
     }
 
-    /** This simulation has it fill nobody, so where its followers lack entries nothing is committed, and nothing compared. */
-    private boolean theWrongOneLeads() {
-        return world.members().stream().anyMatch(server -> server.isLeader() && server.isSuspect());
+    /**
+     * A diverged leader sends no snapshots in the simulation. If its followers need one, nothing is committed or
+     * compared.
+     */
+    private boolean isLeaderDiverged() {
+        return simulation.members().stream().anyMatch(server -> server.isLeader() && server.isSuspect());
     }
 
     private void awaitService(Map<String, Long> before) {
-        await(2 * Simulation.SECOND + world.clientTimeoutMicros(), () -> isServed(before));
+        await(2 * Simulation.SECOND + simulation.clientTimeoutMicros(), () -> isServed(before));
     }
 
     private boolean isServed(Map<String, Long> before) {
-        return isDone(before, "write") && isDone(before, "read");
+        return hasSucceeded(before, "write") && hasSucceeded(before, "read");
     }
 
-    private boolean isDone(Map<String, Long> before, String kind) {
-        return since(before, kind) + since(before, "retried " + kind) > 0;
+    private boolean hasSucceeded(Map<String, Long> before, String kind) {
+        return countSince(before, kind) + countSince(before, "retried " + kind) > 0;
     }
 
     /**
-     * Nothing is committed without a majority, and nobody serves a fresh read who lacks what is. With the smallest messages and
-     * windows that may take its time, so the clients rest until no log grows any more; a snapshot shows nothing before its end.
+     * Pauses the clients until no log grows anymore. With tiny messages and windows, lagging servers can block commits
+     * and linearizable reads for a long time. The wait per step is long because a snapshot shows no progress until it
+     * is installed.
      */
-    private void fill() {
-        world.rest(true);
+    private void awaitReplication() {
+        simulation.setClientsPaused(true);
         long before = -1;
-        for (int steps = 0; steps < FILL_STEPS_MAX && logged() > before; steps++) {
-            before = logged();
-            for (int seconds = 0; seconds < STANDSTILL_SECONDS_MAX && logged() <= before; seconds++) {
-                world.scheduler.runUntil(world.scheduler.nowMicros() + Simulation.SECOND);
+        for (int steps = 0; steps < REPLICATION_STEPS_MAX && lastIndexSum() > before; steps++) {
+            before = lastIndexSum();
+            for (int seconds = 0; seconds < NO_PROGRESS_SECONDS_MAX && lastIndexSum() <= before; seconds++) {
+                simulation.scheduler.runUntil(simulation.scheduler.nowMicros() + Simulation.SECOND);
             }
         }
-        world.rest(false);
+        simulation.setClientsPaused(false);
     }
 
-    private long logged() {
-        return world.members().stream()
+    private long lastIndexSum() {
+        return simulation.members().stream()
                 .mapToLong(server -> status(server).log().lastIndex())
                 .sum();
     }
 
-    /** One call may be on its way; of two, one must have succeeded. */
-    private void progress(Map<String, Long> before, String kind) {
-        long begun = since(before, kind + " begun");
-        unless(
-                isDone(before, kind) || begun < 2,
+    /** Checks that a call of this kind succeeded if at least two were started. A single one may still be in flight. */
+    private void checkProgress(Map<String, Long> before, String kind) {
+        long begun = countSince(before, kind + " begun");
+        require(
+                hasSucceeded(before, kind) || begun < 2,
                 "Progress",
                 "after everything has healed, none of %d calls to %s succeeds",
                 begun,
                 kind);
     }
 
-    private long since(Map<String, Long> before, String what) {
-        return world.counts().getOrDefault(what, 0L) - before.getOrDefault(what, 0L);
+    private long countSince(Map<String, Long> before, String what) {
+        return simulation.counts().getOrDefault(what, 0L) - before.getOrDefault(what, 0L);
     }
 
     /**
-     * Tiny windows and messages make it slow, but the last one must come further, or more of a snapshot must arrive than ever
-     * before. A learner that has caught up at last is promoted, which is one more entry.
+     * Waits until all members have applied the complete log. This may be slow, so it fails only if neither the slowest
+     * member nor a snapshot transfer makes progress. The log can still grow, when a learner is promoted.
      */
     void catchUp() {
         long least = -1;
         long applied = leastApplied();
         long mostArrived = 0;
-        int standstillSeconds = 0;
+        int noProgressSeconds = 0;
         while (applied < lastLogIndex()) {
-            long arrived = world.members().stream()
-                    .mapToLong(SimulatedServer::arrivedBytes)
+            long arrived = simulation.members().stream()
+                    .mapToLong(SimulatedServer::receivedSnapshotBytes)
                     .max()
                     .orElseThrow();
-            standstillSeconds = applied > least || arrived > mostArrived ? 0 : standstillSeconds + 1;
+            noProgressSeconds = applied > least || arrived > mostArrived ? 0 : noProgressSeconds + 1;
             mostArrived = Math.max(mostArrived, arrived);
-            unless(
-                    standstillSeconds <= STANDSTILL_SECONDS_MAX,
+            require(
+                    noProgressSeconds <= NO_PROGRESS_SECONDS_MAX,
                     "EqualServers",
-                    "%d entries are committed, and %d is where it ends",
-                    world.committed.lastIndex(),
+                    "%d entries are committed, but a server is stuck at %d",
+                    simulation.committed.lastIndex(),
                     applied);
             least = applied;
-            world.scheduler.runUntil(world.scheduler.nowMicros() + Simulation.SECOND);
+            simulation.scheduler.runUntil(simulation.scheduler.nowMicros() + Simulation.SECOND);
             applied = leastApplied();
         }
     }
 
     private long lastLogIndex() {
-        return world.members().stream()
+        return simulation.members().stream()
                 .mapToLong(server -> status(server).log().lastIndex())
                 .max()
                 .orElseThrow();
     }
 
     private long leastApplied() {
-        return world.members().stream()
+        return simulation.members().stream()
                 .mapToLong(server -> status(server).state().appliedIndex())
                 .min()
                 .orElseThrow();
     }
 
-    /** What servers that were removed may send, which ask for votes for ever, and what they are answered. */
-    private long strangers(long heartbeats) {
+    /** Returns the allowance for the vote requests that removed servers keep sending, and for the responses. */
+    private long nonMemberMessagesMax(long heartbeats) {
         return 2
                 * heartbeats
-                * world.servers().size()
-                * (world.servers().size() - world.members().size());
+                * simulation.servers().size()
+                * (simulation.servers().size() - simulation.members().size());
     }
 
     private NodeId agreedLeader() {
-        NodeId leader = status(world.members().get(0)).leader();
-        for (SimulatedServer server : world.members()) {
+        NodeId leader = status(simulation.members().get(0)).leader();
+        for (SimulatedServer server : simulation.members()) {
             NodeStatus status = status(server);
-            unless(
+            require(
                     leader != null && leader.equals(status.leader()),
                     "LeaderAfterHealing",
                     "%d election timeouts after everything has healed, %s follows %s and %s follows %s",
                     electionsUntilLeader(),
-                    world.members().get(0).id,
+                    simulation.members().get(0).id,
                     leader,
                     server.id,
                     status.leader());
         }
-        if (leader == null || !world.server(leader).isLeader()) {
-            throw new SimulationFailure("LeaderAfterHealing", leader + " is followed and does not lead");
+        if (leader == null || !simulation.server(leader).isLeader()) {
+            throw new SimulationFailure("LeaderAfterHealing", leader + " has followers but is not the leader");
         }
         return leader;
     }
 
-    private void equalServers() {
-        NodeStatus one = status(world.members().get(0));
-        for (SimulatedServer server : world.members()) {
+    private void checkConvergence() {
+        NodeStatus one = status(simulation.members().get(0));
+        for (SimulatedServer server : simulation.members()) {
             NodeStatus status = status(server);
-            unless(
-                    status.state().appliedIndex() == world.committed.lastIndex()
+            require(
+                    status.state().appliedIndex() == simulation.committed.lastIndex()
                             && status.log().lastIndex() == one.log().lastIndex()
                             && status.state().appliedIndex() == status.log().lastIndex(),
                     "EqualServers",
                     "%d entries are committed; %s",
-                    world.committed.lastIndex(),
+                    simulation.committed.lastIndex(),
                     status);
-            unless(
+            require(
                     status.pending().writes() == 0 && status.pending().reads() == 0,
-                    "AnsweredOnce",
-                    "requests still wait: %s",
+                    "ExactlyOneResponse",
+                    "requests are still pending: %s",
                     status);
-            SimulatedServer.Life life = running(server);
-            unless(
-                    life.snapshots.open() == 0,
+            SimulatedServer.Incarnation process = running(server);
+            require(
+                    process.snapshots.openCount() == 0,
                     "NoOpenSnapshot",
-                    "%s holds %d snapshots open that nobody needs",
+                    "%s has leaked %d open snapshots",
                     server.id,
-                    life.snapshots.open());
-            world.committed.checkStateHash(server, life, status.state().appliedIndex());
-            world.checks.journal(server, status, life.journal.elections());
+                    process.snapshots.openCount());
+            simulation.committed.checkStateHash(server, process, status.state().appliedIndex());
+            simulation.checks.journal(server, status, process.journal.elections());
         }
     }
 
-    static SimulatedServer.Life running(SimulatedServer server) {
-        SimulatedServer.Life life = server.life();
-        if (life == null) {
+    static SimulatedServer.Incarnation running(SimulatedServer server) {
+        SimulatedServer.Incarnation process = server.process();
+        if (process == null) {
             throw new SimulationFailure("Progress", server.id + " is down after everything has healed");
         }
-        return life;
+        return process;
     }
 
     private static NodeStatus status(SimulatedServer server) {

@@ -22,19 +22,19 @@ import java.util.SplittableRandom;
 import java.util.function.LongConsumer;
 
 /**
- * Five servers over three regions, with the round trips between them: what clients in each region wait for, and how long nobody
- * leads. {@code kv-server/simulate --regions} prints it, as docs/operating/requirements.md has it.
+ * Measures client latency and failover time for five servers in three regions. {@code kv-server/simulate --regions}
+ * prints the tables for docs/operating/requirements.md.
  */
 final class Regions {
-    /** Where the servers n1 to n5 are. */
-    private static final int[] SERVERS = {0, 0, 1, 1, 2};
+    /** The region of each server, as an index into {@link #NAMES}. */
+    private static final int[] SERVER_REGIONS = {0, 0, 1, 1, 2};
 
     static final List<String> NAMES = List.of("Frankfurt", "Dublin", "Virginia");
 
-    /** Between machines in two regions, there and back, as cloud providers publish them. */
+    /** Round-trip times between regions, as published by cloud providers. */
     static final double[][] ROUND_TRIP_MILLIS = {{0.6, 25, 92}, {25, 0.6, 68}, {92, 68, 0.6}};
 
-    /** A lost packet is sent again after this long, and holds up what is behind it. */
+    /** The retransmission delay of a lost packet, which also delays later messages on its connection. */
     private static final long RESEND_MICROS = 200_000;
 
     private static final double LOSS = 0.0005;
@@ -43,55 +43,56 @@ final class Regions {
 
     private final Scheduler scheduler = new Scheduler();
     private final SplittableRandom random;
-    private final List<FarServer> servers = new ArrayList<>();
-    private final long[][] lastArrival = new long[SERVERS.length][SERVERS.length];
-    private int changes;
+    private final List<RegionServer> servers = new ArrayList<>();
+    private final long[][] lastArrival = new long[SERVER_REGIONS.length][SERVER_REGIONS.length];
+    private int leaderChanges;
     private int leader = -1;
 
     Regions(Timeouts timeouts, long seed) {
         random = new SplittableRandom(seed);
-        NodeId[] ids = new NodeId[SERVERS.length];
+        NodeId[] ids = new NodeId[SERVER_REGIONS.length];
         Arrays.setAll(ids, i -> new NodeId(i + 1));
         for (NodeId id : ids) {
-            servers.add(new FarServer(
+            servers.add(new RegionServer(
                     scheduler, id, Membership.of(ids), timeouts, random.nextLong(Long.MAX_VALUE / 2), this::send));
         }
     }
 
-    /** In order on each connection, as TCP has it. */
+    /** Delivers messages in order per connection, like TCP. */
     private void send(Envelope envelope) {
         int from = envelope.from().value() - 1;
         int to = envelope.to().value() - 1;
-        long arrival =
-                scheduler.nowMicros() + servers.get(from).turnMicros() + travelMicros(SERVERS[from], SERVERS[to]);
+        long arrival = scheduler.nowMicros()
+                + servers.get(from).turnMicros()
+                + travelMicros(SERVER_REGIONS[from], SERVER_REGIONS[to]);
         lastArrival[from][to] = Math.max(lastArrival[from][to], arrival);
         scheduler.at(lastArrival[from][to], () -> servers.get(to).receive(loop -> loop.receive(List.of(envelope))));
     }
 
-    /** One way, up to a tenth late. */
+    /** Returns a one-way delay, with up to 10% jitter and occasional retransmissions. */
     private long travelMicros(int from, int to) {
         double micros = ROUND_TRIP_MILLIS[from][to] * 500;
         return (long) (micros * (1 + random.nextDouble() / 10)) + (random.nextDouble() < LOSS ? RESEND_MICROS : 0);
     }
 
-    /** Has a server of that region lead, as an operator would by a transfer. */
-    void leadFrom(int region) {
-        for (int i = 0; i < 600 && (leader < 0 || SERVERS[leader] != region); i++) {
+    /** Transfers leadership to a server in the region. */
+    void moveLeaderTo(int region) {
+        for (int i = 0; i < 600 && (leader < 0 || SERVER_REGIONS[leader] != region); i++) {
             run(SECOND / 10);
             int wanted = Arrays.stream(new int[] {0, 1, 2, 3, 4})
-                    .filter(server -> SERVERS[server] == region)
+                    .filter(server -> SERVER_REGIONS[server] == region)
                     .findFirst()
                     .orElseThrow();
-            if (leader >= 0 && SERVERS[leader] != region) {
-                FarServer now = servers.get(leader);
+            if (leader >= 0 && SERVER_REGIONS[leader] != region) {
+                RegionServer now = servers.get(leader);
                 now.receive(loop -> loop.transferLeadership(new NodeId(wanted + 1)));
                 run(SECOND);
             }
         }
-        if (leader < 0 || SERVERS[leader] != region) {
-            throw new AssertionError("nobody in " + NAMES.get(region) + " leads");
+        if (leader < 0 || SERVER_REGIONS[leader] != region) {
+            throw new AssertionError("no server in " + NAMES.get(region) + " became leader");
         }
-        changes = 0;
+        leaderChanges = 0;
     }
 
     private void run(long micros) {
@@ -99,75 +100,75 @@ final class Regions {
         while (scheduler.nowMicros() < end) {
             scheduler.runUntil(Math.min(end, scheduler.nowMicros() + 5_000));
             for (int i = 0; i < servers.size(); i++) {
-                if (servers.get(i).leads() && i != leader) {
+                if (servers.get(i).isLeader() && i != leader) {
                     leader = i;
-                    changes++;
+                    leaderChanges++;
                 }
             }
         }
     }
 
-    /** How often another one led while nothing was wrong. */
-    int changesWithin(long seconds) {
+    /** Runs without faults for this long, and returns the number of leader changes. */
+    int leaderChangesWithin(long seconds) {
         run(seconds * SECOND);
-        return changes;
+        return leaderChanges;
     }
 
-    /** The median wait in milliseconds of a client in that region that writes to the leader. */
+    /** Returns the median latency of a put from a client in the region to the leader. */
     double putMillis(int region) {
-        return median(wait -> {
+        return median(latency -> {
             long begin = scheduler.nowMicros();
-            FarServer asked = servers.get(leader);
-            int there = SERVERS[leader];
+            RegionServer server = servers.get(leader);
+            int leaderRegion = SERVER_REGIONS[leader];
             scheduler.in(
-                    travelMicros(region, there),
-                    () -> asked.receive(loop -> loop.write(put(), 500, result -> {
+                    travelMicros(region, leaderRegion),
+                    () -> server.receive(loop -> loop.write(put(), 500, result -> {
                         if (result instanceof WriteResult.Applied) {
                             scheduler.in(
-                                    asked.turnMicros() + travelMicros(there, region),
-                                    () -> wait.accept(scheduler.nowMicros() - begin));
+                                    server.turnMicros() + travelMicros(leaderRegion, region),
+                                    () -> latency.accept(scheduler.nowMicros() - begin));
                         }
                     })));
         });
     }
 
-    /** The same of one who reads at the nearest server. */
+    /** Returns the median latency of a get from a client to a server in the same region. */
     double getMillis(int region, Consistency consistency) {
         int nearest = 0;
-        for (int i = 0; i < SERVERS.length; i++) {
-            nearest = SERVERS[i] == region ? i : nearest;
+        for (int i = 0; i < SERVER_REGIONS.length; i++) {
+            nearest = SERVER_REGIONS[i] == region ? i : nearest;
         }
-        FarServer asked = servers.get(nearest);
+        RegionServer server = servers.get(nearest);
         Query query = new Query.Get(Key.of("key"));
-        return median(wait -> {
+        return median(latency -> {
             long begin = scheduler.nowMicros();
             scheduler.in(
                     travelMicros(region, region),
-                    () -> asked.receive(loop -> loop.read(query, consistency, 500, result -> {
+                    () -> server.receive(loop -> loop.read(query, consistency, 500, result -> {
                         if (result instanceof ReadResult.Served) {
                             scheduler.in(
-                                    asked.turnMicros() + travelMicros(region, region),
-                                    () -> wait.accept(scheduler.nowMicros() - begin));
+                                    server.turnMicros() + travelMicros(region, region),
+                                    () -> latency.accept(scheduler.nowMicros() - begin));
                         }
                     })));
         });
     }
 
     private interface Call {
-        void start(LongConsumer wait);
+        void start(LongConsumer latency);
     }
 
     private double median(Call call) {
-        List<Long> waits = new ArrayList<>();
+        List<Long> latencies = new ArrayList<>();
         for (int i = 0; i < CALLS; i++) {
-            call.start(waits::add);
+            call.start(latencies::add);
             run(SECOND / 2);
         }
-        if (waits.size() < CALLS * 9 / 10) {
-            throw new AssertionError("only " + waits.size() + " of " + CALLS + " calls were answered");
+        if (latencies.size() < CALLS * 9 / 10) {
+            throw new AssertionError("only " + latencies.size() + " of " + CALLS + " calls succeeded");
         }
-        Collections.sort(waits);
-        return waits.get(waits.size() / 2) / 1_000.0;
+        Collections.sort(latencies);
+        return latencies.get(latencies.size() / 2) / 1_000.0;
     }
 
     private static ByteBuffer put() {
@@ -175,19 +176,19 @@ final class Regions {
                 Key.of("key"), ByteBuffer.wrap(new byte[100]).asReadOnlyBuffer(), Precondition.NONE, false));
     }
 
-    /** The leader's whole region is gone at once, and nobody is told: milliseconds until another one commits a write. */
+    /** Kills the leader's region without closing connections, and returns the time until the next write commits. */
     double outageMillis() {
         long begin = scheduler.nowMicros();
-        int region = SERVERS[leader];
-        for (int i = 0; i < SERVERS.length; i++) {
-            if (SERVERS[i] == region) {
+        int region = SERVER_REGIONS[leader];
+        for (int i = 0; i < SERVER_REGIONS.length; i++) {
+            if (SERVER_REGIONS[i] == region) {
                 servers.get(i).kill();
             }
         }
         boolean[] applied = new boolean[1];
         while (!applied[0] && scheduler.nowMicros() < begin + 60 * SECOND) {
-            for (FarServer server : servers) {
-                if (server.leads()) {
+            for (RegionServer server : servers) {
+                if (server.isLeader()) {
                     server.receive(loop ->
                             loop.write(put(), 500, result -> applied[0] |= result instanceof WriteResult.Applied));
                 }
@@ -200,18 +201,18 @@ final class Regions {
         return (scheduler.nowMicros() - begin) / 1_000.0;
     }
 
-    /** All of it, as a table. */
+    /** Returns all measurements as Markdown tables. */
     static String report() {
         StringBuilder text = new StringBuilder(
                 "| leader in | client in | put | linearizable get | stale get |\n|---|---|---|---|---|\n");
-        for (int led = 0; led < NAMES.size(); led++) {
-            Regions regions = new Regions(Timeouts.WAN, 1 + led);
-            regions.leadFrom(led);
+        for (int leaderRegion = 0; leaderRegion < NAMES.size(); leaderRegion++) {
+            Regions regions = new Regions(Timeouts.WAN, 1 + leaderRegion);
+            regions.moveLeaderTo(leaderRegion);
             for (int region = 0; region < NAMES.size(); region++) {
                 text.append(String.format(
                         Locale.ROOT,
                         "| %s | %s | %.0f ms | %.0f ms | %.0f ms |%n",
-                        NAMES.get(led),
+                        NAMES.get(leaderRegion),
                         NAMES.get(region),
                         regions.putMillis(region),
                         regions.getMillis(region, Consistency.LINEARIZABLE),
@@ -227,22 +228,22 @@ final class Regions {
     }
 
     private static String outages(String preset) {
-        List<Double> waits = new ArrayList<>();
+        List<Double> latencies = new ArrayList<>();
         for (int seed = 0; seed < 40; seed++) {
             Regions regions = new Regions(Timeouts.preset(preset), seed);
-            regions.leadFrom(seed % 2);
+            regions.moveLeaderTo(seed % 2);
             regions.run(20 * SECOND);
-            waits.add(regions.outageMillis());
+            latencies.add(regions.outageMillis());
         }
-        Collections.sort(waits);
-        Regions calm = new Regions(Timeouts.preset(preset), 99);
-        calm.leadFrom(0);
+        Collections.sort(latencies);
+        Regions healthy = new Regions(Timeouts.preset(preset), 99);
+        healthy.moveLeaderTo(0);
         return String.format(
                 Locale.ROOT,
                 "| `%s` | %d | %.1f s, %.1f s |%n",
                 preset,
-                calm.changesWithin(3_600),
-                waits.get(waits.size() / 2) / 1_000,
-                waits.get(waits.size() - 1) / 1_000);
+                healthy.leaderChangesWithin(3_600),
+                latencies.get(latencies.size() / 2) / 1_000,
+                latencies.get(latencies.size() - 1) / 1_000);
     }
 }

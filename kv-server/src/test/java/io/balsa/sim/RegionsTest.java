@@ -15,7 +15,7 @@ final class RegionsTest {
     @Test
     void writeLatencyIsTheRoundTripToTheLeaderPlusItsNearestMajority() {
         Regions regions = new Regions(Timeouts.WAN, 5);
-        regions.leadFrom(FRANKFURT);
+        regions.moveLeaderTo(FRANKFURT);
         double toDublin = Regions.ROUND_TRIP_MILLIS[FRANKFURT][DUBLIN];
         double toVirginia = Regions.ROUND_TRIP_MILLIS[FRANKFURT][VIRGINIA];
         assertThat(regions.putMillis(FRANKFURT)).isBetween(toDublin, toDublin * 1.1 + 3);
@@ -28,8 +28,10 @@ final class RegionsTest {
     @Test
     void clusterRecoversFromLosingTheLeadersRegion() {
         Regions regions = new Regions(Timeouts.WAN, 6);
-        regions.leadFrom(DUBLIN);
-        assertThat(regions.changesWithin(600)).as("leaders without a fault").isZero();
+        regions.moveLeaderTo(DUBLIN);
+        assertThat(regions.leaderChangesWithin(600))
+                .as("leaders without a fault")
+                .isZero();
         assertThat(regions.outageMillis()).isBetween(500.0, 15_000.0);
     }
 }

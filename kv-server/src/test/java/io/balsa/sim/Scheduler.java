@@ -2,7 +2,10 @@ package io.balsa.sim;
 
 import java.util.PriorityQueue;
 
-/** Virtual time: runs what is due in the order of time, and of scheduling where times are equal. */
+/**
+ * A discrete-event scheduler with a virtual clock. Events with equal times run in the order in which they were
+ * scheduled.
+ */
 final class Scheduler {
     private record Event(long atMicros, long sequence, Runnable action) implements Comparable<Event> {
         @Override
@@ -21,7 +24,7 @@ final class Scheduler {
         return nowMicros;
     }
 
-    /** How many events were scheduled so far. */
+    /** Returns the total number of events ever scheduled. */
     long scheduled() {
         return sequence;
     }
@@ -38,7 +41,7 @@ final class Scheduler {
         at(nowMicros + delayMicros, action);
     }
 
-    /** Runs everything up to {@code untilMicros}, and stays there. */
+    /** Runs all events that are due by {@code untilMicros}, and advances the clock to that time. */
     void runUntil(long untilMicros) {
         while (!events.isEmpty() && events.peek().atMicros() <= untilMicros) {
             Event event = events.remove();

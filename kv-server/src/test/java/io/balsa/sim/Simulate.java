@@ -21,9 +21,8 @@ public final class Simulate {
     private Simulate() {}
 
     /**
-     * {@code --seeds N [--from S] [--keep-going] [--trace] [--frozen] [--threads T]}, or {@code --check-hash} for the pinned hashes alone, or {@code
-     * --regions} for what distance costs; exits with
-     * 1 when a seed failed or a hash is another one, with 2 when called wrongly.
+     * Exits with 1 if a seed fails or a pinned hash differs, and with 2 on a usage error. {@code kv-server/simulate}
+     * lists the options.
      */
     public static void main(String[] args) throws InterruptedException {
         if (args.length == 1 && args[0].equals("--regions")) {
@@ -31,7 +30,7 @@ public final class Simulate {
             return;
         }
         Simulate simulate = new Simulate();
-        if (!simulate.understands(args)) {
+        if (!simulate.parse(args)) {
             System.err.println(
                     "usage: simulate [--seeds N] [--from S] [--keep-going] [--threads T] [--trace] [--frozen] | --check-hash | --regions");
             System.exit(2);
@@ -39,7 +38,7 @@ public final class Simulate {
         System.exit((simulate.hashesOnly ? checkHashes() : simulate.run()) ? 0 : 1);
     }
 
-    private boolean understands(String... args) {
+    private boolean parse(String... args) {
         try {
             for (int i = 0; i < args.length; i++) {
                 switch (args[i]) {
@@ -55,7 +54,7 @@ public final class Simulate {
                     }
                 }
             }
-        } catch (NumberFormatException | ArrayIndexOutOfBoundsException wrong) {
+        } catch (NumberFormatException | ArrayIndexOutOfBoundsException invalid) {
             return false;
         }
         return count > 0 && threads > 0;
@@ -63,11 +62,11 @@ public final class Simulate {
 
     private static boolean checkHashes() {
         boolean same = true;
-        for (Map.Entry<Long, String> pinned : PinnedHashes.OF_SEEDS.entrySet()) {
-            String now = PinnedHashes.now(pinned.getKey());
-            boolean equal = now.equals(pinned.getValue());
+        for (Map.Entry<Long, String> pinned : PinnedHashes.BY_SEED.entrySet()) {
+            String actual = PinnedHashes.compute(pinned.getKey());
+            boolean equal = actual.equals(pinned.getValue());
             System.out.printf(
-                    "seed %d: hash %s%s%n", pinned.getKey(), now, equal ? "" : ", but pinned is " + pinned.getValue());
+                    "seed %d: hash %s%s%n", pinned.getKey(), actual, equal ? "" : ", expected " + pinned.getValue());
             same &= equal;
         }
         System.out.println("Java " + Runtime.version() + (same ? ": all as pinned" : ": NOT as pinned"));
@@ -82,18 +81,18 @@ public final class Simulate {
         if (traced && count == 1) {
             Simulation.trace(first, features(first)).forEach(System.out::println);
         }
-        Seeds seeds = new Seeds(first, count, this::features, (int) Math.min(threads, count), keepGoing);
+        SeedRunner seeds = new SeedRunner(first, count, this::features, (int) Math.min(threads, count), keepGoing);
         CountDownLatch ended = new CountDownLatch(1);
         Thread reporter = new Thread(() -> report(seeds, ended), "report");
         reporter.setDaemon(true);
         reporter.start();
-        List<Seeds.Failure> failures = seeds.run();
+        List<SeedRunner.Failure> failures = seeds.run();
         ended.countDown();
         reporter.join();
-        System.out.println(seeds.speed());
+        System.out.println(seeds.progressReport());
         if (!failures.isEmpty()) {
-            explain(failures.get(0));
-            failures.forEach(this::list);
+            printDetails(failures.get(0));
+            failures.forEach(this::printReplayCommand);
             return false;
         }
         seeds.counts().forEach((what, times) -> System.out.printf("  %,15d  %s%n", times, what));
@@ -105,25 +104,24 @@ public final class Simulate {
         return true;
     }
 
-    private static void report(Seeds seeds, CountDownLatch ended) {
+    private static void report(SeedRunner seeds, CountDownLatch ended) {
         try {
             while (!ended.await(REPORT_SECONDS, TimeUnit.SECONDS)) {
-                System.out.println(seeds.speed());
+                System.out.println(seeds.progressReport());
             }
         } catch (InterruptedException stopped) {
             Thread.currentThread().interrupt();
         }
     }
 
-    /** One line for each seed, with what replays it. */
-    private void list(Seeds.Failure failure) {
+    private void printReplayCommand(SeedRunner.Failure failure) {
         System.out.println(
                 "seed " + failure.seed() + " FAILED: " + failure.cause().getMessage());
         System.out.println("    replay it: kv-server/simulate --seeds 1 --from " + failure.seed() + " --trace"
                 + (frozen ? " --frozen" : ""));
     }
 
-    private void explain(Seeds.Failure failure) {
+    private void printDetails(SeedRunner.Failure failure) {
         if (traced && count > 1) {
             Simulation.trace(failure.seed(), features(failure.seed())).forEach(System.out::println);
         }

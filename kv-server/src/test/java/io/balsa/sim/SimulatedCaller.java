@@ -17,125 +17,129 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How somebody outside asks servers: one request at a time, to whoever he believes to lead. Either the answer comes, or, when it is
- * lost, refused or late, he hears that there is none.
+ * Sends one request at a time to the last known leader. Each request runs exactly one callback: {@code onResult}, or
+ * {@code onFailure} if it is rejected, times out or is served by a diverged server.
  */
 final class SimulatedCaller {
-    private final Simulation world;
+    private final Simulation simulation;
     private final String name;
     private final SplittableRandom random;
     private int requests;
     private @Nullable NodeId leader;
 
-    SimulatedCaller(Simulation world, String name, SplittableRandom random) {
-        this.world = world;
+    SimulatedCaller(Simulation simulation, String name, SplittableRandom random) {
+        this.simulation = simulation;
         this.name = name;
         this.random = random;
     }
 
-    /** Sends a command once; {@code then} gets what became of it, if that is known. */
-    void write(Command command, Consumer<Outcome> then, Runnable noAnswer) {
-        ByteBuffer bytes = world.encode(command);
-        int timeoutTicks = (int) Math.max(1, world.clientTimeoutMicros() / 10_000);
+    /** Sends a command without retrying. */
+    void write(Command command, Consumer<Outcome> onResult, Runnable onFailure) {
+        ByteBuffer bytes = simulation.encode(command);
+        int timeoutTicks = (int) Math.max(1, simulation.clientTimeoutMicros() / 10_000);
         send(
                 command,
                 0,
-                noAnswer,
+                onFailure,
                 (server, reply) -> loop -> loop.write(bytes, timeoutTicks, result -> {
-                    boolean counts = result instanceof WriteResult.Applied && !server.diverged();
-                    if (counts && !world.blind) {
+                    boolean isValid = result instanceof WriteResult.Applied && !server.diverged();
+                    if (isValid && !simulation.blackBox) {
                         WriteResult.Applied applied = (WriteResult.Applied) result;
-                        world.committed.checkApplied(
+                        simulation.committed.checkApplied(
                                 new LogEntry(applied.index(), applied.term(), bytes), applied.outcome());
                     }
                     reply.accept(() -> {
-                        if (counts) {
-                            then.accept(((WriteResult.Applied) result).outcome());
+                        if (isValid) {
+                            onResult.accept(((WriteResult.Applied) result).outcome());
                         } else {
                             leader = result instanceof WriteResult.NotApplied refused ? refused.leader() : null;
-                            noAnswer.run();
+                            onFailure.run();
                         }
                     });
                 }));
     }
 
-    /** Reads once, linearizably; {@code then} gets what was found. */
-    void read(Query query, Consumer<QueryResult> then, Runnable noAnswer) {
-        int timeoutTicks = (int) Math.max(1, world.clientTimeoutMicros() / 10_000);
+    /** Sends a linearizable read without retrying. */
+    void read(Query query, Consumer<QueryResult> onResult, Runnable onFailure) {
+        int timeoutTicks = (int) Math.max(1, simulation.clientTimeoutMicros() / 10_000);
         send(
                 query,
                 0,
-                noAnswer,
+                onFailure,
                 (server, reply) -> loop -> loop.read(query, Consistency.LINEARIZABLE, timeoutTicks, result -> {
-                    boolean counts = result instanceof ReadResult.Served && !server.diverged();
+                    boolean isValid = result instanceof ReadResult.Served && !server.diverged();
                     reply.accept(() -> {
-                        if (counts) {
-                            then.accept(((ReadResult.Served) result).result());
+                        if (isValid) {
+                            onResult.accept(((ReadResult.Served) result).result());
                         } else {
                             leader = result instanceof ReadResult.Refused refused ? refused.leader() : null;
-                            noAnswer.run();
+                            onFailure.run();
                         }
                     });
                 }));
     }
 
-    /** Waits for a lock; {@code then} gets what became of the place in its queue. */
-    void awaitLock(long lease, int millis, Consumer<QueryResult.QueueEntry> then, Runnable noAnswer) {
+    /** Waits up to {@code millis} for a lock, and reports the state of the lease's queue entry. */
+    void awaitLock(long lease, int millis, Consumer<QueryResult.QueueEntry> onResult, Runnable onFailure) {
         send(
                 "waits for " + lease,
                 millis * 1_000L,
-                noAnswer,
+                onFailure,
                 (server, reply) -> loop -> loop.awaitLock(lease, lease % 2 == 0, Math.max(1, millis / 10), result -> {
-                    boolean counts = result instanceof ReadResult.Served && !server.diverged();
+                    boolean isValid = result instanceof ReadResult.Served && !server.diverged();
                     reply.accept(() -> {
-                        if (counts) {
-                            then.accept((QueryResult.QueueEntry) ((ReadResult.Served) result).result());
+                        if (isValid) {
+                            onResult.accept((QueryResult.QueueEntry) ((ReadResult.Served) result).result());
                         } else {
                             leader = result instanceof ReadResult.Refused refused ? refused.leader() : null;
-                            noAnswer.run();
+                            onFailure.run();
                         }
                     });
                 }));
     }
 
-    /** @param request makes what a server takes in, which gives to its second argument what is to be done about the answer */
+    /**
+     * @param request creates the server's input, which responds by passing the client's continuation to the given
+     *     consumer
+     */
     private void send(
-            Object what,
-            long longerMicros,
-            Runnable noAnswer,
+            Object description,
+            long extraTimeoutMicros,
+            Runnable onFailure,
             BiFunction<SimulatedServer, Consumer<Runnable>, Input> request) {
         int number = ++requests;
-        NodeId believed = leader;
-        SimulatedServer server = believed != null ? world.server(believed) : world.asked(random);
-        world.trace.add(() -> name + " asks " + server.id + ": " + what);
-        if (!world.answerIsLost(random)) {
-            world.scheduler.in(random.nextLong(50, 2_000), () -> arrive(number, server, request));
+        NodeId knownLeader = leader;
+        SimulatedServer server =
+                knownLeader != null ? simulation.server(knownLeader) : simulation.randomEndpoint(random);
+        simulation.trace.add(() -> name + " sends to " + server.id + ": " + description);
+        if (!simulation.dropsClientMessage(random)) {
+            simulation.scheduler.in(random.nextLong(50, 2_000), () -> arrive(number, server, request));
         }
-        world.scheduler.in(
-                world.clientTimeoutMicros() + longerMicros,
-                () -> answered(number, () -> {
+        simulation.scheduler.in(
+                simulation.clientTimeoutMicros() + extraTimeoutMicros,
+                () -> complete(number, () -> {
                     leader = null;
-                    noAnswer.run();
+                    onFailure.run();
                 }));
     }
 
     private void arrive(
             int number, SimulatedServer server, BiFunction<SimulatedServer, Consumer<Runnable>, Input> request) {
-        SimulatedServer.Life life = server.life();
-        if (life == null) {
+        SimulatedServer.Incarnation process = server.process();
+        if (process == null) {
             return;
         }
-        Answers.Expected answer = world.answers.expect(server, life, name + "'s request " + number);
+        ResponseTracker.Expected response = simulation.responses.expect(server, process, name + "'s request " + number);
         Input input = request.apply(server, next -> {
-            answer.given();
-            world.scheduler.in(random.nextLong(50, 2_000), () -> answered(number, next));
+            response.markResponded();
+            simulation.scheduler.in(random.nextLong(50, 2_000), () -> complete(number, next));
         });
         if (!server.receive(input)) {
-            answer.given();
+            response.markResponded();
         }
     }
 
-    private void answered(int number, Runnable next) {
+    private void complete(int number, Runnable next) {
         if (number == requests) {
             requests++;
             next.run();

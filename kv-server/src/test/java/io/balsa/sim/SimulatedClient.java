@@ -1,6 +1,6 @@
 package io.balsa.sim;
 
-import static io.balsa.sim.SimulationFailure.unless;
+import static io.balsa.sim.SimulationFailure.require;
 
 import io.balsa.kv.Command;
 import io.balsa.kv.IdempotencyKey;
@@ -27,13 +27,13 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One client: one call at a time, to a server that it believes to lead or to any other. It tells "not applied" from
- * "unknown", retries an unknown write only under its idempotency key, and records what it did and saw.
+ * A client that makes one call at a time and records it for the linearizability check. It distinguishes rejected writes
+ * from those with an unknown outcome, and retries only writes that have an idempotency key.
  */
 final class SimulatedClient {
     private static final int ATTEMPTS_MAX = 12;
 
-    /** One call, over all its attempts. */
+    /** The state of a call across its attempts. */
     private static final class Call {
         final @Nullable Command command;
         final @Nullable ByteBuffer bytes;
@@ -43,37 +43,37 @@ final class SimulatedClient {
         final long committedBefore;
         final long revisionBefore;
 
-        /** In the history, or -1 when it has no place there. */
+        /** The call's ID in the history, or -1 if it is not recorded. */
         final int historyId;
 
         int attempts;
 
-        /** An attempt may have been, or may yet be, applied. */
+        /** Whether an attempt may have been applied, or may still be. */
         boolean uncertain;
 
         Call(
-                Simulation world,
+                Simulation simulation,
                 @Nullable Command command,
                 @Nullable Query query,
                 Consistency consistency,
                 String text,
                 int historyId) {
             this.command = command;
-            this.bytes = command == null ? null : world.encode(command);
+            this.bytes = command == null ? null : simulation.encode(command);
             this.query = query;
             this.consistency = consistency;
             this.text = text;
-            this.committedBefore = world.committed.lastIndex();
-            this.revisionBefore = world.committed.revision();
+            this.committedBefore = simulation.committed.lastIndex();
+            this.revisionBefore = simulation.committed.revision();
             this.historyId = historyId;
         }
 
-        boolean isOnce() {
+        boolean isIdempotent() {
             return command instanceof Command.Idempotent;
         }
     }
 
-    private final Simulation world;
+    private final Simulation simulation;
     private final int number;
     private final SplittableRandom random;
     private final Map<Key, Long> modRevisions = new TreeMap<>();
@@ -82,17 +82,17 @@ final class SimulatedClient {
     private int calls;
     private boolean stopped;
 
-    SimulatedClient(Simulation world, int number, SplittableRandom random) {
-        this.world = world;
+    SimulatedClient(Simulation simulation, int number, SplittableRandom random) {
+        this.simulation = simulation;
         this.number = number;
         this.random = random;
     }
 
     void start() {
-        world.scheduler.in(random.nextLong(world.faults.thinkMaxMicros), this::next);
+        simulation.scheduler.in(random.nextLong(simulation.faults.thinkMaxMicros), this::next);
     }
 
-    /** Finishes its call, and begins no other. */
+    /** Stops the client after its current call. */
     void stop() {
         stopped = true;
     }
@@ -105,15 +105,15 @@ final class SimulatedClient {
         if (stopped) {
             return;
         }
-        if (world.resting()) {
+        if (simulation.clientsPaused()) {
             start();
             return;
         }
-        Call call = random.nextDouble() < world.faults.readShare ? read() : write();
+        Call call = random.nextDouble() < simulation.faults.readShare ? read() : write();
         current = call;
         calls++;
         if (call.consistency != Consistency.STALE) {
-            world.count(call.command == null ? "read begun" : "write begun");
+            simulation.count(call.command == null ? "read begun" : "write begun");
         }
         attempt(call);
     }
@@ -129,38 +129,38 @@ final class SimulatedClient {
             };
             Query page = Ledger.page(prefix);
             boolean recorded = prefix.equals(Simulation.KEYS);
-            int id = recorded ? world.history.invoke(number, page) : -1;
-            return new Call(world, null, page, fresh(), "page " + prefix, id);
+            int id = recorded ? simulation.history.invoke(number, page) : -1;
+            return new Call(simulation, null, page, strongConsistency(), "page " + prefix, id);
         }
-        Key key = world.key(random);
+        Key key = simulation.randomKey(random);
         Query get = new Query.Get(key);
         if (kind < 3) {
-            return new Call(world, null, get, Consistency.STALE, "stale get " + key, -1);
+            return new Call(simulation, null, get, Consistency.STALE, "stale get " + key, -1);
         }
-        int id = world.history.invoke(number, get);
-        return new Call(world, null, get, fresh(), "get " + key, id);
+        int id = simulation.history.invoke(number, get);
+        return new Call(simulation, null, get, strongConsistency(), "get " + key, id);
     }
 
-    private Consistency fresh() {
-        boolean byLease = world.faults.leases && random.nextDouble() < world.faults.leaseShare;
+    private Consistency strongConsistency() {
+        boolean byLease = simulation.faults.leaseReads && random.nextDouble() < simulation.faults.leaseReadShare;
         return byLease ? Consistency.LEASE : Consistency.LINEARIZABLE;
     }
 
     private Call write() {
         Command command = command();
-        if (!(command instanceof Command.DeleteRange) && random.nextDouble() < world.faults.onceShare) {
+        if (!(command instanceof Command.DeleteRange) && random.nextDouble() < simulation.faults.idempotentShare) {
             command = new Command.Idempotent(new IdempotencyKey("c" + number + "-" + calls), command);
         }
-        Command plain = command instanceof Command.Idempotent once ? once.command() : command;
+        Command plain = command instanceof Command.Idempotent idempotent ? idempotent.command() : command;
         boolean recorded = plain instanceof Command.Delete
                 || (plain instanceof Command.Put put && put.key().toString().startsWith(Simulation.KEYS));
-        int id = recorded ? world.history.invoke(number, command) : -1;
+        int id = recorded ? simulation.history.invoke(number, command) : -1;
         String text = plain instanceof Command.Put put
                 ? "put " + put.key() + " if " + put.precondition()
                 : plain instanceof Command.Delete delete
                         ? "delete " + delete.key() + " if " + delete.precondition()
                         : plain.toString();
-        return new Call(world, command, null, Consistency.LINEARIZABLE, text, id);
+        return new Call(simulation, command, null, Consistency.LINEARIZABLE, text, id);
     }
 
     private Command command() {
@@ -171,16 +171,16 @@ final class SimulatedClient {
         }
         if (kind < 3) {
             Key key = Key.of(Simulation.RANGE_KEYS + random.nextInt(4));
-            return new Command.Put(world.known(key), value(), Precondition.NONE, false);
+            return new Command.Put(simulation.registerKey(key), uniqueValue(), Precondition.NONE, false);
         }
         if (kind < 6) {
-            return world.ledger.command(random, value());
+            return simulation.ledger.command(random, uniqueValue());
         }
-        Key key = world.key(random);
+        Key key = simulation.randomKey(random);
         if (kind < 9) {
             return new Command.Delete(key, precondition(key), random.nextBoolean());
         }
-        return new Command.Put(key, value(), precondition(key), random.nextBoolean());
+        return new Command.Put(key, uniqueValue(), precondition(key), random.nextBoolean());
     }
 
     private Precondition precondition(Key key) {
@@ -195,90 +195,91 @@ final class SimulatedClient {
         };
     }
 
-    /** Never the same one twice. */
-    private ByteBuffer value() {
+    private ByteBuffer uniqueValue() {
         byte[] name = (number + "." + calls).getBytes(StandardCharsets.UTF_8);
-        byte[] value = new byte[Math.max(name.length, random.nextInt(world.faults.valueBytesMax))];
+        byte[] value = new byte[Math.max(name.length, random.nextInt(simulation.faults.valueBytesMax))];
         System.arraycopy(name, 0, value, 0, name.length);
         return ByteBuffer.wrap(value).asReadOnlyBuffer();
     }
 
     private void attempt(Call call) {
         int attempt = ++call.attempts;
-        NodeId believed = leader;
-        SimulatedServer server =
-                believed != null && random.nextInt(5) > 0 ? world.server(believed) : world.asked(random);
-        world.trace.add(() -> "client " + number + " asks " + server.id + ": " + call.text);
-        if (!world.answerIsLost(random)) {
-            world.scheduler.in(random.nextLong(50, 2_000), () -> arrive(call, attempt, server));
+        NodeId knownLeader = leader;
+        SimulatedServer server = knownLeader != null && random.nextInt(5) > 0
+                ? simulation.server(knownLeader)
+                : simulation.randomEndpoint(random);
+        simulation.trace.add(() -> "client " + number + " sends to " + server.id + ": " + call.text);
+        if (!simulation.dropsClientMessage(random)) {
+            simulation.scheduler.in(random.nextLong(50, 2_000), () -> arrive(call, attempt, server));
         } else {
-            call.uncertain = true; // As far as the client can tell.
+            call.uncertain = true; // The client cannot know that the request was lost.
         }
-        world.scheduler.in(world.clientTimeoutMicros(), () -> {
+        simulation.scheduler.in(simulation.clientTimeoutMicros(), () -> {
             if (call == current && call.attempts == attempt) {
-                // Amid faults it stays with whom it believes in, who may lead no more: that is what has to be tried.
-                leader = world.healed() ? null : leader;
+                // During the faults, keep the old leader after a timeout, so that deposed leaders get requests.
+                leader = simulation.healed() ? null : leader;
                 unknown(call);
             }
         });
     }
 
     private void arrive(Call call, int attempt, SimulatedServer server) {
-        SimulatedServer.Life life = server.life();
-        if (life == null) {
-            back(call, attempt, () -> notApplied(call, null)); // Connection refused.
+        SimulatedServer.Incarnation process = server.process();
+        if (process == null) {
+            respond(call, attempt, () -> notApplied(call, null)); // Connection refused.
             return;
         }
-        int timeoutTicks = (int) Math.max(1, world.clientTimeoutMicros() / 10_000 - random.nextInt(3));
-        Answers.Expected answer = world.answers.expect(server, life, call.text);
+        int timeoutTicks = (int) Math.max(1, simulation.clientTimeoutMicros() / 10_000 - random.nextInt(3));
+        ResponseTracker.Expected response = simulation.responses.expect(server, process, call.text);
         ByteBuffer bytes = call.bytes;
         Query query = call.query;
         Input input;
         if (bytes != null) {
             Consumer<WriteResult> reply = result -> {
-                answer.given();
-                written(call, attempt, server, life, bytes, result);
+                response.markResponded();
+                onWriteResult(call, attempt, server, process, bytes, result);
             };
-            input = call.isOnce()
+            input = call.isIdempotent()
                     ? loop -> loop.write(bytes, call.revisionBefore, timeoutTicks, reply)
                     : loop -> loop.write(bytes, timeoutTicks, reply);
         } else if (query != null) {
             input = loop -> loop.read(query, call.consistency, timeoutTicks, result -> {
-                answer.given();
-                wasRead(call, attempt, server, life, query, result);
+                response.markResponded();
+                onReadResult(call, attempt, server, process, query, result);
             });
         } else {
             throw new AssertionError("neither a write nor a read");
         }
         if (!server.receive(input)) {
-            answer.given();
-            back(call, attempt, () -> notApplied(call, null)); // The inbox is full.
+            response.markResponded();
+            respond(call, attempt, () -> notApplied(call, null)); // The inbox is full.
         }
     }
 
-    /** On the server's side, in its turn. */
-    private void written(
+    /** Checks a write's result and sends it to the client. Runs during the server's turn. */
+    private void onWriteResult(
             Call call,
             int attempt,
             SimulatedServer server,
-            SimulatedServer.Life life,
+            SimulatedServer.Incarnation process,
             ByteBuffer bytes,
             WriteResult result) {
-        world.checks.observe(server, life);
+        simulation.checks.observe(server, process);
         if (result instanceof WriteResult.Applied && server.diverged()) {
-            back(call, attempt, () -> unknown(call)); // Applied, but with what outcome is anyone's guess.
+            respond(call, attempt, () -> unknown(call)); // A diverged server may report a wrong outcome.
         } else if (result instanceof WriteResult.Applied applied) {
             checkApplied(call, bytes, applied);
-            back(call, attempt, () -> ok(call, applied));
+            respond(call, attempt, () -> ok(call, applied));
         } else if (result instanceof WriteResult.NotApplied notApplied) {
-            if (!call.isOnce() && (call.command instanceof Command.Put || call.command instanceof Command.Append)) {
-                world.neverApplied(bytes);
+            if (!call.isIdempotent()
+                    && (call.command instanceof Command.Put || call.command instanceof Command.Append)) {
+                simulation.recordNotApplied(bytes);
             }
-            world.count(notApplied.reason().name());
-            back(call, attempt, () -> notApplied(call, notApplied.leader()));
+            simulation.count(notApplied.reason().name());
+            respond(call, attempt, () -> notApplied(call, notApplied.leader()));
         } else if (result instanceof WriteResult.Unknown unknown) {
-            world.count(unknown.reason().name());
-            back(call, attempt, () -> {
+            simulation.count(unknown.reason().name());
+            respond(call, attempt, () -> {
                 leader = unknown.leader();
                 if (unknown.reason() == Uncertainty.KEY_FORGOTTEN) {
                     giveUp(call);
@@ -290,67 +291,72 @@ final class SimulatedClient {
     }
 
     private void checkApplied(Call call, ByteBuffer bytes, WriteResult.Applied applied) {
-        if (world.blind || applied.index() == 0) {
-            return; // The answer to an earlier attempt, which the history judges.
+        if (simulation.blackBox || applied.index() == 0) {
+            return; // Index 0 marks the stored result of an earlier attempt; the linearizability check covers it.
         }
-        world.committed.checkApplied(new LogEntry(applied.index(), applied.term(), bytes), applied.outcome());
-        unless(
+        simulation.committed.checkApplied(new LogEntry(applied.index(), applied.term(), bytes), applied.outcome());
+        require(
                 applied.index() > call.committedBefore,
-                "AnswersFollowRealTime",
+                "WritesFollowRealTime",
                 "a write is at entry %d, though %d were committed before it began",
                 applied.index(),
                 call.committedBefore);
     }
 
-    private void wasRead(
-            Call call, int attempt, SimulatedServer server, SimulatedServer.Life life, Query query, ReadResult result) {
-        world.checks.observe(server, life);
+    private void onReadResult(
+            Call call,
+            int attempt,
+            SimulatedServer server,
+            SimulatedServer.Incarnation process,
+            Query query,
+            ReadResult result) {
+        simulation.checks.observe(server, process);
         if (result instanceof ReadResult.Served && server.diverged()) {
-            back(call, attempt, () -> notApplied(call, null)); // Wrong perhaps: nothing is promised of it.
+            respond(call, attempt, () -> notApplied(call, null)); // Ignore reads from a diverged server.
         } else if (result instanceof ReadResult.Served served) {
             QueryResult found = served.result();
             if (served.consistency() == Consistency.LEASE) {
-                world.count("read by lease");
+                simulation.count("lease read");
             }
-            checkRead(call, server, life, query, found);
-            back(call, attempt, () -> ok(call, found, served.leader()));
+            checkRead(call, server, process, query, found);
+            respond(call, attempt, () -> ok(call, found, served.leader()));
         } else if (result instanceof ReadResult.Refused refused) {
-            world.count("READ_" + refused.reason().name());
-            back(call, attempt, () -> notApplied(call, refused.leader()));
+            simulation.count("READ_" + refused.reason().name());
+            respond(call, attempt, () -> notApplied(call, refused.leader()));
         }
     }
 
     private void checkRead(
-            Call call, SimulatedServer server, SimulatedServer.Life life, Query query, QueryResult found) {
+            Call call, SimulatedServer server, SimulatedServer.Incarnation process, Query query, QueryResult found) {
         if (found instanceof QueryResult.Page page) {
             Ledger.check(page);
         }
-        if (world.blind) {
+        if (simulation.blackBox) {
             return;
         }
-        world.committed.checkRead(found, query);
-        unless(
+        simulation.committed.checkRead(found, query);
+        require(
                 call.consistency == Consistency.STALE || found.revision() >= call.revisionBefore,
                 "ReadsAreFresh",
                 "%s serves revision %d, though %d was committed before the read began",
                 server.id,
                 found.revision(),
                 call.revisionBefore);
-        unless(
-                found.revision() == life.machine.revision(),
+        require(
+                found.revision() == process.machine.revision(),
                 "ReadsAreFresh",
-                "%s serves revision %d of %d",
+                "%s serves revision %d, but its state is at %d",
                 server.id,
                 found.revision(),
-                life.machine.revision());
+                process.machine.revision());
     }
 
-    /** The answer travels back, if it is not lost. */
-    private void back(Call call, int attempt, Runnable receive) {
-        if (world.answerIsLost(random)) {
+    /** Delivers a response after a network delay, unless it is lost or the client has abandoned the attempt. */
+    private void respond(Call call, int attempt, Runnable receive) {
+        if (simulation.dropsClientMessage(random)) {
             return;
         }
-        world.scheduler.in(random.nextLong(50, 2_000), () -> {
+        simulation.scheduler.in(random.nextLong(50, 2_000), () -> {
             if (call == current && call.attempts == attempt) {
                 receive.run();
             }
@@ -360,49 +366,49 @@ final class SimulatedClient {
     private void ok(Call call, WriteResult.Applied applied) {
         Outcome outcome = applied.outcome();
         if (call.historyId >= 0) {
-            world.history.ok(call.historyId, outcome);
+            simulation.history.ok(call.historyId, outcome);
         }
-        Command plain = call.command instanceof Command.Idempotent once ? once.command() : call.command;
+        Command plain = call.command instanceof Command.Idempotent idempotent ? idempotent.command() : call.command;
         if (plain instanceof Command.Put put && outcome instanceof Outcome.Written written) {
             modRevisions.put(put.key(), written.modRevision());
         }
-        world.count(call.isOnce() && call.attempts > 1 ? "retried write" : "write");
-        world.fingerprint.add(applied.index());
-        world.fingerprint.add(outcome.revision());
-        world.trace.add(() -> "client " + number + " is answered " + outcome);
+        simulation.count(call.isIdempotent() && call.attempts > 1 ? "retried write" : "write");
+        simulation.fingerprint.add(applied.index());
+        simulation.fingerprint.add(outcome.revision());
+        simulation.trace.add(() -> "client " + number + " receives " + outcome);
         done();
     }
 
-    private void ok(Call call, QueryResult result, @Nullable NodeId answeredLeader) {
+    private void ok(Call call, QueryResult result, @Nullable NodeId leaderHint) {
         if (call.historyId >= 0) {
-            world.history.ok(call.historyId, result);
+            simulation.history.ok(call.historyId, result);
         }
-        leader = answeredLeader;
+        leader = leaderHint;
         if (result instanceof QueryResult.One one && call.query instanceof Query.Get get) {
             KeyValue keyValue = one.keyValue();
             modRevisions.put(get.key(), keyValue == null ? 0 : keyValue.modRevision());
         }
-        world.count(call.consistency == Consistency.STALE ? "stale read" : "read");
-        world.fingerprint.add(result.revision());
-        world.trace.add(() -> "client " + number + " reads " + result);
+        simulation.count(call.consistency == Consistency.STALE ? "stale read" : "read");
+        simulation.fingerprint.add(result.revision());
+        simulation.trace.add(() -> "client " + number + " reads " + result);
         done();
     }
 
-    private void notApplied(Call call, @Nullable NodeId answeredLeader) {
-        leader = answeredLeader;
-        if (call.uncertain && call.isOnce()) {
+    private void notApplied(Call call, @Nullable NodeId leaderHint) {
+        leader = leaderHint;
+        if (call.uncertain && call.isIdempotent()) {
             retryOrGiveUp(call);
             return;
         }
         if (call.historyId >= 0) {
-            world.history.fail(call.historyId);
+            simulation.history.fail(call.historyId);
         }
         done();
     }
 
     private void unknown(Call call) {
         call.uncertain = true;
-        if (call.isOnce()) {
+        if (call.isIdempotent()) {
             retryOrGiveUp(call);
         } else {
             giveUp(call);
@@ -411,9 +417,9 @@ final class SimulatedClient {
 
     private void retryOrGiveUp(Call call) {
         if (call.attempts < ATTEMPTS_MAX) {
-            world.count("retry");
+            simulation.count("retry");
             int attempt = call.attempts;
-            world.scheduler.in(random.nextLong(1_000, 50_000), () -> {
+            simulation.scheduler.in(random.nextLong(1_000, 50_000), () -> {
                 if (call == current && call.attempts == attempt) {
                     attempt(call);
                 }
@@ -425,20 +431,20 @@ final class SimulatedClient {
 
     private void giveUp(Call call) {
         if (call.historyId >= 0) {
-            world.history.info(call.historyId);
+            simulation.history.info(call.historyId);
         }
-        Command plain = call.command instanceof Command.Idempotent once ? once.command() : call.command;
+        Command plain = call.command instanceof Command.Idempotent idempotent ? idempotent.command() : call.command;
         if (plain instanceof Command.Put put) {
-            world.uncertain(put.key());
+            simulation.recordUncertainWrite(put.key());
         } else if (plain instanceof Command.Delete delete) {
-            world.uncertain(delete.key());
+            simulation.recordUncertainWrite(delete.key());
         }
-        world.count("unknown");
+        simulation.count("unknown");
         done();
     }
 
     private void done() {
         current = null;
-        world.scheduler.in(random.nextLong(world.faults.thinkMaxMicros), this::next);
+        simulation.scheduler.in(random.nextLong(simulation.faults.thinkMaxMicros), this::next);
     }
 }

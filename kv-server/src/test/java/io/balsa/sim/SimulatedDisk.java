@@ -1,6 +1,6 @@
 package io.balsa.sim;
 
-import static io.balsa.sim.SimulationFailure.unless;
+import static io.balsa.sim.SimulationFailure.require;
 
 import io.balsa.node.Storage;
 import io.balsa.raft.EntryId;
@@ -12,39 +12,39 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/** A log on a disk that takes time, and that its server may crash on: before a commit, or right after it. */
+/** An in-memory Raft log with hooks for write latency and for crashes just before or after a write becomes durable. */
 final class SimulatedDisk implements Storage {
-    /** What a write does beside storing, decided by the world. */
+    /** Lets the server add checks, latency and crashes to each write. */
     interface Hooks {
-        /** Checks what is about to be written. */
+        /** Called before each write. */
         void writing(SimulatedDisk disk, @Nullable HardState hardState, List<LogEntry> entries);
 
-        /** Ends the process here, by an exception, or does not. */
+        /** May throw {@link Crash}. */
         void mayCrash(boolean beforeCommit);
     }
 
     private final Hooks hooks;
-    private static final int CUT_ENTRIES = 7;
+    private static final int COMPACTED_PER_WRITE = 7;
 
     private final List<LogEntry> log = new ArrayList<>();
-    private EntryId anchor = EntryId.NONE;
-    private long cutBefore;
+    private EntryId lastCompacted = EntryId.NONE;
+    private long compactBefore;
     private long entryBytes;
     private final TreeSet<Long> memberships = new TreeSet<>();
     private HardState hardState = HardState.INITIAL;
-    private long pledgeNanosMax;
+    private long grantNanosMax;
     private long entriesRead;
     private long entriesReplaced;
-    private long entriesCut;
+    private long entriesCompacted;
 
     SimulatedDisk(Hooks hooks) {
         this.hooks = hooks;
     }
 
-    /** The longest pledge that any process has given on this disk so far; from now on also {@code pledgeNanos}. */
-    long pledged(long pledgeNanos) {
-        long before = pledgeNanosMax;
-        pledgeNanosMax = Math.max(before, pledgeNanos);
+    /** Records the duration of a read lease grant, and returns the longest one recorded before it. */
+    long recordLeaseGrant(long grantNanos) {
+        long before = grantNanosMax;
+        grantNanosMax = Math.max(before, grantNanos);
         return before;
     }
 
@@ -61,13 +61,13 @@ final class SimulatedDisk implements Storage {
             hardState = changed;
         }
         if (!entries.isEmpty()) {
-            List<LogEntry> replaced = log.subList(at(entries.get(0).index()), log.size());
+            List<LogEntry> replaced = log.subList(offsetOf(entries.get(0).index()), log.size());
             entriesReplaced += replaced.size();
             entryBytes -= bytesOf(replaced);
             replaced.clear();
             log.addAll(entries);
             entryBytes += bytesOf(entries);
-            cut(Math.min(cutBefore, entries.get(0).index()));
+            compact(Math.min(compactBefore, entries.get(0).index()));
             memberships.tailSet(entries.get(0).index(), true).clear();
             for (LogEntry entry : entries) {
                 if (entry.kind() == LogEntry.Kind.MEMBERSHIP) {
@@ -82,28 +82,33 @@ final class SimulatedDisk implements Storage {
         return entries.stream().mapToLong(LogEntry::sizeBytes).sum();
     }
 
-    private void cut(long before) {
-        for (int i = 0; i < CUT_ENTRIES && anchor.index() + 1 < before; i++) {
+    private void compact(long before) {
+        for (int i = 0; i < COMPACTED_PER_WRITE && lastCompacted.index() + 1 < before; i++) {
             LogEntry first = log.remove(0);
             entryBytes -= first.sizeBytes();
-            anchor = first.id();
-            entriesCut++;
+            lastCompacted = first.id();
+            entriesCompacted++;
         }
     }
 
     @Override
     public void truncateBefore(long index) {
-        unless(index <= last().index() + 1, "StorageContract", "a cut before %d of a log up to %s", index, last());
-        cutBefore = Math.max(cutBefore, index);
+        require(
+                index <= last().index() + 1,
+                "StorageContract",
+                "truncation before index %d, but the log ends at %s",
+                index,
+                last());
+        compactBefore = Math.max(compactBefore, index);
     }
 
     @Override
-    public void reset(EntryId newAnchor) {
+    public void reset(EntryId lastIncluded) {
         hooks.mayCrash(true);
         log.clear();
         memberships.clear();
         entryBytes = 0;
-        anchor = newAnchor;
+        lastCompacted = lastIncluded;
         hooks.mayCrash(false);
     }
 
@@ -114,16 +119,16 @@ final class SimulatedDisk implements Storage {
 
     @Override
     public EntryId lastCompacted() {
-        return anchor;
+        return lastCompacted;
     }
 
-    private int at(long index) {
-        return (int) (index - anchor.index() - 1);
+    private int offsetOf(long index) {
+        return (int) (index - lastCompacted.index() - 1);
     }
 
     @Override
     public EntryId last() {
-        return idAt(anchor.index() + log.size());
+        return idAt(lastCompacted.index() + log.size());
     }
 
     @Override
@@ -133,13 +138,13 @@ final class SimulatedDisk implements Storage {
 
     @Override
     public List<LogEntry> read(long firstIndex, long lastIndex, long bytesMax) {
-        unless(
-                firstIndex > anchor.index() && firstIndex <= lastIndex && lastIndex <= last().index(),
+        require(
+                firstIndex > lastCompacted.index() && firstIndex <= lastIndex && lastIndex <= last().index(),
                 "StoredLogContract",
-                "entries %d to %d were asked for, of those behind %s up to %s",
+                "entries %d to %d were requested, but the log starts after %s and ends at %s",
                 firstIndex,
                 lastIndex,
-                anchor,
+                lastCompacted,
                 last());
         List<LogEntry> entries = new ArrayList<>();
         long bytes = 0;
@@ -156,50 +161,48 @@ final class SimulatedDisk implements Storage {
     }
 
     LogEntry entry(long index) {
-        unless(
-                index > anchor.index() && index <= anchor.index() + log.size(),
+        require(
+                index > lastCompacted.index() && index <= lastCompacted.index() + log.size(),
                 "StoredLogContract",
-                "entry %d was asked for, of %d behind %s",
+                "entry %d was requested, but the log has %d entries after %s",
                 index,
                 log.size(),
-                anchor);
-        return log.get(at(index));
+                lastCompacted);
+        return log.get(offsetOf(index));
     }
 
-    /** The entries behind the anchor and behind {@code index} that bring a membership, in order. */
-    SortedSet<Long> membershipsBehind(long index) {
-        return memberships.tailSet(Math.max(anchor.index(), index) + 1);
+    /** Returns the indexes of the uncompacted membership entries after {@code index}. */
+    SortedSet<Long> membershipsAfter(long index) {
+        return memberships.tailSet(Math.max(lastCompacted.index(), index) + 1);
     }
 
-    /** {@link EntryId#NONE} at 0. */
+    /** Returns the entry's ID, or {@link EntryId#NONE} for index 0. */
     EntryId idAt(long index) {
-        return index == anchor.index() ? anchor : entry(index).id();
+        return index == lastCompacted.index() ? lastCompacted : entry(index).id();
     }
 
-    /** It has the entry, or let it go because the state has it. */
+    /** Returns whether the entry is in the log or has been compacted. */
     boolean contains(EntryId id) {
-        return id.index() < anchor.index()
+        return id.index() < lastCompacted.index()
                 || (id.index() <= last().index() && idAt(id.index()).equals(id));
     }
 
-    /** How many entries were let go since the beginning. */
-    long entriesCut() {
-        return entriesCut;
+    long entriesCompacted() {
+        return entriesCompacted;
     }
 
-    /** How many entries were read back since the beginning. */
     long entriesRead() {
         return entriesRead;
     }
 
-    /** How many entries another leader's replaced. */
+    /** Returns the number of entries overwritten by a later leader. */
     long entriesReplaced() {
         return entriesReplaced;
     }
 
     /** Drops the entries from {@code index} on, as a damaged or rolled-back disk does. */
     void loseFrom(long index) {
-        List<LogEntry> lost = log.subList(at(index), log.size());
+        List<LogEntry> lost = log.subList(offsetOf(index), log.size());
         entryBytes -= bytesOf(lost);
         lost.clear();
         memberships.tailSet(index, true).clear();

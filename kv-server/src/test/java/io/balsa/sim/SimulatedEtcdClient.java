@@ -9,39 +9,39 @@ import java.util.SplittableRandom;
  * every outcome against the model.
  */
 final class SimulatedEtcdClient {
-    private final Simulation world;
+    private final Simulation simulation;
     private final SplittableRandom random;
     private final SimulatedCaller caller;
     private final RandomEtcdCommands commands;
 
-    SimulatedEtcdClient(Simulation world, SplittableRandom random, boolean readsThePast, boolean hasLargeValues) {
-        this.world = world;
+    SimulatedEtcdClient(Simulation simulation, SplittableRandom random, boolean readsThePast, boolean hasLargeValues) {
+        this.simulation = simulation;
         this.random = random;
-        this.caller = new SimulatedCaller(world, "an etcd client", random);
+        this.caller = new SimulatedCaller(simulation, "an etcd client", random);
         this.commands = new RandomEtcdCommands(random, Simulation.RANGE_KEYS, readsThePast);
         if (hasLargeValues) {
             commands.useLargeValues();
         }
-        commands.keys().forEach(world::known);
+        commands.keys().forEach(simulation::registerKey);
     }
 
     void start() {
-        world.scheduler.in(1 + random.nextLong(Simulation.SECOND / 50), this::send);
+        simulation.scheduler.in(1 + random.nextLong(Simulation.SECOND / 50), this::send);
     }
 
     private void send() {
-        if (world.healed()) {
+        if (simulation.healed()) {
             return;
         }
-        if (world.resting()) {
+        if (simulation.clientsPaused()) {
             start();
             return;
         }
-        Command command = commands.next(world.committed.revision());
+        Command command = commands.next(simulation.committed.revision());
         caller.write(
                 command,
                 outcome -> {
-                    world.count("etcd " + command.getClass().getSimpleName() + " "
+                    simulation.count("etcd " + command.getClass().getSimpleName() + " "
                             + outcome.getClass().getSimpleName());
                     commands.observe(outcome);
                     start();

@@ -6,16 +6,16 @@ import java.util.Arrays;
 import java.util.SplittableRandom;
 import java.util.function.Consumer;
 
-/** Loses, delays, duplicates and reorders messages, and cuts links, each direction by itself. */
+/** A network that drops, delays, duplicates and reorders messages. Each direction of a link can be cut separately. */
 final class SimulatedNetwork {
     private final Scheduler scheduler;
     private final SplittableRandom random;
-    private final Faults faults;
+    private final FaultProfile faults;
     private final boolean[][] cut;
     private final Consumer<Envelope> deliver;
     private boolean healed;
 
-    SimulatedNetwork(Scheduler scheduler, SplittableRandom random, Faults faults, Consumer<Envelope> deliver) {
+    SimulatedNetwork(Scheduler scheduler, SplittableRandom random, FaultProfile faults, Consumer<Envelope> deliver) {
         this.scheduler = scheduler;
         this.random = random;
         this.faults = faults;
@@ -23,14 +23,14 @@ final class SimulatedNetwork {
         this.cut = new boolean[faults.servers + faults.spares + 1][faults.servers + faults.spares + 1];
     }
 
-    /** Sends one message {@code offsetMicros} from now: the sender's turn may be that far along. */
+    /** @param offsetMicros the time that the sender has already spent in its current turn */
     void send(Envelope envelope, long offsetMicros) {
         if (cut[envelope.from().value()][envelope.to().value()] || chance(faults.loss)) {
             return;
         }
         scheduler.in(offsetMicros + delayMicros(), () -> deliver.accept(envelope));
         if (chance(faults.duplication)) {
-            // Half of the copies come much later, when the world has moved on.
+            // Half of the duplicates arrive much later.
             long late = random.nextBoolean() ? 0 : random.nextLong(faults.stragglerMaxMicros);
             scheduler.in(offsetMicros + late + delayMicros(), () -> deliver.accept(envelope));
         }
@@ -38,7 +38,7 @@ final class SimulatedNetwork {
 
     private long delayMicros() {
         if (healed) {
-            return faults.calmDelayMicros + random.nextLong(1 + faults.calmDelayMicros / 8);
+            return faults.healedDelayMicros + random.nextLong(1 + faults.healedDelayMicros / 8);
         }
         if (chance(faults.straggler)) {
             return random.nextLong(faults.stragglerMaxMicros);
@@ -65,8 +65,8 @@ final class SimulatedNetwork {
         }
     }
 
-    /** From now on it only delays. */
-    void healForGood() {
+    /** Stops all network faults, leaving only the normal delay. */
+    void healPermanently() {
         heal();
         healed = true;
     }

@@ -6,15 +6,16 @@ import io.balsa.raft.Divergence;
 import io.balsa.raft.Transition;
 import io.balsa.raft.Vote;
 
-/** Carries what the loop of one server tells to its journal, its watches and the world. */
+/** Forwards the events of a server's Raft loop to its election journal, its watches and the simulation's checks. */
 final class SimulatedObserver implements Observer {
-    private final Simulation world;
+    private final Simulation simulation;
     private final SimulatedServer server;
     private final ElectionJournal journal;
-    private final WatchedServer watched;
+    private final SimulatedWatches watched;
 
-    SimulatedObserver(Simulation world, SimulatedServer server, ElectionJournal journal, WatchedServer watched) {
-        this.world = world;
+    SimulatedObserver(
+            Simulation simulation, SimulatedServer server, ElectionJournal journal, SimulatedWatches watched) {
+        this.simulation = simulation;
         this.server = server;
         this.journal = journal;
         this.watched = watched;
@@ -33,7 +34,7 @@ final class SimulatedObserver implements Observer {
     @Override
     public void transition(Transition transition) {
         journal.transition(transition);
-        world.transition(server, transition);
+        simulation.transition(server, transition);
     }
 
     @Override
@@ -43,7 +44,7 @@ final class SimulatedObserver implements Observer {
 
     @Override
     public void statesDiffer(Divergence found) {
-        world.divergences.found(server, found);
+        simulation.divergences.checkReport(server, found);
     }
 
     @Override

@@ -30,36 +30,35 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One machine: a disk that lasts, and a process that runs the real {@link RaftLoop} until it crashes. Turns follow the
- * rules of {@code RaftThread}: a turn whenever something came in and at each tick, none while the last one lasts, and
- * one late tick after a pause.
+ * A machine with a persistent disk and a process that runs the production {@link RaftLoop}. Turns are scheduled as in
+ * {@code RaftThread}: on input and on each tick, never overlapping, with one late tick after a pause.
  */
 final class SimulatedServer implements SimulatedDisk.Hooks {
-    /** From start to crash. */
-    static final class Life {
+    /** The volatile state of one server process, from its start to its crash. */
+    static final class Incarnation {
         final Raft raft;
         final RaftLoop loop;
         final KvStateMachine machine;
         final SimulatedState state;
         final ElectionJournal journal;
         final SimulatedSnapshots snapshots;
-        final WatchedServer watched;
+        final SimulatedWatches watches;
         final int number;
         private List<Input> inbox = new ArrayList<>();
         final SpeedMeter speed = new SpeedMeter();
         private long nextTickMicros;
         private long freeAtMicros;
         private long nextTurnMicros = Long.MAX_VALUE;
-        private boolean more;
+        private boolean hasMoreWork;
 
-        Life(
+        Incarnation(
                 Raft raft,
                 RaftLoop loop,
                 KvStateMachine machine,
                 SimulatedState state,
                 ElectionJournal journal,
                 SimulatedSnapshots snapshots,
-                WatchedServer watched,
+                SimulatedWatches watches,
                 int number) {
             this.raft = raft;
             this.loop = loop;
@@ -67,7 +66,7 @@ final class SimulatedServer implements SimulatedDisk.Hooks {
             this.state = state;
             this.journal = journal;
             this.snapshots = snapshots;
-            this.watched = watched;
+            this.watches = watches;
             this.number = number;
         }
     }
@@ -80,18 +79,18 @@ final class SimulatedServer implements SimulatedDisk.Hooks {
     final NodeId id;
     SimulatedDisk disk = new SimulatedDisk(this);
     String directoryId;
-    private final Simulation world;
+    private final Simulation simulation;
     private final SplittableRandom random;
     private final long tickMicros;
     private final PauseHistory pauses = new PauseHistory();
     private final TreeMap<Long, Election> savedElections = new TreeMap<>();
     private MemoryState memory = new MemoryState();
     private EntryId installed = EntryId.NONE;
-    private @Nullable Life life;
+    private @Nullable Incarnation process;
     private int processes;
     private int wipes;
 
-    /** The state in memory, or the one on disk, is not what the log makes of it. */
+    /** Whether the in-memory state differs from the result of applying the log. */
     private boolean diverged;
 
     private boolean durablyDiverged;
@@ -99,74 +98,74 @@ final class SimulatedServer implements SimulatedDisk.Hooks {
     private long slowUntilMicros;
     private long slowDiskMicros;
 
-    SimulatedServer(Simulation world, NodeId id, SplittableRandom random) {
-        this.world = world;
+    SimulatedServer(Simulation simulation, NodeId id, SplittableRandom random) {
+        this.simulation = simulation;
         this.id = id;
         this.random = random;
-        long drift = TICK_MICROS * world.faults.clockDriftPercent / 100;
+        long drift = TICK_MICROS * simulation.faults.clockDriftPercent / 100;
         this.tickMicros = TICK_MICROS
                 - drift
-                + (world.faults.extremeClocks ? 2 * drift * random.nextInt(2) : random.nextLong(2 * drift + 1));
+                + (simulation.faults.extremeClocks ? 2 * drift * random.nextInt(2) : random.nextLong(2 * drift + 1));
         this.directoryId = directoryId(id, 0);
     }
 
-    /** Of the server's first data directory, or of the one after so many wipes. */
+    /** Returns the ID of a server's data directory after the given number of wipes. */
     static String directoryId(NodeId id, int wipes) {
         return id + "." + wipes;
     }
 
-    /** Null while it is down. */
+    /** Returns the running process, or null if the server is down. */
     @Nullable
-    Life life() {
-        return life;
+    Incarnation process() {
+        return process;
     }
 
     boolean isLeader() {
-        return life != null && life.raft.isLeader();
+        return process != null && process.raft.isLeader();
     }
 
-    /** Of a snapshot that is on its way to it. */
-    long arrivedBytes() {
-        return life == null ? 0 : life.snapshots.arrivedBytes();
+    long receivedSnapshotBytes() {
+        return process == null ? 0 : process.snapshots.receivedBytes();
     }
 
-    /** Between two heartbeats, by this server's clock. */
+    /** Returns the heartbeat interval, including this server's clock drift. */
     long heartbeatMicros() {
-        return world.faults.config.heartbeatTicks() * tickMicros;
+        return simulation.faults.config.heartbeatTicks() * tickMicros;
     }
 
     /**
-     * Starts a process from what the disks hold; it may crash before it runs.
+     * Starts a process from the durable state. It may crash during startup.
      *
-     * @param first the cluster's first membership, which a server remembers if it was there
+     * @param first the cluster's initial membership, which only its original members know
      */
     void start(Membership first) {
         try {
             disk.finishInstall(installed);
         } catch (Crash crash) {
-            world.trace.add(() -> id + " crashes as it starts");
-            world.count("crash amid a start");
+            simulation.trace.add(() -> id + " crashes as it starts");
+            simulation.count("crash during startup");
             return;
         }
-        SimulatedState state = new SimulatedState(memory, this::applied, () -> world.isMinority(this), this::writeLost);
-        WatchedServer watched = new WatchedServer(world, this);
-        KvStateMachine machine = Reference.machine(state, watched.changes(), world.faults.idempotencyRecordsMax);
-        SimulatedSnapshots snapshots = new SimulatedSnapshots(world, this, state);
+        SimulatedState state =
+                new SimulatedState(memory, this::applied, () -> simulation.toleratesLossOf(this), this::writeLost);
+        SimulatedWatches watches = new SimulatedWatches(simulation, this);
+        KvStateMachine machine = Reference.machine(state, watches.changes(), simulation.faults.idempotencyRecordsMax);
+        SimulatedSnapshots snapshots = new SimulatedSnapshots(simulation, this, state);
         Raft raft = new Raft(
                 id,
                 directoryId,
                 membership(machine, first),
-                world.faults.config.with(readLeases()),
+                simulation.faults.config.with(readLeases()),
                 random.split(),
                 disk.hardState(),
                 disk,
                 machine.lastApplied());
         ElectionJournal journal = new ElectionJournal(
                 id,
-                world.faults.timeouts,
+                simulation.faults.timeouts,
                 List.copyOf(savedElections.values()),
-                () -> world.scheduler.nowMicros() * 1_000,
-                () -> world.scheduler.nowMicros() / 1_000,
+                () -> simulation.scheduler.nowMicros() * 1_000,
+                () -> simulation.scheduler.nowMicros() / 1_000,
                 pauses,
                 new PauseHistory(),
                 (election, amended) -> savedElections.put(election.number(), election));
@@ -175,45 +174,45 @@ final class SimulatedServer implements SimulatedDisk.Hooks {
                 machine,
                 disk,
                 snapshots,
-                new Compaction(world.faults.compaction),
+                new Compaction(simulation.faults.compaction),
                 VoterRecorder.NONE,
-                new UpgradedTransport(this::send, world),
-                new SimulatedObserver(world, this, journal, watched),
+                new UpgradedTransport(this::send, simulation),
+                new SimulatedObserver(simulation, this, journal, watches),
                 this::clockNanos,
-                () -> world.wallClocks.millis(id),
-                world.faults.timeouts,
-                world.budget,
+                () -> simulation.wallClocks.millis(id),
+                simulation.faults.timeouts,
+                simulation.budget,
                 random.nextLong(Long.MAX_VALUE / 2));
-        Life started = new Life(raft, loop, machine, state, journal, snapshots, watched, ++processes);
-        life = started;
-        watched.started(started);
-        long now = world.scheduler.nowMicros();
+        Incarnation started = new Incarnation(raft, loop, machine, state, journal, snapshots, watches, ++processes);
+        process = started;
+        watches.started(started);
+        long now = simulation.scheduler.nowMicros();
         started.nextTickMicros = now + tickMicros;
         turnMicros = 0;
-        world.trace.add(() -> id + " starts with " + disk.hardState() + ", log " + disk.last() + ", applied "
+        simulation.trace.add(() -> id + " starts with " + disk.hardState() + ", log " + disk.last() + ", applied "
                 + machine.lastApplied());
-        world.checks.started(this, started);
+        simulation.checks.started(this, started);
         schedule(started, now);
     }
 
     private ReadLeaseConfig readLeases() {
-        ReadLeaseConfig drawn = world.faults.readLeases(random, disk.pledged(0));
-        disk.pledged(drawn.leaseGrantNanos());
-        return drawn;
+        ReadLeaseConfig config = simulation.faults.readLeases(random, disk.recordLeaseGrant(0));
+        disk.recordLeaseGrant(config.leaseGrantNanos());
+        return config;
     }
 
-    /** From an origin of its own, and as fast as its ticks. */
+    /** Returns the server's monotonic clock, which has its own origin and drifts like its ticks. */
     private long clockNanos() {
-        return world.scheduler.nowMicros() * 1_000 * TICK_MICROS / tickMicros - id.value() * 1_000_000_000_000L;
+        return simulation.scheduler.nowMicros() * 1_000 * TICK_MICROS / tickMicros - id.value() * 1_000_000_000_000L;
     }
 
-    /** It would serve reads by lease now, if it was not paused. */
+    /** Returns whether the server's read lease is valid now, even if the server is paused. */
     boolean holdsLease() {
-        if (life == null) {
+        if (process == null) {
             return false;
         }
-        life.raft.readLeases().advanceClock(clockNanos());
-        return life.raft.readLeases().readIndex() >= 0;
+        process.raft.readLeases().advanceClock(clockNanos());
+        return process.raft.readLeases().readIndex() >= 0;
     }
 
     private Membership membership(KvStateMachine machine, Membership first) {
@@ -225,7 +224,7 @@ final class SimulatedServer implements SimulatedDisk.Hooks {
         return self != null && self.directoryId().equals(directoryId) ? first : Membership.NONE;
     }
 
-    /** The process ends, and the disks are empty when the next one starts. */
+    /** Kills the process and replaces its disks with empty ones. */
     void wipe() {
         crash("wiped");
         wipes++;
@@ -236,260 +235,265 @@ final class SimulatedServer implements SimulatedDisk.Hooks {
         durablyDiverged = false;
         diverged = false;
         savedElections.clear();
-        world.trace.add(() -> id + " has an empty disk now, " + directoryId);
+        simulation.trace.add(() -> id + " has an empty disk now, " + directoryId);
     }
 
-    /** The process ends here and now; what it had in memory is gone. */
-    void crash(String why) {
-        Life ended = life;
+    /** Kills the process, discarding everything that is not durable. */
+    void crash(String reason) {
+        Incarnation ended = process;
         if (ended == null) {
             return;
         }
-        world.trace.add(() -> id + " crashes: " + why);
-        life = null;
+        simulation.trace.add(() -> id + " crashes: " + reason);
+        process = null;
         memory = ended.state.memory().crash();
         diverged = durablyDiverged;
-        world.crashed(this);
+        simulation.crashed(this);
     }
 
-    /** Whether what it answers may be wrong. */
+    /** Returns whether the in-memory state has diverged, so that responses may be wrong. */
     boolean diverged() {
         return diverged;
     }
 
-    /** Whether a copy of its state on disk would be wrong. */
+    /** Returns whether the last checkpoint has diverged. */
     boolean durablyDiverged() {
         return durablyDiverged;
     }
 
-    /** Whether its disk counts as lost: it is wrong, or soon will be. */
+    /** Returns whether the state has diverged or is about to, in which case the disk counts as lost. */
     boolean isSuspect() {
-        return diverged || durablyDiverged || (life != null && life.state.loses());
+        return diverged || durablyDiverged || (process != null && process.state.isLossPending());
     }
 
-    /** What was wrong is over, and so it will be on disk. */
-    void setRight() {
+    /** Records that the state is correct again, and checkpoints it. */
+    void markReconverged() {
         diverged = false;
         checkpoint();
     }
 
-    /** The next write comes to nothing in this server's state alone. */
+    /** Makes this server's state silently drop the next write. */
     void loseNextWrite() {
-        if (life != null) {
-            life.state.loseNextWrite();
+        if (process != null) {
+            process.state.loseNextWrite();
         }
     }
 
     private void writeLost() {
         diverged = true;
-        world.divergences.begun(this);
+        simulation.divergences.recordDivergence(this);
     }
 
-    /** The process ends, and its disk has an index that the records on it have not reached; false: they have. */
-    boolean crashWithIndexApart() {
-        Life running = life;
+    /**
+     * Crashes the server so that its stored applied index is ahead of its stored records.
+     *
+     * @return false if nothing was done, for example because no record would be lost
+     */
+    boolean crashWithIndexAhead() {
+        Incarnation running = process;
         if (running == null) {
             return false;
         }
-        MemoryState apart = running.state.memory().crashWithIndexApart();
-        boolean membershipMissing = disk.membershipsBehind(running.state.durableIndex()).stream()
+        MemoryState inconsistent = running.state.memory().crashWithIndexApart();
+        boolean membershipMissing = disk.membershipsAfter(running.state.durableIndex()).stream()
                 .anyMatch(index -> index <= running.state.lastApplied());
-        if (membershipMissing || StateHash.of(apart) == StateHash.of(running.state)) {
+        if (membershipMissing || StateHash.of(inconsistent) == StateHash.of(running.state)) {
             return false;
         }
-        crash("and its index is apart from its records");
-        memory = apart;
+        crash("with its applied index ahead of its records");
+        memory = inconsistent;
         diverged = true;
         durablyDiverged = true;
-        world.divergences.begun(this);
+        simulation.divergences.recordDivergence(this);
         return true;
     }
 
-    /** Like the real state, it makes none in the middle of an entry. */
+    /**
+     * Makes the applied state durable, unless an entry is partly applied. The production state follows the same rule.
+     */
     void checkpoint() {
-        if (life != null && !life.machine.isApplying()) {
+        if (process != null && !process.machine.isApplying()) {
             durablyDiverged = diverged;
-            if (life.state.durableIndex() < life.state.lastApplied()) {
-                life.state.memory().checkpoint();
-                world.checks.checkpointed(this, life);
+            if (process.state.durableIndex() < process.state.lastApplied()) {
+                process.state.memory().checkpoint();
+                simulation.checks.checkpointed(this, process);
             }
         }
     }
 
-    /** Nothing runs until then; what comes in waits. */
+    /** Pauses the process until the given time. Inputs queue up in the meantime. */
     void pauseUntil(long micros) {
-        if (life != null) {
-            world.trace.add(() -> id + " is paused until " + micros + " us");
-            life.freeAtMicros = Math.max(life.freeAtMicros, micros);
-            pauses.add(micros * 1_000, (micros - world.scheduler.nowMicros()) * 1_000);
+        if (process != null) {
+            simulation.trace.add(() -> id + " is paused until " + micros + " us");
+            process.freeAtMicros = Math.max(process.freeAtMicros, micros);
+            pauses.add(micros * 1_000, (micros - simulation.scheduler.nowMicros()) * 1_000);
         }
     }
 
-    /** Each write takes this much longer until then. */
+    /** Adds {@code writeMicros} to each write until {@code untilMicros}. */
     void slowDisk(long writeMicros, long untilMicros) {
         slowDiskMicros = writeMicros;
         slowUntilMicros = untilMicros;
     }
 
-    /** No longer paused, slow or out of room. */
+    /** Ends any pause, slow disk or full disk. */
     void recover() {
         slowUntilMicros = 0;
-        if (life != null) {
-            life.state.full(false);
-            life.freeAtMicros = Math.min(life.freeAtMicros, world.scheduler.nowMicros());
-            schedule(life, world.scheduler.nowMicros());
+        if (process != null) {
+            process.state.setFull(false);
+            process.freeAtMicros = Math.min(process.freeAtMicros, simulation.scheduler.nowMicros());
+            schedule(process, simulation.scheduler.nowMicros());
         }
     }
 
-    /** Something comes in; false: the process is down, or its inbox full. */
+    /** Queues an input. Returns false if the server is down or its inbox is full. */
     boolean receive(Input input) {
-        Life running = life;
+        Incarnation running = process;
         if (running == null || running.inbox.size() >= INBOX_MAX) {
             return false;
         }
         running.inbox.add(input);
-        schedule(running, world.scheduler.nowMicros());
+        schedule(running, simulation.scheduler.nowMicros());
         return true;
     }
 
-    /** What came of a snapshot task; false: of a process that is no more. */
+    /** Queues the result of a snapshot task. Returns false if the process that started the task has crashed. */
     boolean report(SimulatedSnapshots reporter, Input outcome) {
-        Life running = life;
+        Incarnation running = process;
         if (running == null || running.snapshots != reporter) {
             return false;
         }
         running.inbox.add(outcome);
-        schedule(running, world.scheduler.nowMicros());
+        schedule(running, simulation.scheduler.nowMicros());
         return true;
     }
 
-    /** A snapshot takes the state's place, on the disk as in memory. */
-    void install(EntryId lastIncluded, MemoryState whole, long micros) {
-        Life running = life;
+    /** Replaces the state with a snapshot, both on disk and in memory. */
+    void install(EntryId lastIncluded, MemoryState snapshot, long micros) {
+        Incarnation running = process;
         if (running == null) {
             throw new AssertionError(id + " installs a snapshot while it is down");
         }
-        crashAmidInstall();
+        maybeCrashDuringInstall();
         long appliedBefore = running.state.lastApplied();
-        running.state.replaceBy(whole);
+        running.state.replaceWith(snapshot);
         durablyDiverged = false;
         diverged = false;
         installed = lastIncluded;
         turnMicros += micros;
-        world.count("snapshot installed");
-        world.fingerprint.add(lastIncluded.index());
-        world.trace.add(() -> id + " installs a snapshot up to " + lastIncluded);
-        world.checks.installed(this, running, lastIncluded, appliedBefore);
-        crashAmidInstall();
+        simulation.count("snapshot installed");
+        simulation.fingerprint.add(lastIncluded.index());
+        simulation.trace.add(() -> id + " installs a snapshot up to " + lastIncluded);
+        simulation.checks.installed(this, running, lastIncluded, appliedBefore);
+        maybeCrashDuringInstall();
     }
 
-    private void crashAmidInstall() {
-        if (!world.healed() && random.nextDouble() < world.faults.crashAmidInstall) {
+    private void maybeCrashDuringInstall() {
+        if (!simulation.healed() && random.nextDouble() < simulation.faults.crashDuringInstall) {
             throw new Crash();
         }
     }
 
-    private void schedule(Life running, long micros) {
+    private void schedule(Incarnation running, long micros) {
         long at = Math.max(micros, running.freeAtMicros);
         if (at < running.nextTurnMicros) {
             running.nextTurnMicros = at;
-            world.scheduler.at(at, () -> turnIfDue(running, at));
+            simulation.scheduler.at(at, () -> turnIfDue(running, at));
         }
     }
 
-    private void turnIfDue(Life running, long scheduledMicros) {
-        if (running != life || running.nextTurnMicros != scheduledMicros) {
-            return; // It crashed, or an earlier turn took this one's place.
+    private void turnIfDue(Incarnation running, long scheduledMicros) {
+        if (running != process || running.nextTurnMicros != scheduledMicros) {
+            return; // The process crashed, or the turn was rescheduled.
         }
         running.nextTurnMicros = Long.MAX_VALUE;
         if (running.freeAtMicros > scheduledMicros) {
-            schedule(running, running.freeAtMicros); // Paused meanwhile.
+            schedule(running, running.freeAtMicros); // Paused after this turn was scheduled.
             return;
         }
         turn(running);
     }
 
-    private void turn(Life running) {
-        long now = world.scheduler.nowMicros();
+    private void turn(Incarnation running) {
+        long now = simulation.scheduler.nowMicros();
         List<Input> inputs = running.inbox;
         running.inbox = new ArrayList<>();
         if (now >= running.nextTickMicros) {
             inputs.add(RaftLoop::tick);
             int missed = (int) ((now - running.nextTickMicros) / tickMicros);
-            if (missed > 0 && world.allows(Feature.SLOW_SERVERS)) {
+            if (missed > 0 && simulation.allows(Feature.SLOW_SERVERS)) {
                 inputs.add(0, loop -> loop.missedTicks(missed));
                 running.nextTickMicros += missed * tickMicros;
             }
             running.nextTickMicros = Math.max(running.nextTickMicros + tickMicros, now);
         }
         turnMicros = TURN_MICROS;
-        if (!inputs.isEmpty() || running.more) {
+        if (!inputs.isEmpty() || running.hasMoreWork) {
             try {
-                running.more = running.loop.turn(inputs);
+                running.hasMoreWork = running.loop.turn(inputs);
             } catch (Crash crash) {
-                world.checks.turnEnded(this, running, false);
-                crash("amid a write");
+                simulation.checks.turnEnded(this, running, false);
+                crash("during a write");
                 return;
             } catch (CorruptStoreException found) {
-                world.checks.turnEnded(this, running, false);
+                simulation.checks.turnEnded(this, running, false);
                 crash(String.valueOf(found.getMessage()));
                 if (running.raft.lostIndex() > 0) {
-                    world.logLosses.quarantine(this);
+                    simulation.logLosses.quarantine(this);
                 } else {
-                    world.divergences.setAside(this, String.valueOf(found.getMessage()));
+                    simulation.divergences.quarantine(this, String.valueOf(found.getMessage()));
                 }
                 return;
             }
-            world.checks.turnEnded(this, running, true);
+            simulation.checks.turnEnded(this, running, true);
             running.freeAtMicros = now + turnMicros;
         }
-        boolean busy = running.more || !running.inbox.isEmpty();
+        boolean busy = running.hasMoreWork || !running.inbox.isEmpty();
         schedule(running, busy ? now : running.nextTickMicros);
         turnMicros = 0;
     }
 
-    /** The loop's transport. */
     private void send(List<Envelope> envelopes) {
-        Life running = life;
+        Incarnation running = process;
         if (running == null) {
             throw new AssertionError(id + " sends while it is down");
         }
-        world.checks.observe(this, running);
+        simulation.checks.observe(this, running);
         for (Envelope envelope : envelopes) {
-            world.checks.sending(this, envelope);
-            world.trace.add(() -> id + " -> " + envelope.to() + " " + envelope.message());
-            world.network.send(envelope, turnMicros);
+            simulation.checks.sending(this, envelope);
+            simulation.trace.add(() -> id + " -> " + envelope.to() + " " + envelope.message());
+            simulation.network.send(envelope, turnMicros);
         }
-        world.sent(this, envelopes);
+        simulation.sent(this, envelopes);
     }
 
     @Override
     public void writing(SimulatedDisk written, @Nullable HardState hardState, List<LogEntry> entries) {
-        world.checks.writing(this, hardState, entries);
+        simulation.checks.writing(this, hardState, entries);
         long before = turnMicros;
-        turnMicros += 100 + random.nextLong(world.diskMicrosMax());
-        if (world.scheduler.nowMicros() < slowUntilMicros) {
+        turnMicros += 100 + random.nextLong(simulation.diskMicrosMax());
+        if (simulation.scheduler.nowMicros() < slowUntilMicros) {
             turnMicros += slowDiskMicros;
         }
-        if (life != null) {
-            life.speed.flushed(world.scheduler.nowMicros() * 1_000, (turnMicros - before) * 1_000);
+        if (process != null) {
+            process.speed.flushed(simulation.scheduler.nowMicros() * 1_000, (turnMicros - before) * 1_000);
         }
     }
 
     @Override
     public void mayCrash(boolean beforeCommit) {
-        double probability = beforeCommit ? world.faults.crashBeforeWrite : world.faults.crashAfterWrite;
-        if (!world.healed() && probability > 0 && random.nextDouble() < probability) {
+        double probability = beforeCommit ? simulation.faults.crashBeforeWrite : simulation.faults.crashAfterWrite;
+        if (!simulation.healed() && probability > 0 && random.nextDouble() < probability) {
             throw new Crash();
         }
     }
 
     private void applied(long index) {
-        Life running = life;
+        Incarnation running = process;
         if (running != null) {
-            world.checks.applied(this, running, index);
-            if (index % HASH_EVERY_ENTRIES == 0 && !world.blind) {
-                world.committed.checkStateHash(this, running, index);
+            simulation.checks.applied(this, running, index);
+            if (index % HASH_EVERY_ENTRIES == 0 && !simulation.blackBox) {
+                simulation.committed.checkStateHash(this, running, index);
             }
         }
     }

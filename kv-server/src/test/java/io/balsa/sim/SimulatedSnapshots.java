@@ -1,6 +1,6 @@
 package io.balsa.sim;
 
-import static io.balsa.sim.SimulationFailure.unless;
+import static io.balsa.sim.SimulationFailure.require;
 
 import io.balsa.kv.MemoryState;
 import io.balsa.node.Input;
@@ -24,19 +24,18 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One process's snapshots: chunks take their time and may fail, and the process may crash between any two. What arrives is
- * put together beside the state and does not outlive the process, until it is installed.
+ * The snapshot I/O of one process. Each chunk takes time and may fail, and the process may crash between chunks. A
+ * crash discards an incoming snapshot that is not yet installed.
  */
 final class SimulatedSnapshots implements Snapshots {
-    /** One state being read. */
-    private static final class Reading implements SnapshotEncoder.Source {
+    private static final class OutgoingSnapshot implements SnapshotEncoder.Source {
         final long index;
         final SnapshotEncoder encoder;
         private final Iterator<Map.Entry<byte[], byte[]>> records;
         private byte[] value = new byte[0];
         private long offset;
 
-        Reading(MemoryState durable, int chunkBytes) {
+        OutgoingSnapshot(MemoryState durable, int chunkBytes) {
             List<Map.Entry<byte[], byte[]>> all = new ArrayList<>();
             durable.scan(new byte[] {0}, null, false, (key, found) -> all.add(Map.entry(key, found)));
             records = all.iterator();
@@ -60,45 +59,43 @@ final class SimulatedSnapshots implements Snapshots {
         }
     }
 
-    /** One state being put together. */
-    private static final class Arriving {
+    private static final class IncomingSnapshot {
         final SnapshotTransferId transfer;
         final EntryId lastIncluded;
         final NavigableMap<byte[], byte[]> records = new TreeMap<>(Arrays::compareUnsigned);
         final SnapshotDecoder decoder;
         long bytes;
 
-        Arriving(Message.InstallSnapshot first) {
+        IncomingSnapshot(Message.InstallSnapshot first) {
             transfer = first.transferId();
             lastIncluded = first.lastIncluded();
             decoder = new SnapshotDecoder(lastIncluded.index(), records::put);
         }
     }
 
-    private final Simulation world;
+    private final Simulation simulation;
     private final SimulatedServer server;
     private final SimulatedState state;
     private final SplittableRandom random;
-    private final Map<SnapshotTransferId, Reading> readings = new TreeMap<>();
-    private @Nullable Arriving arriving;
+    private final Map<SnapshotTransferId, OutgoingSnapshot> outgoing = new TreeMap<>();
+    private @Nullable IncomingSnapshot incoming;
     private long readerFreeMicros;
     private long writerFreeMicros;
 
-    SimulatedSnapshots(Simulation world, SimulatedServer server, SimulatedState state) {
-        this.world = world;
+    SimulatedSnapshots(Simulation simulation, SimulatedServer server, SimulatedState state) {
+        this.simulation = simulation;
         this.server = server;
         this.state = state;
-        this.random = world.snapshotRandom(server.id);
+        this.random = simulation.snapshotRandom(server.id);
     }
 
-    /** Transfers that hold a state open. */
-    int open() {
-        return readings.size();
+    /** Returns the number of outgoing snapshots that are still open. */
+    int openCount() {
+        return outgoing.size();
     }
 
-    /** Of the state that is being put together. */
-    long arrivedBytes() {
-        return arriving == null ? 0 : arriving.bytes;
+    long receivedBytes() {
+        return incoming == null ? 0 : incoming.bytes;
     }
 
     @Override
@@ -106,22 +103,22 @@ final class SimulatedSnapshots implements Snapshots {
         if (task instanceof SnapshotTask.Read read) {
             readerFreeMicros = later(readerFreeMicros, () -> read(read.transfer()));
         } else if (task instanceof SnapshotTask.EndRead end) {
-            readerFreeMicros = later(readerFreeMicros, () -> readings.remove(end.transfer()));
+            readerFreeMicros = later(readerFreeMicros, () -> outgoing.remove(end.transfer()));
         } else if (task instanceof SnapshotTask.Store store) {
             writerFreeMicros = later(writerFreeMicros, () -> store(store.chunk()));
         }
     }
 
     private long later(long freeMicros, Runnable work) {
-        long now = world.scheduler.nowMicros();
-        long at = Math.max(now, freeMicros) + 1 + random.nextLong(world.faults.chunkMaxMicros);
-        world.scheduler.at(at, () -> {
-            SimulatedServer.Life life = server.life();
-            if (life == null || life.snapshots != this) {
+        long now = simulation.scheduler.nowMicros();
+        long at = Math.max(now, freeMicros) + 1 + random.nextLong(simulation.faults.chunkMaxMicros);
+        simulation.scheduler.at(at, () -> {
+            SimulatedServer.Incarnation process = server.process();
+            if (process == null || process.snapshots != this) {
                 return;
             }
-            if (chance(world.faults.crashAmidSnapshot)) {
-                server.crash("amid a snapshot");
+            if (chance(simulation.faults.crashDuringSnapshot)) {
+                server.crash("during a snapshot");
                 return;
             }
             work.run();
@@ -130,52 +127,58 @@ final class SimulatedSnapshots implements Snapshots {
     }
 
     private boolean chance(double probability) {
-        return !world.healed() && probability > 0 && random.nextDouble() < probability;
+        return !simulation.healed() && probability > 0 && random.nextDouble() < probability;
     }
 
     private void read(SnapshotTransferId transfer) {
-        Reading reading = readings.get(transfer);
-        // A server that is wrong could make the majority wrong.
-        if (chance(world.faults.snapshotFailure) || (reading == null && server.durablyDiverged())) {
+        OutgoingSnapshot snapshot = outgoing.get(transfer);
+        // A snapshot from a diverged server could spread the divergence to a majority.
+        if (chance(simulation.faults.snapshotFailure) || (snapshot == null && server.durablyDiverged())) {
             report(loop -> loop.snapshotResults().readFailed(transfer));
             return;
         }
-        if (reading == null) {
-            reading = new Reading(state.memory().crash(), world.faults.chunkBytes);
-            readings.put(transfer, reading);
-            world.count("snapshot begun");
+        if (snapshot == null) {
+            snapshot = new OutgoingSnapshot(state.memory().crash(), simulation.faults.chunkBytes);
+            outgoing.put(transfer, snapshot);
+            simulation.count("snapshot begun");
         }
-        unless(!reading.encoder.done(), "SnapshotContract", "%s reads %s beyond its end", server.id, transfer);
-        ByteBuffer data = reading.encoder.next();
-        SnapshotChunk chunk = new SnapshotChunk(transfer, reading.index, reading.offset, data, reading.encoder.done());
-        reading.offset += data.remaining();
+        require(!snapshot.encoder.done(), "SnapshotContract", "%s reads %s beyond its end", server.id, transfer);
+        ByteBuffer data = snapshot.encoder.next();
+        SnapshotChunk chunk =
+                new SnapshotChunk(transfer, snapshot.index, snapshot.offset, data, snapshot.encoder.done());
+        snapshot.offset += data.remaining();
         report(loop -> loop.snapshotResults().read(chunk));
     }
 
     private void store(Message.InstallSnapshot chunk) {
         SnapshotTransferId transfer = chunk.transferId();
         if (chunk.offset() == 0) {
-            arriving = new Arriving(chunk);
+            incoming = new IncomingSnapshot(chunk);
         }
-        Arriving current = arriving;
+        IncomingSnapshot current = incoming;
         try {
-            if (chance(world.faults.snapshotFailure)) {
+            if (chance(simulation.faults.snapshotFailure)) {
                 throw new SnapshotDecoder.RefusedException("the disk failed");
             }
             if (current == null || !current.transfer.equals(transfer)) {
-                throw new SnapshotDecoder.RefusedException("its beginning is not here");
+                throw new SnapshotDecoder.RefusedException("the first chunk is missing");
             }
             current.decoder.add(chunk.data());
             current.bytes += chunk.data().remaining();
             long offset = current.bytes;
-            boolean whole = current.decoder.complete();
-            unless(whole == chunk.done(), "SnapshotContract", "%s ends elsewhere than %s", transfer, chunk);
-            world.count("chunk stored");
-            report(loop -> loop.snapshotResults().stored(transfer, offset, whole));
+            boolean complete = current.decoder.complete();
+            require(
+                    complete == chunk.done(),
+                    "SnapshotContract",
+                    "the data of %s contradicts the done flag of %s",
+                    transfer,
+                    chunk);
+            simulation.count("chunk stored");
+            report(loop -> loop.snapshotResults().stored(transfer, offset, complete));
         } catch (SnapshotDecoder.RefusedException refused) {
-            world.trace.add(() -> server.id + " refuses " + chunk + ": " + refused.getMessage());
-            world.count("chunk refused");
-            arriving = null;
+            simulation.trace.add(() -> server.id + " rejects " + chunk + ": " + refused.getMessage());
+            simulation.count("chunk rejected");
+            incoming = null;
             report(loop -> loop.snapshotResults().rejected(transfer));
         }
     }
@@ -186,20 +189,20 @@ final class SimulatedSnapshots implements Snapshots {
 
     @Override
     public void install(SnapshotTransferId transfer, EntryId lastIncluded) {
-        Arriving whole = arriving;
-        unless(
-                whole != null
-                        && whole.decoder.complete()
-                        && whole.transfer.equals(transfer)
-                        && whole.lastIncluded.equals(lastIncluded),
+        IncomingSnapshot complete = incoming;
+        require(
+                complete != null
+                        && complete.decoder.complete()
+                        && complete.transfer.equals(transfer)
+                        && complete.lastIncluded.equals(lastIncluded),
                 "SnapshotContract",
-                "%s has not arrived whole at %s",
+                "%s is incomplete on %s",
                 transfer,
                 server.id);
-        if (whole != null) {
-            readings.clear();
-            arriving = null;
-            MemoryState arrived = MemoryState.holding(whole.records, lastIncluded.index());
+        if (complete != null) {
+            outgoing.clear();
+            incoming = null;
+            MemoryState arrived = MemoryState.holding(complete.records, lastIncluded.index());
             server.install(lastIncluded, arrived, random.nextLong(5_000));
         }
     }

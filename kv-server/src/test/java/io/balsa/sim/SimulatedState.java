@@ -6,52 +6,51 @@ import io.balsa.kv.machine.Reference;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
-/** A server's state: what {@link MemoryState} does, with a limit that can be set to "no room", and a look at each entry. */
+/** A {@link MemoryState} that can simulate a full disk or a lost write, and reports each applied entry. */
 final class SimulatedState implements State {
-    /** Called when an entry was applied. */
     interface AppliedHook {
         void applied(long index);
     }
 
     private MemoryState memory;
     private final AppliedHook hook;
-    private final BooleanSupplier bearsLoss;
+    private final BooleanSupplier toleratesLoss;
     private final Runnable writeLost;
     private boolean full;
-    private boolean loses;
-    private boolean losing;
+    private boolean isLossPending;
+    private boolean isDroppingWrite;
 
     /**
-     * @param bearsLoss asked before a write comes to nothing here: the cluster may have shrunk since that was planned
-     * @param writeLost called when a write has come to nothing here
+     * @param toleratesLoss checked before a write is dropped, because the cluster may have shrunk since the fault was
+     *     scheduled
+     * @param writeLost called after a write was dropped
      */
-    SimulatedState(MemoryState memory, AppliedHook hook, BooleanSupplier bearsLoss, Runnable writeLost) {
+    SimulatedState(MemoryState memory, AppliedHook hook, BooleanSupplier toleratesLoss, Runnable writeLost) {
         this.memory = memory;
         this.hook = hook;
-        this.bearsLoss = bearsLoss;
+        this.toleratesLoss = toleratesLoss;
         this.writeLost = writeLost;
     }
 
-    /** What the next write changes of the keys and of the revision is lost, and nobody notices. */
+    /** Silently drops the next write's changes to the keys and the revision. */
     void loseNextWrite() {
-        loses = true;
+        isLossPending = true;
     }
 
-    /** {@link #loseNextWrite} was called, and no write has come since. */
-    boolean loses() {
-        return loses;
+    /** Returns whether {@link #loseNextWrite} is still waiting for a write. */
+    boolean isLossPending() {
+        return isLossPending;
     }
 
     MemoryState memory() {
         return memory;
     }
 
-    /** A snapshot takes its place. */
-    void replaceBy(MemoryState whole) {
-        memory = whole;
+    void replaceWith(MemoryState snapshot) {
+        memory = snapshot;
     }
 
-    void full(boolean full) {
+    void setFull(boolean full) {
         this.full = full;
     }
 
@@ -74,13 +73,13 @@ final class SimulatedState implements State {
         }
     }
 
-    /** The revision is put with each write, before the key. */
+    /** Returns whether to drop this record. Every write stores the revision first, so that record starts the loss. */
     private boolean isLost(byte[] key) {
-        if (loses && Reference.isRevision(key)) {
-            losing = bearsLoss.getAsBoolean();
-            loses = losing;
+        if (isLossPending && Reference.isRevision(key)) {
+            isDroppingWrite = toleratesLoss.getAsBoolean();
+            isLossPending = isDroppingWrite;
         }
-        return losing && (Reference.isRevision(key) || Reference.isOfKeys(key));
+        return isDroppingWrite && (Reference.isRevision(key) || Reference.isOfKeys(key));
     }
 
     @Override
@@ -91,9 +90,9 @@ final class SimulatedState implements State {
     @Override
     public void applied(long index) {
         memory.applied(index);
-        if (losing) {
-            losing = false;
-            loses = false;
+        if (isDroppingWrite) {
+            isDroppingWrite = false;
+            isLossPending = false;
             writeLost.run();
         }
         hook.applied(index);

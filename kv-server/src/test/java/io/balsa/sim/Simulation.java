@@ -1,6 +1,6 @@
 package io.balsa.sim;
 
-import static io.balsa.sim.SimulationFailure.unless;
+import static io.balsa.sim.SimulationFailure.require;
 
 import io.balsa.kv.Command;
 import io.balsa.kv.Credential;
@@ -29,27 +29,32 @@ import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/** One seed's world: its servers, clients, network and adversary, from the first event to the verdict. */
+/**
+ * Runs one seed: creates the servers, clients and network, injects faults, heals the cluster and runs the final checks.
+ */
 public final class Simulation {
-    /** Where a run ended well. */
+    /** The summary of a run that passed. */
     public record Result(long seed, long hash, long virtualMicros, Map<String, Long> counts) {}
 
-    /** Keys whose operations the history records. */
+    /** The prefix of the keys that are checked for linearizability. */
     static final String KEYS = "k/";
 
-    /** Keys that are also deleted by range, which only the committed log can judge. */
+    /** The prefix of the keys that range deletes affect. They are checked only against the committed log. */
     static final String RANGE_KEYS = "r/";
 
     static final long SECOND = 1_000_000;
     static final long FAULTS_MICROS = 14 * SECOND;
 
-    /** Each write that nobody knows the outcome of doubles what a check may have to look at. */
+    /**
+     * Limited per key, because each write with an unknown outcome can double the linearizability checker's search
+     * space.
+     */
     private static final int UNCERTAIN_WRITES_MAX = 5;
 
     final Scheduler scheduler = new Scheduler();
     final Fingerprint fingerprint = new Fingerprint();
     final Trace trace;
-    final Faults faults;
+    final FaultProfile faults;
     final TurnBudget budget;
     final SimulatedNetwork network;
     final CommittedLog committed;
@@ -58,15 +63,15 @@ public final class Simulation {
     final LogLosses logLosses;
     final Ledger ledger;
 
-    /** Only what clients and operators see is judged; {@link #checks} look away. */
-    final boolean blind;
+    /** Whether {@link #checks} are disabled, so that only behavior visible to clients and operators is checked. */
+    final boolean blackBox;
 
     final History history;
-    final Answers answers = new Answers();
+    final ResponseTracker responses = new ResponseTracker();
 
     final WallClocks wallClocks;
 
-    /** Null: history is never turned on. */
+    /** Null if this run never enables history. */
     final @Nullable HistoryClients historyClients;
 
     /** The size of the largest command so far. One command may exceed a limit on bytes. */
@@ -75,15 +80,15 @@ public final class Simulation {
     final long seed;
     private final Set<Feature> features;
     private final SplittableRandom random;
-    private final Membership first;
+    private final Membership initialMembership;
     private final Map<String, SimulatedDisk> disks = new TreeMap<>();
     private final List<SimulatedServer> servers = new ArrayList<>();
     private final List<SimulatedClient> clients = new ArrayList<>();
-    private final List<WatchingClient> watching;
-    private final List<SimulatedTenant> tenants;
-    private final Candidates candidates;
-    /** Null: everybody may do everything. */
-    private final @Nullable SimulatedOffice office;
+    private final List<WatchingClient> watchClients;
+    private final List<LeaseHolder> leaseHolders;
+    private final LockWorkload lockWorkload;
+    /** Null if this run never enables authentication. */
+    private final @Nullable AccessWorkload accessWorkload;
 
     private final Set<Key> knownKeys = new HashSet<>();
     private final int[] generations;
@@ -92,26 +97,26 @@ public final class Simulation {
     private final Set<ByteBuffer> committedCommands = new HashSet<>();
     private final Map<String, Long> counts = new TreeMap<>();
 
-    /** By index, those that some leader has proposed: they may be on their way to any server. */
+    /** Proposed memberships by log index. They may still be in flight to any server. */
     private final TreeMap<Long, Set<Membership>> proposed = new TreeMap<>();
 
     private long messages;
     private boolean healed;
-    private boolean resting;
+    private boolean clientsPaused;
 
-    private Simulation(long seed, Set<Feature> features, boolean traced, boolean blind) {
+    private Simulation(long seed, Set<Feature> features, boolean traced, boolean blackBox) {
         this.seed = seed;
         this.features = features;
-        this.blind = blind;
+        this.blackBox = blackBox;
         random = new SplittableRandom(seed);
-        faults = new Faults(random.split());
+        faults = new FaultProfile(random.split());
         payloadBytesMax = faults.valueBytesMax;
-        budget = allows(Feature.SMALL_TURN_BUDGETS) ? Faults.turnBudget(seed) : TurnBudget.DEFAULT;
+        budget = allows(Feature.SMALL_TURN_BUDGETS) ? FaultProfile.turnBudget(seed) : TurnBudget.DEFAULT;
         trace = new Trace(scheduler, traced);
         trace.add(() -> "seed " + seed + ": " + faults);
         network = new SimulatedNetwork(scheduler, random.split(), faults, this::deliver);
         committed = new CommittedLog(faults.idempotencyRecordsMax, knownKeys);
-        checks = blind ? new Checks() {} : new Invariants(this);
+        checks = blackBox ? new Checks() {} : new Invariants(this);
         wallClocks = new WallClocks(scheduler, seed, allows(Feature.WALL_CLOCKS));
         ledger = new Ledger(knownKeys);
         divergences = new Divergences(this, new SplittableRandom(37 * seed));
@@ -119,8 +124,8 @@ public final class Simulation {
         history = new History(() -> scheduler.nowMicros() / 1_000);
         generations = new int[faults.keys];
         uncertainWrites = new int[faults.keys];
-        first = first(faults.servers);
-        committed.begin(first);
+        initialMembership = initialMembership(faults.servers);
+        committed.setInitialMembership(initialMembership);
         for (int number = 1; number <= faults.servers + faults.spares; number++) {
             SimulatedServer server = new SimulatedServer(this, new NodeId(number), random.split());
             servers.add(server);
@@ -130,14 +135,14 @@ public final class Simulation {
         for (int number = 1; number <= faults.clients; number++) {
             clients.add(new SimulatedClient(this, number, random.split()));
         }
-        watching = WatchingClient.of(this, seed);
-        tenants = SimulatedTenant.of(this, seed);
-        candidates = new Candidates(this, seed);
-        office = SimulatedOffice.of(this, seed);
+        watchClients = WatchingClient.of(this, seed);
+        leaseHolders = LeaseHolder.of(this, seed);
+        lockWorkload = new LockWorkload(this, seed);
+        accessWorkload = AccessWorkload.of(this, seed);
         historyClients = HistoryClients.of(this, seed);
     }
 
-    private static Membership first(int voters) {
+    private static Membership initialMembership(int voters) {
         return new Membership(
                 0,
                 "simulated",
@@ -153,14 +158,14 @@ public final class Simulation {
     }
 
     /**
-     * The same world, judged only by what its clients saw and by whether it recovers: to show that the judgement of
-     * histories is no idle one.
+     * Runs a seed without the internal invariants. Planted bugs use this to show that the client-side checks detect
+     * errors on their own.
      */
-    static Result runBlind(long seed, Set<Feature> features) {
+    static Result runBlackBox(long seed, Set<Feature> features) {
         return new Simulation(seed, features, false, true).run();
     }
 
-    /** Runs it once more and returns the last events, and what failed. */
+    /** Runs a seed with tracing, and returns its last events followed by any failure. */
     static List<String> trace(long seed, Set<Feature> features) {
         Simulation simulation = new Simulation(seed, features, true, false);
         List<String> lines = new ArrayList<>();
@@ -169,7 +174,7 @@ public final class Simulation {
             lines.addAll(simulation.trace.lines());
         } catch (SimulationFailure failure) {
             lines.addAll(simulation.trace.lines());
-            simulation.servers.forEach(server -> lines.add(Trace.standing(server)));
+            simulation.servers.forEach(server -> lines.add(Trace.describe(server)));
             lines.add(failure.getMessage());
         }
         return lines;
@@ -179,28 +184,28 @@ public final class Simulation {
         try {
             startAll();
             clients.forEach(SimulatedClient::start);
-            watching.forEach(WatchingClient::start);
-            tenants.forEach(SimulatedTenant::start);
-            candidates.start();
-            if (office != null) {
-                office.start();
+            watchClients.forEach(WatchingClient::start);
+            leaseHolders.forEach(LeaseHolder::start);
+            lockWorkload.start();
+            if (accessWorkload != null) {
+                accessWorkload.start();
             }
             if (historyClients != null) {
                 historyClients.start();
             }
-            new Adversary(this, random.split()).start();
+            new FaultInjector(this, random.split()).start();
             divergences.start();
             Handovers handovers = new Handovers(this);
             handovers.start();
             scheduler.runUntil(FAULTS_MICROS);
             heal();
             new Recovery(this).run();
-            watching.forEach(WatchingClient::stay);
+            watchClients.forEach(WatchingClient::settle);
             scheduler.runUntil(scheduler.nowMicros() + SECOND);
-            watching.forEach(WatchingClient::judge);
+            watchClients.forEach(WatchingClient::checkCaughtUp);
             handovers.checkPlacement();
             logLosses.checkRepair();
-            judge();
+            runFinalChecks();
         } catch (SimulationFailure failure) {
             throw failure;
         } catch (AssertionError broken) {
@@ -211,7 +216,7 @@ public final class Simulation {
         for (SimulatedDisk disk : disks.values()) {
             count("entries read from disk", disk.entriesRead());
             count("entries replaced", disk.entriesReplaced());
-            count("entries cut", disk.entriesCut());
+            count("entries compacted", disk.entriesCompacted());
         }
         count("entries committed", committed.lastIndex());
         count("messages", messages);
@@ -227,22 +232,22 @@ public final class Simulation {
     }
 
     private void heal() {
-        trace.add(() -> "everything heals");
+        trace.add(() -> "all faults stop");
         healed = true;
-        network.healForGood();
+        network.healPermanently();
         startAll();
         servers.forEach(SimulatedServer::recover);
     }
 
-    private void judge() {
+    private void runFinalChecks() {
         for (SimulatedServer server : servers) {
-            SimulatedServer.Life life = Recovery.running(server);
-            life.loop.stop();
+            SimulatedServer.Incarnation process = Recovery.running(server);
+            process.loop.stop();
             if (!server.diverged()) {
-                Ledger.check(life.machine);
+                Ledger.check(process.machine);
             }
         }
-        answers.checkAllGiven();
+        responses.checkAllResponded();
         LinearizabilityChecker.Verdict verdict = LinearizabilityChecker.check(history);
         if (verdict instanceof LinearizabilityChecker.Verdict.Violation violation) {
             throw new SimulationFailure("Linearizability", violation.explanation());
@@ -253,8 +258,6 @@ public final class Simulation {
         }
     }
 
-    // What the parts of the world ask of it.
-
     boolean allows(Feature feature) {
         return features.contains(feature);
     }
@@ -263,29 +266,28 @@ public final class Simulation {
         return clients;
     }
 
-    /** Sent by now, by all servers. */
+    /** Returns the number of messages that all servers have sent. */
     long messages() {
         return messages;
     }
 
-    /** How often each thing has happened by now. */
     Map<String, Long> counts() {
         return new TreeMap<>(counts);
     }
 
-    /** Voters and learners, as committed. */
+    /** Returns the voters and learners of the committed membership. */
     List<SimulatedServer> members() {
         return committed.membership().members().stream()
                 .map(member -> server(member.id()))
                 .toList();
     }
 
-    /** Apart from all others: snapshots change nothing where there are none. */
+    /** Returns a separate generator, so that snapshots do not affect other random choices. */
     SplittableRandom snapshotRandom(NodeId server) {
         return new SplittableRandom(31 * seed + server.value());
     }
 
-    /** Apart from all others as well. */
+    /** Returns a separate generator, so that watches do not affect other random choices. */
     SplittableRandom watchRandom(NodeId server) {
         return new SplittableRandom(43 * seed + server.value());
     }
@@ -294,13 +296,13 @@ public final class Simulation {
         return healed;
     }
 
-    /** Clients begin nothing new for a while, so that whoever is behind can catch up. */
-    void rest(boolean rest) {
-        resting = rest;
+    /** Stops or resumes new client calls, so that lagging servers can catch up. */
+    void setClientsPaused(boolean paused) {
+        clientsPaused = paused;
     }
 
-    boolean resting() {
-        return resting;
+    boolean clientsPaused() {
+        return clientsPaused;
     }
 
     List<SimulatedServer> servers() {
@@ -311,61 +313,62 @@ public final class Simulation {
         return servers.get(id.value() - 1);
     }
 
-    /** Somewhere a client may ask: at last it has been told who belongs to the cluster. */
-    SimulatedServer asked(SplittableRandom chance) {
+    /** Picks a server for a client's request. After healing, picks only current members. */
+    SimulatedServer randomEndpoint(SplittableRandom generator) {
         List<SimulatedServer> known = healed ? members() : servers;
-        return known.get(chance.nextInt(known.size()));
+        return known.get(generator.nextInt(known.size()));
     }
 
-    /** Of a data directory that a server has, or had before it was wiped. */
+    /** Returns the disk of a current or wiped data directory. */
     SimulatedDisk disk(String directoryId) {
         return Objects.requireNonNull(disks.get(directoryId), directoryId);
     }
 
-    /** Empties a server's disks, unless that would be more than a minority's; false then. */
+    /** Wipes a server if the cluster can tolerate it, and returns whether it did. */
     boolean wipe(SimulatedServer server) {
-        if (!isMinority(server)) {
+        if (!toleratesLossOf(server)) {
             return false;
         }
         replaceDisks(server);
         return true;
     }
 
-    /** Whatever that costs. */
+    /** Wipes a server without checking that a quorum remains. */
     void replaceDisks(SimulatedServer server) {
         server.wipe();
         disks.put(server.directoryId, server.disk);
     }
 
     /**
-     * Of every membership that any server may go by, also once the promotions are through that may be under way, a
-     * majority of the voters still has the disk that it is known by. A disk whose state is wrong counts as wiped: it soon
-     * will be. More than that no cluster bears: a change that has begun needs the voters that it names.
+     * Returns whether a majority of voters would keep their disks if this server were wiped. This must hold in every
+     * membership that a server may be using, including pending changes and promotions, or the cluster could not
+     * recover. A diverged server counts as wiped.
      */
-    boolean isMinority(SimulatedServer wiped) {
+    boolean toleratesLossOf(SimulatedServer wiped) {
         List<Membership> inUse = new ArrayList<>(List.of(committed.membership()));
         proposed.headMap(committed.lastIndex(), true).clear();
         proposed.values().forEach(inUse::addAll);
         for (SimulatedServer server : servers) {
             for (long index :
-                    server.disk.membershipsBehind(committed.membership().revision() - 1)) {
+                    server.disk.membershipsAfter(committed.membership().revision() - 1)) {
                 inUse.add(server.disk.entry(index).membership());
             }
-            SimulatedServer.Life life = server.life();
-            if (life != null) {
-                inUse.add(life.raft.membership());
+            SimulatedServer.Incarnation process = server.process();
+            if (process != null) {
+                inUse.add(process.raft.membership());
             }
         }
-        return inUse.stream().allMatch(membership -> !membership.contains(wiped.id) || bears(membership, wiped));
+        return inUse.stream()
+                .allMatch(membership -> !membership.contains(wiped.id) || keepsQuorumWithout(membership, wiped));
     }
 
-    private boolean bears(Membership membership, SimulatedServer wiped) {
+    private boolean keepsQuorumWithout(Membership membership, SimulatedServer wiped) {
         Predicate<Member> stays = member -> !member.id().equals(wiped.id) && isIntact(member);
         long intact = membership.members().stream()
                 .filter(Member::isVoter)
                 .filter(stays)
                 .count();
-        // At worst all those are promoted that are gone, before their silence is noticed.
+        // In the worst case, every wiped learner is promoted before the leader notices the wipe.
         long gone = membership.members().stream()
                 .filter(member -> !member.isVoter())
                 .filter(stays.negate())
@@ -378,15 +381,15 @@ public final class Simulation {
         return member.directoryId().equals(server.directoryId) && !server.isSuspect();
     }
 
-    /** No member's disk was wiped since the membership took it in, or is about to be. */
+    /** Returns whether no member has been wiped since it was added, or is about to be quarantined. */
     boolean isIntact(Membership membership) {
         return membership.members().stream().allMatch(this::isIntact);
     }
 
     void startAll() {
         for (SimulatedServer server : servers) {
-            if (server.life() == null) {
-                server.start(first);
+            if (server.process() == null) {
+                server.start(initialMembership);
             }
         }
     }
@@ -422,7 +425,7 @@ public final class Simulation {
         server(envelope.to()).receive(loop -> loop.receive(List.of(envelope)));
     }
 
-    /** The others' connections to it close, and mostly they notice. */
+    /** Reports the crashed server's closed connections to most peers, if this seed enables that. */
     void crashed(SimulatedServer ended) {
         count("crash");
         if (!faults.crashesAreNoticed) {
@@ -448,66 +451,65 @@ public final class Simulation {
         });
     }
 
-    /** An entry that nobody has committed before. */
-    void committed(LogEntry entry, long inTerm) {
-        unless(
+    /** Records an entry when the first server commits it. */
+    void recordCommit(LogEntry entry, long inTerm) {
+        require(
                 !neverApplied.contains(entry.command()),
                 "NotAppliedIsNeverApplied",
-                "%s was refused as not applied",
+                "%s is committed, but was reported as not applied",
                 entry.id());
         ledger.committed(entry, committed.revision() + 1);
-        committed.extend(entry, inTerm);
-        tenants.forEach(SimulatedTenant::judge);
+        committed.append(entry, inTerm);
+        leaseHolders.forEach(LeaseHolder::checkNoEarlyExpiry);
         committedCommands.add(entry.command());
         fingerprint.add(entry.index());
         fingerprint.add(entry.term());
         fingerprint.add(entry.command());
     }
 
-    /** What a client asks for, as one who may do everything, where that has to be said. */
-    Command signed(Command command) {
-        return office == null || command instanceof Command.Authenticated
+    /** Adds a credential with all permissions if this run uses authentication and the command has none. */
+    Command authenticated(Command command) {
+        return accessWorkload == null || command instanceof Command.Authenticated
                 ? command
                 : new Command.Authenticated(caller(), command);
     }
 
     Credential caller() {
-        return office == null ? Credential.ANONYMOUS : Credential.SERVER;
+        return accessWorkload == null ? Credential.ANONYMOUS : Credential.SERVER;
     }
 
-    /** A client was told so of this command, which is like no other. */
-    void neverApplied(ByteBuffer command) {
-        unless(
+    /** Records that a command was reported as not applied. Its bytes must be unique. */
+    void recordNotApplied(ByteBuffer command) {
+        require(
                 !committedCommands.contains(command),
                 "NotAppliedIsNeverApplied",
-                "a write that is committed was refused as not applied");
+                "a committed write was reported as not applied");
         neverApplied.add(command);
     }
 
-    boolean answerIsLost(SplittableRandom chance) {
-        return !healed && chance.nextDouble() < faults.answerLoss;
+    boolean dropsClientMessage(SplittableRandom generator) {
+        return !healed && generator.nextDouble() < faults.clientMessageLoss;
     }
 
-    /** Clients are in a hurry only while it makes things worse. */
+    /** Returns the client timeout, which is at least one second after healing. */
     long clientTimeoutMicros() {
         return healed ? Math.max(SECOND, faults.clientTimeoutMicros) : faults.clientTimeoutMicros;
     }
 
     long diskMicrosMax() {
-        return healed ? faults.calmDiskMaxMicros : faults.diskMaxMicros;
+        return healed ? faults.healedDiskMaxMicros : faults.diskMaxMicros;
     }
 
     /** Returns a client's command as it is proposed, and records its size. */
     ByteBuffer encode(Command command) {
-        ByteBuffer bytes = CommandCodec.encode(signed(command));
+        ByteBuffer bytes = CommandCodec.encode(authenticated(command));
         payloadBytesMax = Math.max(payloadBytesMax, bytes.remaining());
         return bytes;
     }
 
-    /** One of the keys in use. */
-    Key key(SplittableRandom chance) {
-        int key = chance.nextInt(faults.keys);
-        return known(padded(KEYS + key + "." + generations[key], key));
+    Key randomKey(SplittableRandom generator) {
+        int key = generator.nextInt(faults.keys);
+        return registerKey(padded(KEYS + key + "." + generations[key], key));
     }
 
     /** Returns the key with this name, lengthened if this seed uses long keys and {@code number} is odd. */
@@ -520,13 +522,13 @@ public final class Simulation {
         return Key.of(name + "_".repeat(length - name.length()));
     }
 
-    Key known(Key key) {
+    Key registerKey(Key key) {
         knownKeys.add(key);
         return key;
     }
 
-    /** Nobody will ever know whether a write of this key took effect: after some of them, another key is used. */
-    void uncertain(Key key) {
+    /** Counts a write with an unknown outcome, and retires its key after {@link #UNCERTAIN_WRITES_MAX} of them. */
+    void recordUncertainWrite(Key key) {
         for (int i = 0; i < faults.keys; i++) {
             if (key.equals(padded(KEYS + i + "." + generations[i], i))
                     && ++uncertainWrites[i] >= UNCERTAIN_WRITES_MAX) {
@@ -536,11 +538,11 @@ public final class Simulation {
         }
     }
 
-    void count(String what) {
-        count(what, 1);
+    void count(String event) {
+        count(event, 1);
     }
 
-    private void count(String what, long times) {
-        counts.merge(what, times, Long::sum);
+    private void count(String event, long times) {
+        counts.merge(event, times, Long::sum);
     }
 }

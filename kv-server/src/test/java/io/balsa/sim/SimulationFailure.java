@@ -4,7 +4,7 @@ import com.google.errorprone.annotations.FormatMethod;
 import com.google.errorprone.annotations.FormatString;
 import org.jspecify.annotations.Nullable;
 
-/** A property does not hold; the message begins with its name. */
+/** A violated property. The message starts with the property's name. */
 public final class SimulationFailure extends AssertionError {
     private static final long serialVersionUID = 1;
 
@@ -12,9 +12,8 @@ public final class SimulationFailure extends AssertionError {
         super(property + ": " + detail);
     }
 
-    /** Throws unless {@code holds}. */
     @FormatMethod
-    static void unless(boolean holds, String property, @FormatString String detail, @Nullable Object... args) {
+    static void require(boolean holds, String property, @FormatString String detail, @Nullable Object... args) {
         if (!holds) {
             throw new SimulationFailure(property, String.format(detail, args));
         }

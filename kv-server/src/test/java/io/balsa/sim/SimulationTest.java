@@ -21,7 +21,7 @@ class SimulationTest {
                         "write",
                         "read",
                         "LEADER_CHANGED",
-                        "lease ran out",
+                        "lease expired",
                         "lease denied under version 4",
                         "lease denied under version 5",
                         "history Disable",
@@ -29,14 +29,14 @@ class SimulationTest {
                         "history Freeze",
                         "history COMPACTED",
                         "list and changes equal a later list",
-                        "change told from history",
+                        "watch event replayed from history",
                         "version with a time",
                         "omitted value replayed",
                         "etcd Txn Transacted",
                         "etcd GrantEtcd Granted",
                         "etcd Revoke Ended",
-                        "guest with a password let in",
-                        "guest with a password refused",
+                        "user with a password allowed",
+                        "user with a password denied",
                         "lost log repaired",
                         "long key");
     }
@@ -48,7 +48,7 @@ class SimulationTest {
 
     @Test
     void operatorResolvesADivergenceThatWasReportedBeforeTheFaultsEnded() {
-        assertThat(FrozenRuns.run(128_001_436).counts()).containsKeys("difference found", "write", "read");
+        assertThat(FrozenRuns.run(128_001_436).counts()).containsKeys("divergence detected", "write", "read");
     }
 
     @Test
@@ -69,16 +69,16 @@ class SimulationTest {
     /** Returns how often each kind of event occurred. */
     private static Map<String, Long> run(long first, long last) throws InterruptedException {
         System.out.println("SimulationTest: seeds " + first + " to " + last);
-        Seeds seeds = new Seeds(
+        SeedRunner seeds = new SeedRunner(
                 first,
                 last - first + 1,
                 seed -> Feature.ALL,
                 Runtime.getRuntime().availableProcessors(),
                 false);
-        for (Seeds.Failure failure : seeds.run()) {
+        for (SeedRunner.Failure failure : seeds.run()) {
             fail(story(failure.seed(), failure.cause()), failure.cause());
         }
-        System.out.println(seeds.speed());
+        System.out.println(seeds.progressReport());
         return seeds.counts();
     }
 
@@ -91,7 +91,7 @@ class SimulationTest {
 
     /** A simulation in which nothing goes wrong, or nothing right, would pass as well. */
     private static void everythingHappened(Map<String, Long> counts) {
-        for (Faults.Act act : Faults.Act.values()) {
+        for (FaultProfile.Action act : FaultProfile.Action.values()) {
             assertThat(counts.getOrDefault(act.name(), 0L))
                     .as("%s happened", act)
                     .isGreaterThan(100);
@@ -107,9 +107,9 @@ class SimulationTest {
                 "retried write",
                 "entries replaced",
                 "transfer begun",
-                "lease given back",
-                "lease ran out",
-                "changes lost to a watch");
+                "lease released",
+                "lease expired",
+                "watch position compacted");
         for (String outcome : outcomes) {
             assertThat(counts.getOrDefault(outcome, 0L))
                     .as("%s happened", outcome)
@@ -118,11 +118,11 @@ class SimulationTest {
         assertThat(counts.getOrDefault("TRANSFERRING", 0L))
                 .as("a client had less patience than a hand-over took")
                 .isPositive();
-        assertThat(counts.getOrDefault("difference left to a person", 0L))
+        assertThat(counts.getOrDefault("divergence resolved by the operator", 0L))
                 .as("nobody could say whose state is wrong")
                 .isPositive();
         for (String much : List.of(
-                "write", "read", "stale read", "read by lease", "entries read from disk", "change told to a watch")) {
+                "write", "read", "stale read", "lease read", "entries read from disk", "watch event delivered")) {
             assertThat(counts.getOrDefault(much, 0L)).as("%s happened", much).isGreaterThan(20_000);
         }
         assertThat(counts).containsKeys("handover for SLOW_DISK", "handover for PRIORITY", "placement checked");
@@ -131,8 +131,8 @@ class SimulationTest {
 
     @Test
     void simulationOfAPinnedSeedReproducesItsRecordedRunHashOnEveryJdk() {
-        assertThat(PinnedHashes.OF_SEEDS)
-                .allSatisfy((seed, hash) -> assertThat(PinnedHashes.now(seed))
+        assertThat(PinnedHashes.BY_SEED)
+                .allSatisfy((seed, hash) -> assertThat(PinnedHashes.compute(seed))
                         .as("the run of seed %d; when the simulation or the server changed, so may the hash", seed)
                         .isEqualTo(hash));
     }

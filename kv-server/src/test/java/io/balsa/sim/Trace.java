@@ -6,22 +6,22 @@ import java.util.ArrayDeque;
 import java.util.List;
 import java.util.function.Supplier;
 
-/** The last events of a run, for the person who has to understand it. Costs nothing unless wanted. */
+/** Keeps the last events of a run for debugging. Lines are built only if tracing is enabled. */
 final class Trace {
-    /** {@code JAVA_TOOL_OPTIONS=-Dbalsa.traceLines=N} keeps more of them. */
+    /** Override with {@code JAVA_TOOL_OPTIONS=-Dbalsa.traceLines=N}. */
     private static final int LINES_MAX = Integer.getInteger("balsa.traceLines", 400);
 
     private final Scheduler scheduler;
-    private final boolean wanted;
+    private final boolean enabled;
     private final ArrayDeque<String> lines = new ArrayDeque<>();
 
-    Trace(Scheduler scheduler, boolean wanted) {
+    Trace(Scheduler scheduler, boolean enabled) {
         this.scheduler = scheduler;
-        this.wanted = wanted;
+        this.enabled = enabled;
     }
 
     void add(Supplier<String> line) {
-        if (!wanted) {
+        if (!enabled) {
             return;
         }
         if (lines.size() == LINES_MAX) {
@@ -31,15 +31,16 @@ final class Trace {
         lines.add(String.format("%4d.%06d  %s", micros / 1_000_000, micros % 1_000_000, line.get()));
     }
 
-    /** Where a server is at the end. */
-    static String standing(SimulatedServer server) {
-        SimulatedServer.Life life = server.life();
-        if (life == null) {
+    /** Returns a one-line summary of a server's Raft state. */
+    static String describe(SimulatedServer server) {
+        SimulatedServer.Incarnation process = server.process();
+        if (process == null) {
             return server.directoryId + " is down";
         }
-        Membership membership = life.raft.membership();
-        return server.directoryId + " is " + life.raft.role() + " in " + server.disk.hardState() + ", log "
-                + life.raft.lastCompacted() + " to " + life.raft.lastLog() + ", commitIndex " + life.raft.commitIndex()
+        Membership membership = process.raft.membership();
+        return server.directoryId + " is " + process.raft.role() + " in " + server.disk.hardState() + ", log "
+                + process.raft.lastCompacted() + " to " + process.raft.lastLog() + ", commitIndex "
+                + process.raft.commitIndex()
                 + ", "
                 + membership + " on "
                 + membership.members().stream().map(Member::directoryId).toList();

@@ -6,8 +6,11 @@ import io.balsa.raft.Envelope;
 import io.balsa.raft.NodeId;
 import java.util.List;
 
-/** Reports command version 4 at first for some seeds, as in a rolling upgrade, so that version 5 starts amid the faults. */
-record UpgradedTransport(Transport network, Simulation world) implements Transport {
+/**
+ * Simulates a rolling upgrade for some seeds: peers report command version 4 at first, and the current version later in
+ * the fault phase.
+ */
+record UpgradedTransport(Transport network, Simulation simulation) implements Transport {
     @Override
     public void send(List<Envelope> envelopes) {
         network.send(envelopes);
@@ -15,8 +18,8 @@ record UpgradedTransport(Transport network, Simulation world) implements Transpo
 
     @Override
     public int commandVersionOf(NodeId server) {
-        boolean mixed = world.allows(Feature.MIXED_VERSIONS)
-                && world.scheduler.nowMicros() < (world.seed % 4) * Simulation.FAULTS_MICROS / 4;
+        boolean mixed = simulation.allows(Feature.MIXED_VERSIONS)
+                && simulation.scheduler.nowMicros() < (simulation.seed % 4) * Simulation.FAULTS_MICROS / 4;
         return mixed ? 4 : CommandCodec.VERSION;
     }
 }

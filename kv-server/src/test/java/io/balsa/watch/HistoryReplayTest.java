@@ -110,10 +110,10 @@ class HistoryReplayTest {
         }
     }
 
-    /** Adds previous values and a hook to the checks of {@link JudgedWatcher}. */
+    /** Adds previous values and a hook to the checks of {@link CheckedWatcher}. */
     private static final class Client implements Watcher {
         final Store store;
-        final JudgedWatcher judge;
+        final CheckedWatcher judge;
         final Watch watch;
         final List<Long> progress = new ArrayList<>();
         Runnable afterChange = () -> {};
@@ -122,7 +122,7 @@ class HistoryReplayTest {
         Client(Store store, String prefix, long from, boolean initial, int credit) {
             Selection selection = new Selection(List.of(), List.of(prefix.getBytes(StandardCharsets.UTF_8)));
             this.store = store;
-            judge = new JudgedWatcher(selection, from, initial, revision -> store.keysAt.get((int) revision));
+            judge = new CheckedWatcher(selection, from, initial, revision -> store.keysAt.get((int) revision));
             judge.credit(credit);
             watch = Objects.requireNonNull(store.loop.watch(selection, from, initial, this));
             watch.start(-1);
@@ -146,7 +146,7 @@ class HistoryReplayTest {
         @Override
         public void changed(WatchEvent event, boolean more) {
             Change change = event.change();
-            if (judge.place() >= 0) {
+            if (judge.position() >= 0) {
                 assertThat(change.previousKnown()).isTrue();
                 assertThat(change.previous())
                         .isEqualTo(store.keysAt.get((int) change.revision() - 1).get(change.key()));
@@ -210,7 +210,7 @@ class HistoryReplayTest {
         client.take(Integer.MAX_VALUE);
         store.runAll();
         assertThat(client.judge.events()).isEqualTo(10);
-        assertThat(client.judge.losses()).isZero();
+        assertThat(client.judge.compactions()).isZero();
     }
 
     /** The Raft thread can overwrite the log while an event loop is in the middle of reading it. */
@@ -228,7 +228,7 @@ class HistoryReplayTest {
         store.runAll();
         assertThat(store.historyReads).isPositive();
         assertThat(client.judge.events()).isEqualTo(20);
-        assertThat(client.judge.losses()).isZero();
+        assertThat(client.judge.compactions()).isZero();
     }
 
     @Test
@@ -241,7 +241,7 @@ class HistoryReplayTest {
             store.runAll();
             assertThat(client.watch.held).isNull();
         }
-        assertThat(client.judge.place()).isPositive();
+        assertThat(client.judge.position()).isPositive();
         assertThat(store.historyReads).isLessThan(400);
     }
 
@@ -297,7 +297,7 @@ class HistoryReplayTest {
         store.put("b/", 1, 10);
         store.apply(new HistoryCommand.Enable(0, 0));
         store.put("a/", 1, 10);
-        assertThat(watch(1, Integer.MAX_VALUE).judge.losses()).isZero();
+        assertThat(watch(1, Integer.MAX_VALUE).judge.compactions()).isZero();
         store.overwriteLog();
         assertThat(watch(1, Integer.MAX_VALUE).oldest).isEqualTo(3);
         assertThat(watch(3, Integer.MAX_VALUE).judge.events()).isEqualTo(1);
@@ -345,7 +345,7 @@ class HistoryReplayTest {
         for (int i = 0; i < 3; i++) {
             store.tick(2L * WatchLoop.PROGRESS_INTERVAL_MILLIS);
         }
-        assertThat(clients).allMatch(client -> client.judge.place() == store.machine.revision());
-        return clients.stream().mapToInt(client -> client.judge.losses()).sum();
+        assertThat(clients).allMatch(client -> client.judge.position() == store.machine.revision());
+        return clients.stream().mapToInt(client -> client.judge.compactions()).sum();
     }
 }

@@ -19,41 +19,41 @@ import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** Serves reads from a state machine that somebody else drives; or drives it itself, once it leads. */
+/** A {@link Node} that serves reads directly from a state machine, without Raft. */
 public final class MachineNode implements Node {
     private static final NodeId SELF = new NodeId(1);
 
     private final KvStateMachine machine;
     private final Executor turns;
     private @Nullable NodeId leader = SELF;
-    private boolean isHeard = true;
-    private boolean leads;
+    private boolean isLeaderReachable = true;
+    private boolean isLeader;
 
-    /** @param turns runs what is read, when it is due */
+    /** @param turns runs the reads, which lets the caller delay them */
     public MachineNode(KvStateMachine machine, Executor turns) {
         this.machine = machine;
         this.turns = turns;
     }
 
-    /** Without one, linearizable reads are refused. */
-    public void hasLeader(boolean has) {
+    /** Without a leader, linearizable reads are rejected. */
+    public void setHasLeader(boolean has) {
         leader = has ? SELF : null;
     }
 
-    /** While it is not, linearizable reads are refused though there is a leader. */
-    public void isHeard(boolean heard) {
-        isHeard = heard;
+    /** While the leader is unreachable, linearizable reads time out. */
+    public void setLeaderReachable(boolean reachable) {
+        isLeaderReachable = reachable;
     }
 
-    /** From here on it applies what it is given. */
-    public void lead() {
-        leads = true;
+    /** Makes the node accept writes, which it applies immediately. */
+    public void becomeLeader() {
+        isLeader = true;
     }
 
     @Override
     public void read(Query query, Consistency consistency, long timeoutMillis, Consumer<ReadResult> reply) {
         turns.execute(() -> {
-            boolean served = (leader != null && isHeard) || consistency == Consistency.STALE;
+            boolean served = (leader != null && isLeaderReachable) || consistency == Consistency.STALE;
             reply.accept(
                     served
                             ? new ReadResult.Served(machine.query(query), consistency, leader, 1)
@@ -70,7 +70,7 @@ public final class MachineNode implements Node {
     public NodeStatus status() {
         return new NodeStatus(
                 SELF,
-                new NodeStatus.Leadership(leads ? "leader" : "follower", 1, leader, 1),
+                new NodeStatus.Leadership(isLeader ? "leader" : "follower", 1, leader, 1),
                 new NodeStatus.Log(1, 1, 1, 0),
                 new NodeStatus.State(1, 1, machine.revision(), 0, 0, 0),
                 NodeStatus.Pending.NONE,
@@ -83,7 +83,7 @@ public final class MachineNode implements Node {
 
     @Override
     public void write(WriteRequest request, Consumer<WriteResult> reply) {
-        if (!leads || request.hasSince()) {
+        if (!isLeader || request.hasSince()) {
             throw new UnsupportedOperationException();
         }
         long index = machine.lastApplied() + 1;

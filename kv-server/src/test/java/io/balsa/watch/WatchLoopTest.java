@@ -84,44 +84,46 @@ class WatchLoopTest {
         return new Selection(List.of(), List.of(utf8(prefix)));
     }
 
-    private Watch open(JudgedWatcher watcher, Selection selection, long from, boolean initial) {
+    private Watch open(CheckedWatcher watcher, Selection selection, long from, boolean initial) {
         Watch watch = Objects.requireNonNull(loop.watch(selection, from, initial, watcher));
         watch.start(-1);
         runAll();
         return watch;
     }
 
-    private JudgedWatcher watch(Selection selection, long from, boolean initial) {
-        JudgedWatcher watcher = watcher(selection, from, initial);
+    private CheckedWatcher watch(Selection selection, long from, boolean initial) {
+        CheckedWatcher watcher = watcher(selection, from, initial);
         watcher.credit(Integer.MAX_VALUE);
         open(watcher, selection, from, initial);
         return watcher;
     }
 
-    private JudgedWatcher watcher(Selection selection, long from, boolean initial) {
-        return new JudgedWatcher(selection, from, initial, revision -> keysAt.get((int) revision));
+    private CheckedWatcher watcher(Selection selection, long from, boolean initial) {
+        return new CheckedWatcher(selection, from, initial, revision -> keysAt.get((int) revision));
     }
 
     @Test
     void watchHonorsItsStartRevisionAndInitialKeysOptions() {
         put("a/1", "x");
         put("a/2", "x");
-        JudgedWatcher now = watch(prefix("a/"), -1, false);
-        JudgedWatcher second = watch(prefix("a/"), 2, false);
-        JudgedWatcher present = watch(prefix("a/"), -1, true);
+        CheckedWatcher now = watch(prefix("a/"), -1, false);
+        CheckedWatcher second = watch(prefix("a/"), 2, false);
+        CheckedWatcher present = watch(prefix("a/"), -1, true);
         assertThat(List.of(now.events(), second.events(), present.events())).containsExactly(0, 1, 2);
         put("a/3", "x");
         put("b", "x");
         runAll();
         assertThat(List.of(now.events(), second.events(), present.events())).containsExactly(1, 2, 3);
-        assertThat(List.of(now.place(), second.place(), present.place())).containsExactly(3L, 3L, 3L);
+        assertThat(List.of(now.position(), second.position(), present.position()))
+                .containsExactly(3L, 3L, 3L);
         tickFor(WatchLoop.PROGRESS_INTERVAL_MILLIS * 6 / 5 + WatchLoop.TICK_MILLIS);
-        assertThat(List.of(now.place(), second.place(), present.place())).containsExactly(4L, 4L, 4L);
+        assertThat(List.of(now.position(), second.position(), present.position()))
+                .containsExactly(4L, 4L, 4L);
     }
 
     @Test
     void watchWithAnEmptyInitialListingReceivesAConcurrentPut() {
-        JudgedWatcher watcher = watcher(prefix(""), -1, true);
+        CheckedWatcher watcher = watcher(prefix(""), -1, true);
         watcher.credit(1);
         Watch watch = Objects.requireNonNull(loop.watch(prefix(""), -1, true, watcher));
         watch.start(-1);
@@ -130,7 +132,7 @@ class WatchLoopTest {
         }
         put("a", "x");
         runAll();
-        assertThat(watcher.place()).isEqualTo(1);
+        assertThat(watcher.position()).isEqualTo(1);
     }
 
     @Test
@@ -140,20 +142,20 @@ class WatchLoopTest {
             keys.add(utf8("a/" + i));
         }
         put("a/1", "x");
-        JudgedWatcher watcher = watch(new Selection(keys, List.of(utf8("a/"), utf8("a/1"), utf8("b"))), -1, true);
+        CheckedWatcher watcher = watch(new Selection(keys, List.of(utf8("a/"), utf8("a/1"), utf8("b"))), -1, true);
         assertThat(watcher.events()).isEqualTo(1);
         put("a/1", "y");
         deleteAll("a/");
         runAll();
         assertThat(watcher.events()).isEqualTo(3);
-        assertThat(watcher.place()).isEqualTo(3);
+        assertThat(watcher.position()).isEqualTo(3);
     }
 
     @Test
     void serverBuffersNoEventsForAStalledWatcherWhichCatchesUpLater() {
-        JudgedWatcher slow = watcher(prefix(""), -1, false);
+        CheckedWatcher slow = watcher(prefix(""), -1, false);
         Watch watch = open(slow, prefix(""), -1, false);
-        JudgedWatcher other = watch(prefix(""), -1, false);
+        CheckedWatcher other = watch(prefix(""), -1, false);
         for (int i = 0; i < 50; i++) {
             put("key " + i, "x");
         }
@@ -161,19 +163,19 @@ class WatchLoopTest {
         runAll();
         assertThat(watch.held).isNull();
         assertThat(slow.events()).isZero();
-        assertThat(other.place()).isEqualTo(51);
+        assertThat(other.position()).isEqualTo(51);
         tickFor(WatchLoop.TICK_MILLIS);
         assertThat(watches.behind()).isEqualTo(1);
         slow.credit(53); // Ends amid the last revision.
         watch.proceed();
         runAll();
-        assertThat(slow.place()).isEqualTo(50);
+        assertThat(slow.position()).isEqualTo(50);
         assertThat(watch.revision()).isNegative();
         slow.credit(Integer.MAX_VALUE);
         watch.proceed();
         runAll();
-        assertThat(slow.place()).isEqualTo(51);
-        assertThat(slow.losses()).isZero();
+        assertThat(slow.position()).isEqualTo(51);
+        assertThat(slow.compactions()).isZero();
         tickFor(WatchLoop.TICK_MILLIS);
         assertThat(watches.behind()).isZero();
     }
@@ -181,7 +183,7 @@ class WatchLoopTest {
     @Test
     void watcherBehindTheOldestRetainedRevisionIsNotifiedOfLostEvents() {
         put("a", "x");
-        JudgedWatcher slow = watcher(prefix(""), -1, true);
+        CheckedWatcher slow = watcher(prefix(""), -1, true);
         Watch watch = open(slow, prefix(""), -1, true);
         slow.credit(0);
         for (int i = 0; i < 2_000; i++) {
@@ -192,72 +194,73 @@ class WatchLoopTest {
         slow.credit(Integer.MAX_VALUE);
         watch.proceed();
         runAll();
-        assertThat(slow.losses()).isEqualTo(1);
-        assertThat(slow.place()).isEqualTo(machine.revision());
-        assertThat(watch(prefix(""), 3, false).losses()).isEqualTo(1);
-        assertThat(watch(prefix(""), watches.oldestRevision(), false).losses()).isZero();
+        assertThat(slow.compactions()).isEqualTo(1);
+        assertThat(slow.position()).isEqualTo(machine.revision());
+        assertThat(watch(prefix(""), 3, false).compactions()).isEqualTo(1);
+        assertThat(watch(prefix(""), watches.oldestRevision(), false).compactions())
+                .isZero();
     }
 
     @Test
     void watchFromAFutureRevisionIsNotifiedOfLostEvents() {
         put("a", "x");
-        assertThat(watch(prefix(""), 2, false).losses()).isZero();
-        JudgedWatcher foreign = watch(prefix(""), 1_000, false);
-        assertThat(foreign.losses()).isEqualTo(1);
-        assertThat(foreign.place()).isEqualTo(1);
+        assertThat(watch(prefix(""), 2, false).compactions()).isZero();
+        CheckedWatcher foreign = watch(prefix(""), 1_000, false);
+        assertThat(foreign.compactions()).isEqualTo(1);
+        assertThat(foreign.position()).isEqualTo(1);
     }
 
     @Test
     void missingLeaderIsReportedToExistingAndNewWatches() {
-        JudgedWatcher before = watch(prefix(""), -1, false);
-        node.hasLeader(false);
+        CheckedWatcher before = watch(prefix(""), -1, false);
+        node.setHasLeader(false);
         tickFor(LEADERLESS_MILLIS - WatchLoop.TICK_MILLIS);
         assertThat(before.isLeaderless()).as("a change of leader is not seen").isFalse();
         tickFor(2 * WatchLoop.TICK_MILLIS);
         assertThat(before.isLeaderless()).isTrue();
-        JudgedWatcher since = watch(prefix(""), -1, false);
+        CheckedWatcher since = watch(prefix(""), -1, false);
         tickFor(WatchLoop.TICK_MILLIS);
         assertThat(since.isLeaderless()).isTrue();
-        assertThat(since.place()).isNegative();
-        node.hasLeader(true);
+        assertThat(since.position()).isNegative();
+        node.setHasLeader(true);
         put("a", "x");
         tickFor(2 * WatchLoop.TICK_MILLIS);
         assertThat(before.isLeaderless() || since.isLeaderless()).isFalse();
-        assertThat(List.of(before.place(), since.place())).containsExactly(1L, 1L);
+        assertThat(List.of(before.position(), since.position())).containsExactly(1L, 1L);
     }
 
     @Test
     void firstWatchOnALongLeaderlessServerGetsANoLeaderEventWithinOneTick() {
-        node.hasLeader(false);
+        node.setHasLeader(false);
         tickFor(2 * LEADERLESS_MILLIS);
-        JudgedWatcher first = watch(prefix(""), -1, false);
+        CheckedWatcher first = watch(prefix(""), -1, false);
         tickFor(WatchLoop.TICK_MILLIS);
         assertThat(first.isLeaderless()).isTrue();
     }
 
     @Test
     void watchGetsANoLeaderEventWhileItsInitialReadFailsAndStartsOnceItSucceeds() {
-        node.isHeard(false);
-        JudgedWatcher watcher = watch(prefix(""), -1, false);
+        node.setLeaderReachable(false);
+        CheckedWatcher watcher = watch(prefix(""), -1, false);
         assertThat(watcher.isLeaderless()).isTrue();
-        node.isHeard(true);
+        node.setLeaderReachable(true);
         tickFor(WatchLoop.TICK_MILLIS);
         assertThat(watcher.isLeaderless()).isFalse();
-        assertThat(watcher.place()).isZero();
+        assertThat(watcher.position()).isZero();
     }
 
     @Test
     void concurrentlyOpenedWatchesShareOneReadOfTheStartRevision() {
-        List<JudgedWatcher> watchers = new ArrayList<>();
+        List<CheckedWatcher> watchers = new ArrayList<>();
         for (int i = 0; i < 100; i++) {
-            JudgedWatcher watcher = watcher(prefix(""), -1, false);
+            CheckedWatcher watcher = watcher(prefix(""), -1, false);
             watcher.credit(1);
             Objects.requireNonNull(loop.watch(prefix(""), -1, false, watcher)).start(-1);
             watchers.add(watcher);
         }
         assertThat(tasks).as("a read, for the first one").hasSize(1);
         runAll();
-        assertThat(watchers).allMatch(watcher -> watcher.place() == 0);
+        assertThat(watchers).allMatch(watcher -> watcher.position() == 0);
         assertThat(watches.size()).isEqualTo(100);
     }
 
@@ -305,7 +308,7 @@ class WatchLoopTest {
 
     /** Clients that come, go, stall and come back, on another server's loop of watches each time. */
     private final class Storm {
-        private record Client(JudgedWatcher watcher, Selection selection, Watch watch) {}
+        private record Client(CheckedWatcher watcher, Selection selection, Watch watch) {}
 
         private final Random random;
         private final List<Client> clients = new ArrayList<>();
@@ -327,14 +330,14 @@ class WatchLoopTest {
             for (int step = 0; step < 1_500; step++) {
                 step();
             }
-            node.hasLeader(true);
+            node.setHasLeader(true);
             clients.forEach(client -> client.watcher.credit(Integer.MAX_VALUE));
             clients.forEach(client -> client.watch.proceed());
             tickFor(3L * WatchLoop.PROGRESS_INTERVAL_MILLIS);
             int losses = 0;
             for (Client client : clients) {
-                assertThat(client.watcher.place()).isEqualTo(machine.revision());
-                losses += client.watcher.losses();
+                assertThat(client.watcher.position()).isEqualTo(machine.revision());
+                losses += client.watcher.compactions();
             }
             return losses;
         }
@@ -348,7 +351,7 @@ class WatchLoopTest {
                     nowMillis += random.nextInt(200);
                     loop.tick();
                 }
-                case 5 -> node.hasLeader(random.nextInt(4) > 0);
+                case 5 -> node.setHasLeader(random.nextInt(4) > 0);
                 case 6, 7, 8 -> change();
                 default -> {
                     if (!tasks.isEmpty()) {
@@ -396,7 +399,7 @@ class WatchLoopTest {
 
         private void begin(Selection selection, long from) {
             boolean initial = random.nextBoolean();
-            JudgedWatcher watcher = watcher(selection, from, initial);
+            CheckedWatcher watcher = watcher(selection, from, initial);
             watcher.credit(random.nextInt(20));
             Watch watch = Objects.requireNonNull(loop.watch(selection, from, initial, watcher));
             watch.start(-1);
@@ -408,7 +411,7 @@ class WatchLoopTest {
             if (!clients.isEmpty()) {
                 Client client = clients.remove(random.nextInt(clients.size()));
                 client.watch.close();
-                begin(client.selection, client.watcher.place() < 0 ? -1 : client.watcher.place() + 1);
+                begin(client.selection, client.watcher.position() < 0 ? -1 : client.watcher.position() + 1);
             }
         }
 

@@ -10,7 +10,7 @@ import io.balsa.api.TestServer;
 import io.balsa.api.TestServer.Answer;
 import io.balsa.api.Wire;
 import io.balsa.node.Refusal;
-import io.balsa.watch.JudgedWatcher;
+import io.balsa.watch.CheckedWatcher;
 import io.balsa.watch.Selection;
 import io.balsa.watch.Watch;
 import io.balsa.watch.WatchLoop;
@@ -256,7 +256,7 @@ class WatchContractTest {
         List<Watch> all = new ArrayList<>();
         for (int i = 0; i < Watches.WATCHES_MAX; i++) {
             all.add(Objects.requireNonNull(
-                    loop.watch(none, -1, false, new JudgedWatcher(none, -1, false, revision -> Map.of()))));
+                    loop.watch(none, -1, false, new CheckedWatcher(none, -1, false, revision -> Map.of()))));
         }
         try {
             assertThat(server.get("/v1/watch").status()).isEqualTo(429);

@@ -62,7 +62,7 @@ class OperatorTokenTest {
         OperatorToken token = token(null, true);
         token.poll();
         assertThat(printed()).isEmpty(); // This server does not lead.
-        node.lead();
+        node.becomeLeader();
         token.poll();
         token.poll();
         token.poll();
@@ -73,7 +73,7 @@ class OperatorTokenTest {
 
     @Test
     void serverThatLosesTheRaceToCreateTheTokenPrintsNothing() throws Exception {
-        node.lead();
+        node.becomeLeader();
         token(null, true).poll();
         OperatorToken late = token(null, true);
         late.poll();
@@ -84,7 +84,7 @@ class OperatorTokenTest {
 
     @Test
     void explicitlyDisabledAuthenticationStaysDisabled() throws Exception {
-        node.lead();
+        node.becomeLeader();
         token(null, true).poll();
         node.write(
                 CommandCodec.encode(new Command.Authenticated(
@@ -98,7 +98,7 @@ class OperatorTokenTest {
     @ParameterizedTest
     @ValueSource(strings = {"UTF-8", "UTF-16LE", "UTF-16BE"})
     void operatorTokenFileIsReadInAnyEncodingAndLineEnding(String charset) throws Exception {
-        node.lead();
+        node.becomeLeader();
         token(null, true).poll();
         token(file("\uFEFF" + GIVEN + "\r\n", Charset.forName(charset)), false).poll();
         assertThat(node.access().userOf(Tokens.credential(GIVEN))).isEqualTo("operator");
@@ -121,7 +121,7 @@ class OperatorTokenTest {
 
     @Test
     void serverRequiringAuthRejectsReadsAndWritesUntilTheOperatorTokenIsCreated() throws Exception {
-        node.lead();
+        node.becomeLeader();
         Node guarded = new AuthenticationGuard(node);
         List<Object> results = new ArrayList<>();
         Runnable requests = () -> {

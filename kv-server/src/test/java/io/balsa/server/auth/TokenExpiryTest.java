@@ -32,7 +32,7 @@ final class TokenExpiryTest {
 
     @BeforeEach
     void createTokens() {
-        node.lead();
+        node.becomeLeader();
         write(new AccessCommand.SetAuthEnabled(
                 true, Tokens.credential("quarter"), details("quarter", Duration.ofDays(90))));
         write(new AccessCommand.PutToken(

@@ -1,6 +1,6 @@
 package io.balsa.sim;
 
-import static io.balsa.sim.SimulationFailure.unless;
+import static io.balsa.sim.SimulationFailure.require;
 
 import io.balsa.leadership.Election;
 import io.balsa.leadership.ElectionJournal;
@@ -13,21 +13,21 @@ import java.util.Objects;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/** What the servers' journals of elections say, held against what happened. */
-final class Journals {
-    private Journals() {}
+/** Compares the servers' election journals with the elections that actually happened. */
+final class JournalInvariants {
+    private JournalInvariants() {}
 
-    /** One server's journal at the end, when all is calm. */
+    /** Checks one server's journal after the cluster has recovered. */
     static void check(int servers, Map<Long, NodeId> leaderOfTerm, NodeStatus status, List<Election> elections) {
         Election last = null;
         for (Election election : elections) {
             if (election.leader() != null) {
                 last = election;
-                winner(servers, leaderOfTerm.get(election.term()), election);
+                checkWinner(servers, leaderOfTerm.get(election.term()), election);
             }
-            ownVotes(election);
+            checkOwnVotes(election);
         }
-        unless(
+        require(
                 last != null
                         && last.term() == status.term()
                         && Objects.equals(last.leader(), status.leader())
@@ -40,32 +40,37 @@ final class Journals {
                 last);
     }
 
-    /** Nobody is said to have won who did not, and whoever says so of itself was voted for by a majority. */
-    private static void winner(int servers, @Nullable NodeId leader, Election election) {
-        unless(Objects.equals(leader, election.leader()), "JournalIsTrue", "%s won, not as in %s", leader, election);
+    /** Checks that the recorded winner is correct, and that the winner's own record has a majority of votes. */
+    private static void checkWinner(int servers, @Nullable NodeId leader, Election election) {
+        require(
+                Objects.equals(leader, election.leader()),
+                "JournalIsTrue",
+                "%s won, but the journal has %s",
+                leader,
+                election);
         TreeSet<NodeId> voters = new TreeSet<>();
         for (Vote vote : election.votes()) {
             if (vote.candidate().equals(election.leader()) && isGranted(vote)) {
                 voters.add(vote.voter());
             }
         }
-        unless(
+        require(
                 !election.node().equals(election.leader()) || voters.size() > servers / 2,
                 "JournalIsTrue",
                 "a leader with too few votes: %s",
                 election);
     }
 
-    /** One vote a term. */
-    private static void ownVotes(Election election) {
+    /** Checks that the server granted at most one vote in the term. */
+    private static void checkOwnVotes(Election election) {
         TreeSet<NodeId> candidates = new TreeSet<>();
         for (Vote vote : election.votes()) {
-            unless(vote.term() == election.term(), "JournalIsTrue", "a vote of another term: %s", election);
+            require(vote.term() == election.term(), "JournalIsTrue", "a vote of another term: %s", election);
             if (vote.voter().equals(election.node()) && isGranted(vote)) {
                 candidates.add(vote.candidate());
             }
         }
-        unless(candidates.size() <= 1, "JournalIsTrue", "two votes in one term: %s", election);
+        require(candidates.size() <= 1, "JournalIsTrue", "two votes in one term: %s", election);
     }
 
     private static boolean isGranted(Vote vote) {

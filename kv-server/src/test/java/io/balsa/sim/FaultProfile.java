@@ -11,12 +11,12 @@ import java.util.List;
 import java.util.SplittableRandom;
 
 /**
- * One seed's mix of sizes, limits and faults. Each kind of fault is switched on or off by itself, so that some runs are
- * extreme in one way and calm in all others: a mix that always holds everything hides what only one fault would show.
+ * The cluster size, limits and fault rates of one seed. Each kind of fault is enabled independently (swarm testing),
+ * because always combining all faults hides bugs that only one of them exposes.
  */
-final class Faults {
-    /** What the adversary may do. */
-    enum Act {
+final class FaultProfile {
+    /** The actions of {@link FaultInjector}. */
+    enum Action {
         SPLIT,
         ISOLATE_LEADER,
         CUT_ONE_WAY,
@@ -28,10 +28,10 @@ final class Faults {
         RESTART,
         PAUSE,
         PAUSE_LEADER,
-        STRAND_LEADER,
+        ISOLATE_AND_PAUSE_LEADER,
         SLOW_DISK,
         FILL_STATE,
-        CLOSED_HINT,
+        REPORT_CLOSED_CONNECTIONS,
         TRANSFER,
         WIPE,
         ADD_SERVER,
@@ -45,32 +45,32 @@ final class Faults {
         }
     }
 
-    /** Where servers come and go, disks are lost and processes start again, all within an election or two: most that was wrong lay there. */
-    private static final List<Act> CORNER = List.of(
-            Act.ADD_SERVER,
-            Act.REMOVE_SERVER,
-            Act.REMOVE_LEADER,
-            Act.PROMOTE,
-            Act.WIPE,
-            Act.WIPE,
-            Act.CRASH,
-            Act.CRASH_LEADER,
-            Act.CRASH_ALL,
-            Act.RESTART,
-            Act.RESTART,
-            Act.PAUSE_LEADER,
-            Act.STRAND_LEADER,
-            Act.CUT_SOME_LINKS,
-            Act.TRANSFER,
-            Act.HEAL,
-            Act.HEAL);
+    /** Membership changes, wipes and restarts within one or two elections. This mix has exposed the most bugs. */
+    private static final List<Action> MEMBERSHIP_CHURN = List.of(
+            Action.ADD_SERVER,
+            Action.REMOVE_SERVER,
+            Action.REMOVE_LEADER,
+            Action.PROMOTE,
+            Action.WIPE,
+            Action.WIPE,
+            Action.CRASH,
+            Action.CRASH_LEADER,
+            Action.CRASH_ALL,
+            Action.RESTART,
+            Action.RESTART,
+            Action.PAUSE_LEADER,
+            Action.ISOLATE_AND_PAUSE_LEADER,
+            Action.CUT_SOME_LINKS,
+            Action.TRANSFER,
+            Action.HEAL,
+            Action.HEAL);
 
     private static final long MILLI = 1_000;
 
-    /** Voters at the beginning. */
+    /** The initial number of voters. */
     final int servers;
 
-    /** Servers that wait to be taken in. */
+    /** The number of extra servers that can be added to the cluster. */
     final int spares;
 
     final int clients;
@@ -84,7 +84,7 @@ final class Faults {
     final long delayMaxMicros;
     final double straggler;
     final long stragglerMaxMicros;
-    final double answerLoss;
+    final double clientMessageLoss;
 
     final double crashBeforeWrite;
     final double crashAfterWrite;
@@ -94,50 +94,49 @@ final class Faults {
     final long pauseMaxMicros;
     final long clockDriftPercent;
 
-    final List<Act> acts;
-    final long actMaxMicros;
+    final List<Action> actions;
+    final long actionIntervalMaxMicros;
     final long thinkMaxMicros;
     final long clientTimeoutMicros;
-    final double onceShare;
+    final double idempotentShare;
     final double readShare;
     final int valueBytesMax;
 
-    /** The network's delay after the faults, to and fro. */
-    final long calmDelayMicros;
+    /** The one-way network delay after the faults stop. */
+    final long healedDelayMicros;
 
-    /** How many of the longest election timeouts it may take then until a leader is found. */
+    /** The time allowed for electing a leader after the faults stop, in maximum election timeouts. */
     final long electionsUntilLeader;
 
-    /** What a write takes at most then. */
-    final long calmDiskMaxMicros;
+    /** The maximum disk write latency after the faults stop. */
+    final long healedDiskMaxMicros;
 
-    /** When the log is cut, what a snapshot's chunks hold, and what each of them takes to be read and to be stored. */
     final Compaction.Limits compaction;
 
     final int chunkBytes;
     final long chunkMaxMicros;
 
-    /** Of reading or storing a chunk, without a crash. */
+    /** The probability that reading or storing a snapshot chunk fails without a crash. */
     final double snapshotFailure;
 
-    final double crashAmidSnapshot;
-    final double crashAmidInstall;
+    final double crashDuringSnapshot;
+    final double crashDuringInstall;
 
-    /** Whether some servers take part in reads by lease; and of a start, that this one does as all others do. */
-    final boolean leases;
+    final boolean leaseReads;
 
-    final double likeTheOthers;
+    /** The probability that a server starts with the default read lease duration. */
+    final double defaultLeaseShare;
 
-    /** Each clock drifts as far as any may, one way or the other. */
+    /** Whether every clock runs at the maximum drift, either fast or slow. */
     final boolean extremeClocks;
 
-    /** Of the reads that must be fresh. */
-    final double leaseShare;
+    /** The fraction of non-stale reads that use the read lease. */
+    final double leaseReadShare;
 
-    /** Whether the states of a minority become wrong. */
+    /** Whether {@link Divergences} corrupts the state of a minority of servers. */
     final boolean diverges;
 
-    Faults(SplittableRandom random) {
+    FaultProfile(SplittableRandom random) {
         int size = random.nextInt(10);
         servers = size == 0 ? 1 : size < 7 ? 3 : 5;
         clients = random.nextInt(1, 6);
@@ -151,7 +150,7 @@ final class Faults {
         delayMaxMicros = delayMinMicros + pick(random, 100, 1_000, 10_000, 60_000);
         straggler = pick(random, 0, 0, 0.01, 0.1);
         stragglerMaxMicros = pick(random, 200_000, 2_000_000);
-        answerLoss = pick(random, 0, 0, 0.05, 0.3);
+        clientMessageLoss = pick(random, 0, 0, 0.05, 0.3);
 
         boolean crashes = random.nextBoolean();
         crashBeforeWrite = crashes ? pick(random, 0, 0.001, 0.01) : 0;
@@ -162,72 +161,72 @@ final class Faults {
         pauseMaxMicros = pick(random, 100_000, 1_000_000, 4_000_000);
         clockDriftPercent = pick(random, 0, 0, 10, 30);
 
-        List<Act> faults = acts(random);
-        long betweenActs = pick(random, 100_000, 400_000, 1_500_000);
+        List<Action> faults = actions(random);
+        long actionIntervalMicros = pick(random, 100_000, 400_000, 1_500_000);
         thinkMaxMicros = pick(random, 2_000, 20_000, 100_000);
         clientTimeoutMicros = pick(random, 100_000, 400_000, 1_500_000);
-        onceShare = pick(random, 0, 0.3, 0.8);
+        idempotentShare = pick(random, 0, 0.3, 0.8);
         readShare = pick(random, 0.2, 0.5, 0.8);
         valueBytesMax = (int) pick(random, 16, 16, 2_000);
-        // At worst, the way to and fro takes most of the shortest election timeout of the fastest clock.
+        // At worst, a round trip takes most of the shortest election timeout on the fastest clock.
         long electionMicrosMin = timeouts.electionMillisMin() * MILLI * (100 - clockDriftPercent) / 100;
-        calmDelayMicros = Math.min(pick(random, 100, 1_000, 10_000, 1_000_000), electionMicrosMin * 35 / 100);
-        // On such a network rivals split the votes often, and one seed in ten thousand does so ten times in a row.
-        electionsUntilLeader = calmDelayMicros > electionMicrosMin / 5 ? 30 : 10;
-        calmDiskMaxMicros = Math.min(diskMaxMicros, electionMicrosMin / 30);
+        healedDelayMicros = Math.min(pick(random, 100, 1_000, 10_000, 1_000_000), electionMicrosMin * 35 / 100);
+        // Split votes are common on a slow network: one seed in 10,000 has ten in a row.
+        electionsUntilLeader = healedDelayMicros > electionMicrosMin / 5 ? 30 : 10;
+        healedDiskMaxMicros = Math.min(diskMaxMicros, electionMicrosMin / 30);
         compaction = compaction(random);
         boolean large = idempotencyRecordsMax > 12 || valueBytesMax > 16;
         chunkBytes = (int) (large ? pick(random, 2_000, 20_000) : pick(random, 200, 2_000));
         chunkMaxMicros = pick(random, 100, 2_000, 20_000);
         snapshotFailure = pick(random, 0, 0, 0.01, 0.05);
-        crashAmidSnapshot = crashes ? pick(random, 0, 0.005, 0.02) : 0;
-        crashAmidInstall = crashes ? pick(random, 0, 0.1, 0.4) : 0;
-        // Last, so that the worlds without them are what they were before there were any.
+        crashDuringSnapshot = crashes ? pick(random, 0, 0.005, 0.02) : 0;
+        crashDuringInstall = crashes ? pick(random, 0, 0.1, 0.4) : 0;
+        // Add new random choices at the end, so that existing seeds keep their earlier values.
         boolean changes = random.nextInt(3) == 1;
         int waiting = changes ? random.nextInt(1, 3) : 0;
         if (changes) {
-            faults.addAll(List.of(Act.ADD_SERVER, Act.REMOVE_SERVER, Act.PROMOTE));
+            faults.addAll(List.of(Action.ADD_SERVER, Action.REMOVE_SERVER, Action.PROMOTE));
             if (random.nextBoolean()) {
-                faults.add(Act.REMOVE_LEADER);
+                faults.add(Action.REMOVE_LEADER);
             }
         }
         if (random.nextInt(3) == 1) {
-            faults.add(Act.WIPE);
+            faults.add(Action.WIPE);
         }
         int kind = random.nextInt(5);
-        leases = kind < 2;
-        likeTheOthers = kind == 0 ? 0.6 : 1;
-        leaseShare = leases ? pick(random, 0.5, 0.9) : 0;
-        extremeClocks = leases && random.nextBoolean();
-        if (leases) {
-            faults.add(Act.DISCONNECT_LEADER);
+        leaseReads = kind < 2;
+        defaultLeaseShare = kind == 0 ? 0.6 : 1;
+        leaseReadShare = leaseReads ? pick(random, 0.5, 0.9) : 0;
+        extremeClocks = leaseReads && random.nextBoolean();
+        if (leaseReads) {
+            faults.add(Action.DISCONNECT_LEADER);
         }
         diverges = random.nextInt(4) == 1;
         config = random.nextInt(4) == 1 ? fixed.withElectionTicksFloor(2 * fixed.heartbeatTicks()) : fixed;
-        boolean corner = random.nextInt(4) == 1;
-        acts = corner ? CORNER : List.copyOf(faults);
-        actMaxMicros = corner ? Math.min(betweenActs, 400_000) : betweenActs;
-        spares = corner ? Math.max(1, waiting) : waiting;
+        boolean churn = random.nextInt(4) == 1;
+        actions = churn ? MEMBERSHIP_CHURN : List.copyOf(faults);
+        actionIntervalMaxMicros = churn ? Math.min(actionIntervalMicros, 400_000) : actionIntervalMicros;
+        spares = churn ? Math.max(1, waiting) : waiting;
     }
 
-    /** For how long a message may be on its way, amid faults. */
+    /** Returns the maximum time that a message can be in flight during the faults. */
     long stragglerMicros() {
         return delayMaxMicros + (straggler > 0 || duplication > 0 ? stragglerMaxMicros : 0);
     }
 
-    /** How a server takes part in reads by lease from this start on; it remembers what it has ever pledged. */
-    ReadLeaseConfig readLeases(SplittableRandom random, long formerPledgeNanos) {
-        if (!leases) {
+    /** Picks the read lease settings for one start of a server, given the longest lease that it granted before. */
+    ReadLeaseConfig readLeases(SplittableRandom random, long formerGrantNanos) {
+        if (!leaseReads) {
             return ReadLeaseConfig.OFF;
         }
-        long pledgeNanos = timeouts.electionMillisMin() * MILLI * 1_000;
-        if (random.nextDouble() >= likeTheOthers) {
-            pledgeNanos = random.nextBoolean() ? 0 : pledgeNanos * random.nextInt(1, 20) / 10;
+        long grantNanos = timeouts.electionMillisMin() * MILLI * 1_000;
+        if (random.nextDouble() >= defaultLeaseShare) {
+            grantNanos = random.nextBoolean() ? 0 : grantNanos * random.nextInt(1, 20) / 10;
         }
-        return new ReadLeaseConfig(pledgeNanos, formerPledgeNanos, (int) clockDriftPercent);
+        return new ReadLeaseConfig(grantNanos, formerGrantNanos, (int) clockDriftPercent);
     }
 
-    /** Often far too eager, so that followers are behind the log all the time. */
+    /** Picks compaction limits, usually so low that followers often need snapshots. */
     private static Compaction.Limits compaction(SplittableRandom random) {
         long never = Long.MAX_VALUE;
         if (random.nextInt(4) == 0) {
@@ -244,18 +243,18 @@ final class Faults {
     }
 
     private RaftConfig config(SplittableRandom random) {
-        RaftConfig wide = timeouts.toConfig();
+        RaftConfig defaults = timeouts.toConfig();
         if (random.nextInt(3) == 0) {
-            return wide;
+            return defaults;
         }
         int staggerTicks = random.nextInt(1, 4);
         long messageBytesMax = pick(random, 1, 300, 2_000);
         int windowMessagesMax = random.nextInt(1, 5);
         return new RaftConfig(
-                wide.electionTicksFloor(),
-                wide.electionTicksMin(),
-                wide.electionTicksMax(),
-                wide.heartbeatTicks(),
+                defaults.electionTicksFloor(),
+                defaults.electionTicksMin(),
+                defaults.electionTicksMax(),
+                defaults.heartbeatTicks(),
                 staggerTicks,
                 messageBytesMax,
                 windowMessagesMax,
@@ -266,17 +265,17 @@ final class Faults {
                 ReadLeaseConfig.OFF);
     }
 
-    private static List<Act> acts(SplittableRandom random) {
-        List<Act> acts = new ArrayList<>();
-        for (Act act : EnumSet.range(Act.SPLIT, Act.TRANSFER)) {
+    private static List<Action> actions(SplittableRandom random) {
+        List<Action> actions = new ArrayList<>();
+        for (Action action : EnumSet.range(Action.SPLIT, Action.TRANSFER)) {
             if (random.nextInt(5) < 2) {
-                acts.add(act);
+                actions.add(action);
             }
         }
-        // Whatever the seed breaks, it mends now and then; else most of a run would be spent with nothing left to do.
-        acts.add(Act.HEAL);
-        acts.add(Act.RESTART);
-        return acts;
+        // Always allow repairs, or the cluster would be unavailable for most of the run.
+        actions.add(Action.HEAL);
+        actions.add(Action.RESTART);
+        return actions;
     }
 
     private static double pick(SplittableRandom random, double... choices) {
@@ -292,15 +291,14 @@ final class Faults {
         return servers + " servers, " + spares + " spares, " + clients + " clients, loss " + loss + ", duplication "
                 + duplication + ", delay "
                 + delayMinMicros + ".." + delayMaxMicros + " us, stragglers " + straggler + " up to "
-                + stragglerMaxMicros + " us, disk up to " + diskMaxMicros + " us, calm delay " + calmDelayMicros
-                + " us, " + timeouts + ", " + config + ", " + acts + ", " + compaction + ", chunks of " + chunkBytes
-                + " bytes up to " + chunkMaxMicros + " us, leases " + leases + " " + likeTheOthers
+                + stragglerMaxMicros + " us, disk up to " + diskMaxMicros + " us, delay after healing "
+                + healedDelayMicros
+                + " us, " + timeouts + ", " + config + ", " + actions + ", " + compaction + ", chunks of " + chunkBytes
+                + " bytes up to " + chunkMaxMicros + " us, leases " + leaseReads + " " + defaultLeaseShare
                 + (diverges ? ", states that diverge" : "");
     }
 
-    /**
-     * Values are small here, so only a tiny budget makes entries span turns, and reads and writes wait. Every other seed has one.
-     */
+    /** Returns a tiny budget for odd seeds. Simulated values are small, so entries would otherwise never span turns. */
     static TurnBudget turnBudget(long seed) {
         return seed % 2 == 0 ? TurnBudget.DEFAULT : TurnBudget.of(256L << (seed / 2 % 6));
     }

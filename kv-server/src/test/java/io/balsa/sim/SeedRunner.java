@@ -7,8 +7,8 @@ import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongFunction;
 
-/** Runs a range of seeds on several threads, up to the first that fails or to the end. Each simulation keeps to its own thread. */
-final class Seeds {
+/** Runs a range of seeds in parallel. Each simulation is single-threaded. */
+final class SeedRunner {
     record Failure(long seed, SimulationFailure cause) {}
 
     private final long end;
@@ -22,8 +22,8 @@ final class Seeds {
     private long done;
     private long virtualMicros;
 
-    /** {@code keepGoing}: whatever fails, all seeds run. */
-    Seeds(long first, long count, LongFunction<Set<Feature>> features, int threads, boolean keepGoing) {
+    /** @param keepGoing whether to continue after the first failure */
+    SeedRunner(long first, long count, LongFunction<Set<Feature>> features, int threads, boolean keepGoing) {
         this.end = first + count;
         this.features = features;
         this.threads = threads;
@@ -31,7 +31,7 @@ final class Seeds {
         this.next = new AtomicLong(first);
     }
 
-    /** The seeds that failed, the lowest first. */
+    /** Runs the seeds, and returns the failures in seed order. */
     List<Failure> run() throws InterruptedException {
         Thread[] workers = new Thread[threads];
         for (int i = 0; i < threads; i++) {
@@ -51,7 +51,7 @@ final class Seeds {
     private void work() {
         while (true) {
             long seed = next.getAndIncrement();
-            if (seed >= end || isOver()) {
+            if (seed >= end || shouldStop()) {
                 return;
             }
             try {
@@ -62,7 +62,7 @@ final class Seeds {
         }
     }
 
-    private synchronized boolean isOver() {
+    private synchronized boolean shouldStop() {
         return !keepGoing && !failures.isEmpty();
     }
 
@@ -80,12 +80,12 @@ final class Seeds {
         return done;
     }
 
-    /** How often what happened, over all seeds that are done. */
+    /** Returns the event counts, summed over all seeds that have passed. */
     synchronized Map<String, Long> counts() {
         return new TreeMap<>(counts);
     }
 
-    synchronized String speed() {
+    synchronized String progressReport() {
         double minutes = (System.nanoTime() - startedNanos) / 60e9;
         return String.format(
                 "%,d seeds, %,.0f seeds a minute, %.2f simulated days a minute%s",

@@ -21,8 +21,8 @@ import java.util.SplittableRandom;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** One server of {@link Regions}: the real loop, on a disk that flushes within half a millisecond and never fails. */
-final class FarServer implements SimulatedDisk.Hooks {
+/** A server in {@link Regions}: the production Raft loop on a disk that flushes in 0.5 ms and never fails. */
+final class RegionServer implements SimulatedDisk.Hooks {
     private static final long TICK_MICROS = Timeouts.TICK_MILLIS * 1_000L;
     private static final long TURN_MICROS = 50;
     private static final long FLUSH_MICROS = 500;
@@ -32,12 +32,12 @@ final class FarServer implements SimulatedDisk.Hooks {
     private final Raft raft;
     private final RaftLoop loop;
     private List<Input> inbox = new ArrayList<>();
-    private boolean isDue;
+    private boolean isTurnScheduled;
     private boolean isDead;
     private long freeAtMicros;
     private long turnMicros;
 
-    FarServer(
+    RegionServer(
             Scheduler scheduler, NodeId id, Membership all, Timeouts timeouts, long seed, Consumer<Envelope> network) {
         this.id = id;
         this.scheduler = scheduler;
@@ -61,11 +61,11 @@ final class FarServer implements SimulatedDisk.Hooks {
         tick();
     }
 
-    boolean leads() {
+    boolean isLeader() {
         return !isDead && raft.isLeader();
     }
 
-    /** When the last entry's sender may go on: its turn may be that far along. */
+    /** Returns the virtual time spent so far in the current turn, which delays outgoing messages. */
     long turnMicros() {
         return turnMicros;
     }
@@ -77,7 +77,7 @@ final class FarServer implements SimulatedDisk.Hooks {
     void receive(Input input) {
         if (!isDead) {
             inbox.add(input);
-            turnSoon();
+            scheduleTurn();
         }
     }
 
@@ -90,15 +90,15 @@ final class FarServer implements SimulatedDisk.Hooks {
         });
     }
 
-    private void turnSoon() {
-        if (!isDue) {
-            isDue = true;
+    private void scheduleTurn() {
+        if (!isTurnScheduled) {
+            isTurnScheduled = true;
             scheduler.at(Math.max(freeAtMicros, scheduler.nowMicros()), this::turn);
         }
     }
 
     private void turn() {
-        isDue = false;
+        isTurnScheduled = false;
         if (isDead) {
             return;
         }
@@ -109,7 +109,7 @@ final class FarServer implements SimulatedDisk.Hooks {
         freeAtMicros = scheduler.nowMicros() + turnMicros;
         turnMicros = 0;
         if (more || !inbox.isEmpty()) {
-            turnSoon();
+            scheduleTurn();
         }
     }
 

@@ -9,66 +9,66 @@ import java.nio.ByteBuffer;
 import java.util.SplittableRandom;
 
 /**
- * A client that wants a lock again and again: at once or after a wait, holds it for a while, and gives it back or just falls silent.
- * As every client should, it believes to hold the lock for two thirds of the ttl since it sent a renewal that was answered.
+ * A client that repeatedly acquires a lock, writes under it, and releases or abandons it. It considers itself the
+ * holder for two thirds of the TTL after sending the last successful renewal.
  */
-final class SimulatedCandidate {
+final class LockContender {
     static final int WAIT_MILLIS_MAX = 500;
 
-    /** Short, so that a lock whose holder is silent is soon free again. */
+    /** Short, so that an abandoned lock soon becomes free. */
     private static final long TTL_MILLIS_MAX = LeaseCommand.TTL_MILLIS_MIN + 200;
 
     private static final int WRITES_MAX = 12;
 
-    private final Simulation world;
-    private final Candidates candidates;
+    private final Simulation simulation;
+    private final LockWorkload workload;
     private final int number;
     private final SplittableRandom random;
     private final SimulatedCaller caller;
     private long ttlMillis;
     private long fence;
-    private long believesUntilMicros;
+    private long heldUntilMicros;
     private int writes;
 
-    SimulatedCandidate(Simulation world, Candidates candidates, int number, SplittableRandom random) {
-        this.world = world;
-        this.candidates = candidates;
+    LockContender(Simulation simulation, LockWorkload workload, int number, SplittableRandom random) {
+        this.simulation = simulation;
+        this.workload = workload;
         this.number = number;
         this.random = random;
-        this.caller = new SimulatedCaller(world, toString(), random);
+        this.caller = new SimulatedCaller(simulation, toString(), random);
     }
 
     @Override
     public String toString() {
-        return "candidate " + number;
+        return "contender " + number;
     }
 
-    boolean believes() {
-        return world.scheduler.nowMicros() < believesUntilMicros;
+    boolean considersItselfHolder() {
+        return simulation.scheduler.nowMicros() < heldUntilMicros;
     }
 
     void start() {
         later(() -> {
-            if (!world.healed()) {
+            if (!simulation.healed()) {
                 acquire();
             }
         });
     }
 
     private void later(Runnable next) {
-        world.scheduler.in(1 + random.nextLong(Simulation.SECOND / 10), next);
+        simulation.scheduler.in(1 + random.nextLong(Simulation.SECOND / 10), next);
     }
 
     private void acquire() {
         ttlMillis = random.nextLong(LeaseCommand.TTL_MILLIS_MIN, TTL_MILLIS_MAX + 1);
         int waitMillis = random.nextInt(3) == 0 ? 0 : 1 + random.nextInt(WAIT_MILLIS_MAX);
-        long sentMicros = world.scheduler.nowMicros();
+        long sentMicros = simulation.scheduler.nowMicros();
         ByteBuffer value = ByteBuffer.wrap(new byte[] {(byte) number});
         caller.write(
-                new LeaseCommand.Acquire(Candidates.LOCK, ttlMillis, waitMillis, value),
+                new LeaseCommand.Acquire(LockWorkload.LOCK, ttlMillis, waitMillis, value),
                 outcome -> {
                     if (outcome instanceof Outcome.Granted granted) {
-                        holds(granted.lease(), granted.revision(), sentMicros);
+                        onAcquired(granted.lease(), granted.revision(), sentMicros);
                     } else if (outcome instanceof Outcome.Waiting waiting) {
                         await(waiting.lease(), waitMillis);
                     } else {
@@ -78,29 +78,29 @@ final class SimulatedCandidate {
                 this::start);
     }
 
-    private void await(long place, int waitMillis) {
+    private void await(long lease, int waitMillis) {
         caller.awaitLock(
-                place,
+                lease,
                 waitMillis,
                 found -> {
                     if (found.holds()) {
-                        world.count("lock handed on");
-                        renew(place, found.revision());
+                        simulation.count("lock passed to a waiter");
+                        renew(lease, found.revision());
                     } else {
-                        leave(place);
+                        release(lease);
                     }
                 },
-                () -> leave(place));
+                () -> release(lease));
     }
 
-    /** Only then it is known from when the ttl counts. */
-    private void renew(long place, long revision) {
-        long sentMicros = world.scheduler.nowMicros();
+    /** Renews a lock that was acquired by waiting, because the client does not know when its TTL started. */
+    private void renew(long lease, long revision) {
+        long sentMicros = simulation.scheduler.nowMicros();
         caller.write(
-                new LeaseCommand.KeepAlive(place, 0),
+                new LeaseCommand.KeepAlive(lease, 0),
                 outcome -> {
                     if (outcome instanceof Outcome.Granted) {
-                        holds(place, revision, sentMicros);
+                        onAcquired(lease, revision, sentMicros);
                     } else {
                         start();
                     }
@@ -108,57 +108,57 @@ final class SimulatedCandidate {
                 this::start);
     }
 
-    private void holds(long granted, long revision, long sentMicros) {
+    private void onAcquired(long granted, long revision, long sentMicros) {
         fence = granted;
         writes = random.nextInt(WRITES_MAX);
-        believesUntilMicros = sentMicros + ttlMillis * 2_000 / 3;
-        if (believes()) {
-            world.count("lock taken");
-            candidates.holds(this, fence, revision);
+        heldUntilMicros = sentMicros + ttlMillis * 2_000 / 3;
+        if (considersItselfHolder()) {
+            simulation.count("lock taken");
+            workload.checkAcquired(this, fence, revision);
         }
         later(this::use);
     }
 
-    /** Also when it has lost the lock, and does not look. */
+    /** Writes or renews without checking that the lock is still held, so that fencing is exercised. */
     private void use() {
-        if (writes-- <= 0 || world.healed()) {
-            believesUntilMicros = 0;
+        if (writes-- <= 0 || simulation.healed()) {
+            heldUntilMicros = 0;
             if (random.nextBoolean()) {
-                leave(fence);
+                release(fence);
             } else {
                 start();
             }
             return;
         }
-        long sentMicros = world.scheduler.nowMicros();
+        long sentMicros = simulation.scheduler.nowMicros();
         if (random.nextInt(3) == 0) {
             caller.write(
                     new LeaseCommand.KeepAlive(fence, 0),
                     outcome -> {
                         if (outcome instanceof Outcome.Granted) {
-                            believesUntilMicros = sentMicros + ttlMillis * 2_000 / 3;
+                            heldUntilMicros = sentMicros + ttlMillis * 2_000 / 3;
                         }
                         later(this::use);
                     },
                     () -> later(this::use));
             return;
         }
-        Key key = world.known(Key.of("e/l"));
+        Key key = simulation.registerKey(Key.of("e/l"));
         ByteBuffer value = ByteBuffer.wrap(new byte[] {(byte) number, (byte) writes});
         caller.write(
-                new Command.Fenced(Candidates.LOCK, fence, new Command.Put(key, value, Precondition.NONE, false)),
+                new Command.Fenced(LockWorkload.LOCK, fence, new Command.Put(key, value, Precondition.NONE, false)),
                 outcome -> {
                     if (outcome instanceof Outcome.Written written) {
-                        candidates.wrote(fence, written.revision());
+                        workload.checkFencedWrite(fence, written.revision());
                     } else {
-                        world.count("write with a lost fence refused");
+                        simulation.count("write with a stale fence rejected");
                     }
                     later(this::use);
                 },
                 () -> later(this::use));
     }
 
-    private void leave(long place) {
-        caller.write(new LeaseCommand.Revoke(place), outcome -> start(), this::start);
+    private void release(long lease) {
+        caller.write(new LeaseCommand.Revoke(lease), outcome -> start(), this::start);
     }
 }
